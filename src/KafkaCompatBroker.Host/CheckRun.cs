@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Host;
 
 /// <summary>
 /// Reads a node's properties and opens its stores as a start would, and lists in one run everything that is refused or ignored. Nothing is
-/// bound or written.
+/// bound, and nothing is written but one object in the remote store of tiered storage, which is deleted again.
 /// </summary>
 internal static class CheckRun
 {
@@ -26,6 +26,7 @@ internal static class CheckRun
         findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
         properties.TryAdd(ObservationConfig.ListenerProperty, NodeRun.DefaultHttpListener);
         IReadOnlyList<string> open = [];
+        string? remoteStore = null;
         if (Read(properties, findings.Errors) is { } config)
         {
             if (options.AutoFormat && new DataDirectories(config, properties).QuorumRefusal is { } refusal) findings.Errors.Add(refusal);
@@ -34,11 +35,13 @@ internal static class CheckRun
             findings.Errors.AddRange([.. protection.FindProblems(), .. refused]);
             findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
             open = protection.FindUnauthenticatedListeners();
+            remoteStore = RemoteStores.Check(config, findings);
         }
 
         foreach (string refusal in findings.Errors.Distinct()) output.WriteLine(refusal);
         foreach (string warning in findings.Warnings) output.WriteLine($"Warning: {warning}.");
         foreach (string listener in open) output.WriteLine($"Note: clients of {listener} are not authenticated.");
+        if (remoteStore is not null) output.WriteLine($"Note: the remote store {remoteStore} works.");
         if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
         return findings.Errors.Count == 0;
     }

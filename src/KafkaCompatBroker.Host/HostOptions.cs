@@ -7,6 +7,7 @@ internal enum HostVerb
     Check,
     Scrub,
     Storage,
+    Tier,
     Version,
     Help,
 }
@@ -29,6 +30,7 @@ internal sealed record HostOptions(
         ["check", .. var rest] => ParseStart(rest) with { Verb = HostVerb.Check },
         ["scrub", .. var rest] => new(HostVerb.Scrub, null, [], AutoFormat: false, rest),
         ["storage", .. var rest] => new(HostVerb.Storage, null, [], AutoFormat: false, rest),
+        ["tier", .. var rest] => new(HostVerb.Tier, null, [], AutoFormat: false, rest),
         ["--version"] => new(HostVerb.Version, null, [], AutoFormat: false, []),
         ["--help" or "-h" or "help"] => new(HostVerb.Help, null, [], AutoFormat: false, []),
         [var first, ..] => throw new UsageException($"unknown command '{first}'; kafka-broker --help lists them"),

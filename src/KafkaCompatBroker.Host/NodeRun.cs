@@ -24,6 +24,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         if (findings.Errors is [var refusal, ..]) throw new BrokerConfigException(refusal);
         properties.TryAdd(ObservationConfig.ListenerProperty, DefaultHttpListener);
         var config = BrokerConfig.From(properties);
+        _ = RemoteStores.Read(config, findings);
         PrepareDirectories(new DataDirectories(config, properties), properties);
 
         // Not a FileStream, which tracks its own position and would overwrite what other processes append to the same file.
@@ -76,7 +77,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
     {
         using var stopping = new CancellationTokenSource();
         var starting = BrokerServer.StartAsync(
-            config, log, time, (server, token) => topics.CreateAsync(server.CreateTopicsAsync, logger, token), stopping.Token);
+            config, log, time, (server, token) => topics.CreateAsync(server.CreateTopicsAsync, logger, token), RemoteStores.OpenBucket,
+            stopping.Token);
         if (await Task.WhenAny(starting, signals.First) != starting)
         {
             await stopping.CancelAsync();

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Formatting;
+using KafkaCompatBroker.Tools.Tiering;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
@@ -46,6 +47,8 @@ internal static class Program
                 return Success;
             case HostVerb.Storage:
                 return new StorageCommand(Console.Out, Console.Error, ReadProperties, TimeProvider.System).Run(options.Arguments);
+            case HostVerb.Tier:
+                return RunTier([.. options.Arguments]);
             case HostVerb.Scrub:
                 return new ScrubRun(Console.Out).Run(options.Arguments) ? Success : Failure;
             case HostVerb.Stop when OperatingSystem.IsWindows():
@@ -56,6 +59,12 @@ internal static class Program
                 RunNode(options);
                 return Success;
         }
+    }
+
+    private static int RunTier(string[] arguments)
+    {
+        using ToolContext context = ToolStreams.Open();
+        return new TierCommand(file => RemoteStores.Open(file, context.Environment)).Run(arguments, context);
     }
 
     private static void RunNode(HostOptions options)

@@ -14,12 +14,15 @@ internal static class Usage
                                             controller.quorum.bootstrap.servers names others also needs initial.controllers.
           kafka-broker check [FILE] [--override property=value]...
                                             reads the properties, opens key stores and users, and says what is wrong; starts nothing.
+                                            With tiered storage it also writes, reads and deletes one object in the remote store.
           kafka-broker scrub DIRECTORY...   checks every batch in log directories, or in directories of single partitions, and names the
                                             offsets that are damaged; changes nothing. Exits with 1 if there is damage.
           kafka-broker nodes [maintenance | resume | drain | decommission ID]
                                             shows the brokers and what moves between them; takes one out of service or back in.
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
+          kafka-broker tier rebuild --bootstrap-server SERVERS [--config FILE] [--command-config FILE] [--dry-run]
+                                            restores lost records of __remote_log_metadata from the remote store that FILE names.
           kafka-broker TOOL ...             Apache Kafka's command-line tools by their names without "kafka-": topics, console-producer,
                                             console-consumer, consumer-groups, ...; bin/kafka-topics.sh is kafka-broker topics
           kafka-broker --version | --help

@@ -21,6 +21,8 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Node.Audit;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
@@ -56,12 +58,13 @@ public sealed class BrokerServer : IAsyncDisposable
     private NodeRegistry? _registry;
     private NodeListeners? _listeners;
     private ActiveController? _controller;
+    private readonly Func<S3Settings, IObjectStore>? _openBucket;
     private BrokerRole? _broker;
     private int _isStopped;
 
-    private BrokerServer(BrokerConfig config, ILoggerFactory loggers, TimeProvider time)
+    private BrokerServer(BrokerConfig config, ILoggerFactory loggers, TimeProvider time, Func<S3Settings, IObjectStore>? openBucket)
     {
-        _config = config;
+        (_config, _openBucket) = (config, openBucket);
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
         _warnings = new RecentWarnings(loggers, time);
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);
@@ -107,14 +110,16 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <param name="loggers">The logger factory for the node.</param>
     /// <param name="time">Null for the system's clock.</param>
     /// <param name="beforeServing">Runs on a broker that has joined the cluster, before it accepts clients and reports ready.</param>
+    /// <param name="openBucket">Opens an S3 bucket for tiered storage; without it, only a directory can be the store.</param>
     /// <param name="token">Cancels the start.</param>
     /// <exception cref="BrokerStartException">The node cannot start until the operator fixes what the message describes.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled first; everything is stopped again.</exception>
     public static async Task<BrokerServer> StartAsync(
         BrokerConfig config, ILoggerFactory loggers, TimeProvider? time = null,
-        Func<BrokerServer, CancellationToken, Task>? beforeServing = null, CancellationToken token = default)
+        Func<BrokerServer, CancellationToken, Task>? beforeServing = null, Func<S3Settings, IObjectStore>? openBucket = null,
+        CancellationToken token = default)
     {
-        BrokerServer server = new(config, loggers, time ?? TimeProvider.System);
+        BrokerServer server = new(config, loggers, time ?? TimeProvider.System, openBucket);
         try
         {
             await server.StartUnlessFailedAsync(beforeServing, token).ConfigureAwait(false);
@@ -173,6 +178,7 @@ public sealed class BrokerServer : IAsyncDisposable
         {
             Directories = directories.Logs.Directories,
             Audit = OpenAuditLog(),
+            OpenBucket = _openBucket,
         };
         MetadataPublisher publisher = _publisher;
         _services.Stops.Add("images", _ => _publishing.Dispose());

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole;
@@ -59,6 +60,10 @@ internal sealed class ConsoleNode(
 
     public IEnumerable<DamagedRecords> FindDamage() => node.Observation.FindDamage().Select(static range =>
         new DamagedRecords(range.Partition.Topic, range.Partition.Partition, range.FirstOffset, range.LastOffset, range.IsLost));
+
+    public Task<long?> FindRemoteBytesAsync(TopicIdPartition partition) =>
+        node.Services.Metrics.OfType<TieringMetrics>().FirstOrDefault()?.Tier.FindRemoteBytesAsync(partition)
+        ?? Task.FromResult<long?>(null);
 
     public RecentWarnings Warnings => warnings;
 

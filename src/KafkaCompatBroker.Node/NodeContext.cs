@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
@@ -24,6 +26,9 @@ internal sealed record NodeContext(
 
     /// <summary>Null when the audit log is off.</summary>
     public IAuditLog? Audit { get; init; }
+
+    /// <summary>Opens an S3 bucket for tiered storage. Null in an embedded node, which has no S3 client.</summary>
+    public Func<S3Settings, IObjectStore>? OpenBucket { get; init; }
 
     public TimeProvider Time => Timers.Time;
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Tiering;
 using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Node;
@@ -12,5 +13,6 @@ public static class NodePropertyNames
         BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
         || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
         || RegistryConfig.Owns(name)
+        || TieringOptions.Owns(name)
         || name is InitialQuorum.Property;
 }

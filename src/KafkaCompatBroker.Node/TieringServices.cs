@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Messages;
@@ -28,7 +29,7 @@ internal static class TieringServices
     {
         if (!node.Config.Values.Boolean("remote.log.storage.system.enable")) return [];
         TieringOptions options = TieringOptions.From(node.Config.Values, node.Config.Resolver.StaticConfigs);
-        IRemoteSegmentStore store = RemoteStoreSettings.Read(node.Config.Resolver).Open(openBucket: null);
+        IRemoteSegmentStore store = RemoteStoreSettings.Read(node.Config.Resolver).Open(node.OpenBucket);
         PeerConnections peers = new(listener, $"broker-{host.BrokerId}-tiering", () => host.Image);
         node.Stops.Add("remote store", _ =>
         {
@@ -40,7 +41,7 @@ internal static class TieringServices
                 node.Loggers.CreateLogger<TieredStorage>());
         TieredStorage tier = host.Tier =
             new(context, directories.Data.FirstOrDefault(static data => !data.IsOffline) ?? directories.Metadata);
-        return [new NodeService("tiered storage", Start, () => tier.DisposeAsync().AsTask())];
+        return [new NodeService("tiered storage", Start, () => tier.DisposeAsync().AsTask()) { Metrics = [new TieringMetrics(tier)] }];
 
         void Start() =>
             cluster.Publisher.Follow(_ => tier.MetadataChanged(new MetadataChanges()), (_, _, changes) => tier.MetadataChanged(changes));

@@ -20,6 +20,8 @@ public sealed class TieredStorage : IAsyncDisposable
     private readonly DownloadCache _cache;
     private readonly DeletedTopics _deletedTopics;
     private readonly RecurringWork _topicDeletion;
+    private readonly UnownedObjects _unowned;
+    private readonly RecurringWork _unownedSearch;
     private readonly ConcurrentDictionary<IHostedReplica, TieredPartition> _partitions = new();
     private readonly Lock _ticking = new();
     private readonly ITimer _timer;
@@ -40,6 +42,9 @@ public sealed class TieredStorage : IAsyncDisposable
         _topicDeletion = new RecurringWork(
             context, "delete the remote segments of deleted topics", new TopicPartition(RemoteLogRecords.Topic, 0),
                 _deletedTopics.RunAsync);
+        _unowned = new UnownedObjects(context);
+        _unownedSearch = new RecurringWork(
+            context, "search for objects of unknown topics", new TopicPartition(RemoteLogRecords.Topic, 0), _unowned.RunAsync);
         _timer = context.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -49,9 +54,27 @@ public sealed class TieredStorage : IAsyncDisposable
 
     public TieringCounts Counts => _context.Counts;
 
+    /// <summary>The size of the objects of unknown topics, if this broker is the one that searches for them.</summary>
+    public long UnownedBytes => _unowned.Bytes;
+
     /// <summary>The tiered replicas of this broker.</summary>
     public IEnumerable<TieredPartitionReport> Report() =>
         _partitions.Values.Select(static partition => partition.Report()).OfType<TieredPartitionReport>();
+
+    /// <summary>The remote size of any partition of the cluster; null if its metadata cannot be read within two seconds.</summary>
+    public async Task<long?> FindRemoteBytesAsync(TopicIdPartition id)
+    {
+        try
+        {
+            if (_services.Metadata.Find(id) is not { } feed) return null;
+            await feed.CatchUpAsync(_stopping.Token).WaitAsync(TimeSpan.FromSeconds(2), _context.Time).ConfigureAwait(false);
+            return feed.Query(id, static segments => segments.CopiedBytes);
+        }
+        catch (Exception cause) when (cause is OperationCanceledException || FailureReports.IsExpected(cause))
+        {
+            return null;
+        }
+    }
 
     /// <summary>Call it once when the replicas are open, and then after each change of the metadata. It does not block.</summary>
     public void MetadataChanged(MetadataChanges changes)
@@ -71,7 +94,9 @@ public sealed class TieredStorage : IAsyncDisposable
             _timer.Dispose();
             _stopping.Cancel();
             _topicDeletion.Cancel();
-            stopped = Task.WhenAll([_topicDeletion.Running, .. _inOrder.Select(static partition => partition.StopAsync())]);
+            _unownedSearch.Cancel();
+            stopped = Task.WhenAll(
+                [_topicDeletion.Running, _unownedSearch.Running, .. _inOrder.Select(static partition => partition.StopAsync())]);
         }
 
         // The work may end on a thread of a log directory, which must not be the one that closes the directory.
@@ -88,6 +113,7 @@ public sealed class TieredStorage : IAsyncDisposable
             if (Interlocked.Exchange(ref _hasChanged, 0) == 1 || _context.MonotonicMs >= _refreshDueMs) Refresh();
             foreach (TieredPartition partition in _inOrder) partition.Tick();
             _topicDeletion.StartIfDue();
+            _unownedSearch.StartIfDue();
         }
         finally
         {

@@ -1,12 +1,17 @@
 using System.Globalization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Tiering.Upkeep;
 
 namespace KafkaCompatBroker.Tiering;
 
 /// <summary>The settings that cannot change while the broker runs.</summary>
 public sealed record TieringOptions
 {
+    private const string ReadMemoryProperty = "tier.read.memory.bytes";
+    private const string GarbageProperty = "tier.garbage";
+    private const string GarbageIntervalProperty = "tier.garbage.interval.ms";
+
     /// <summary>remote.log.manager.task.interval.ms</summary>
     public long IntervalMs { get; init; } = 30_000;
 
@@ -15,6 +20,12 @@ public sealed record TieringOptions
 
     /// <summary>tier.read.memory.bytes</summary>
     public long ReadMemoryBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>tier.garbage</summary>
+    public GarbagePolicy Garbage { get; init; } = GarbagePolicy.Report;
+
+    /// <summary>tier.garbage.interval.ms</summary>
+    public long GarbageIntervalMs { get; init; } = 24 * 60 * 60 * 1000;
 
     /// <summary>The partitions of __remote_log_metadata.</summary>
     public int MetadataPartitions { get; init; } = 50;
@@ -36,6 +47,10 @@ public sealed record TieringOptions
     /// <summary>How long a call of the store may go without progress.</summary>
     public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
+    /// <summary>Whether a property belongs to the store or the metadata topic, or is one that Apache Kafka does not have.</summary>
+    public static bool Owns(string property) => property is ReadMemoryProperty or GarbageProperty or GarbageIntervalProperty
+        || property.StartsWith("rsm.config.", StringComparison.Ordinal) || property.StartsWith("rlmm.config.", StringComparison.Ordinal);
+
     /// <exception cref="BrokerStartException">A value is not a number in its range.</exception>
     public static TieringOptions From(ConfigValues values, IReadOnlyDictionary<string, string> properties)
     {
@@ -45,7 +60,15 @@ public sealed record TieringOptions
         {
             IntervalMs = values.Long("remote.log.manager.task.interval.ms"),
             PendingReadsMax = values.Int("remote.log.reader.max.pending.tasks"),
-            ReadMemoryBytes = Number("tier.read.memory.bytes", 2L * defaults.BlockBytes, long.MaxValue) ?? defaults.ReadMemoryBytes,
+            ReadMemoryBytes = Number(ReadMemoryProperty, 2L * defaults.BlockBytes, long.MaxValue) ?? defaults.ReadMemoryBytes,
+            Garbage = properties.GetValueOrDefault(GarbageProperty) switch
+            {
+                null or "report" => GarbagePolicy.Report,
+                "off" => GarbagePolicy.Off,
+                "delete" => GarbagePolicy.Delete,
+                var other => throw new BrokerStartException($"{GarbageProperty}={other}: expected report, delete or off"),
+            },
+            GarbageIntervalMs = Number(GarbageIntervalProperty, 1, int.MaxValue) ?? defaults.GarbageIntervalMs,
             MetadataPartitions = (int?)Number(topic + "num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,
             MetadataReplicationFactor = (short?)Number(topic + "replication.factor", 1, short.MaxValue),
             MetadataMinInSync = (int?)Number(topic + "min.isr", 1, short.MaxValue),

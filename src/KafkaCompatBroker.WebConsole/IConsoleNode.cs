@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
@@ -45,6 +46,9 @@ internal interface IConsoleNode
 
     /// <summary>Reports an authentication over HTTP to the audit log. The user is null when it failed.</summary>
     void AuditAuthentication(string purpose, Principal? user, IPAddress host);
+
+    /// <summary>The remote size of a tiered partition; null if it is not known, as on a controller.</summary>
+    Task<long?> FindRemoteBytesAsync(TopicIdPartition partition);
 
     RecentWarnings Warnings { get; }
 

@@ -15,7 +15,7 @@ public sealed class CheckRunTests
             "config.providers.strimzisecrets.class=io.strimzi.kafka.KubernetesSecretConfigProvider",
             "principal.builder.class=io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder",
             "client.quota.callback.class=io.strimzi.kafka.quotas.StaticQuotaCallback",
-            "remote.log.storage.system.enable=true", "rsm.config.bucket=b", "rsm.config.region=r",
+            "remote.log.storage.system.enable=true", "remote.log.storage.manager.class.name=com.example.HdfsStore",
             "metric.reporters=com.linkedin.CruiseControlMetricsReporter,org.apache.kafka.common.metrics.JmxReporter",
             "num.partitions=many", "log.format=xml", "num.io.threads=8", "retention.hours=1", "listener.name.gone.ssl.client.auth=required",
             "listeners=PLAINTEXT://localhost:9092,SSL://localhost:9094,CONTROLLER://localhost:9093",
@@ -25,12 +25,12 @@ public sealed class CheckRunTests
         Assert.False(canStart);
         string[] refused =
         [
-            "KubernetesSecretConfigProvider", "OAuthKafkaPrincipalBuilder", "StaticQuotaCallback", "remote.log.storage.system.enable=true",
+            "KubernetesSecretConfigProvider", "OAuthKafkaPrincipalBuilder", "StaticQuotaCallback", "com.example.HdfsStore",
             "num.partitions", "log.format=xml", "/no/store", "'t:x'",
         ];
         string[] ignored =
         [
-            "rsm.config.bucket, rsm.config.region", "CruiseControlMetricsReporter", "'num.io.threads' has no effect",
+            "CruiseControlMetricsReporter", "'num.io.threads' has no effect",
             "Unknown property 'retention.hours'", "listener.name.gone", "com.example.Selector",
         ];
         Assert.All(refused, text => Assert.DoesNotContain("Warning", Assert.Single(lines, line => line.Contains(text))));

@@ -66,8 +66,7 @@ public sealed partial class ConfigurationReferenceTests
     }
 
     private static string? StatusOf(ConfigDefinition definition) =>
-        definition.Name is "remote.log.storage.system.enable" or "remote.storage.enable" ? "Refused if true."
-        : SecurityPluginClasses.Find(new Dictionary<string, string> { [definition.Name] = "com.example.Plugin" }) is not null
+        SecurityPluginClasses.Find(new Dictionary<string, string> { [definition.Name] = "com.example.Plugin" }) is not null
             ? "Refused unless the class is one of Kafka's own." : null;
 
     private static string DefaultOf(ConfigDefinition definition) => definition switch

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Testing;
@@ -89,6 +90,8 @@ public sealed class ExposureTests
         public IEnumerable<ConnectedClient> Clients => [];
 
         public IEnumerable<DamagedRecords> FindDamage() => [];
+
+        public Task<long?> FindRemoteBytesAsync(TopicIdPartition partition) => Task.FromResult<long?>(null);
 
         public RecentWarnings Warnings => throw new NotSupportedException();
 

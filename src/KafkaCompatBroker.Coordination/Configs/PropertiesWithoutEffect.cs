@@ -9,38 +9,27 @@ public static class PropertiesWithoutEffect
         "add.partitions.to.txn.retry.backoff.max.ms", "add.partitions.to.txn.retry.backoff.ms", "background.threads",
         "controller.performance.always.log.threshold.ms", "controller.performance.sample.period.ms",
         "controller.quorum.append.linger.ms", "controller.socket.timeout.ms", "delete.records.purgatory.purge.interval.requests",
-        "fetch.purgatory.purge.interval.requests", "follower.fetch.last.tiered.offset.enable",
-        "group.consumer.assignor.offload.enable", "group.coordinator.background.threads", "group.share.assignor.offload.enable",
-        "group.share.assignors", "group.streams.assignor.offload.enable", "group.streams.assignors",
-        "group.streams.max.warmup.replicas", "group.streams.num.warmup.replicas", "internal.metadata.delete.delay.millis",
-        "internal.metadata.max.batch.size.in.bytes", "kafka.metrics.polling.interval.secs", "kafka.metrics.reporters",
-        "log.cleaner.io.buffer.size", "log.local.retention.bytes", "log.local.retention.ms", "log.preallocate",
-        "log.remote.copy.lag.bytes", "log.remote.copy.lag.ms", "metric.reporters", "metrics.num.samples", "metrics.recording.level",
-        "metrics.sample.window.ms", "num.io.threads", "num.network.threads", "num.replica.alter.log.dirs.threads",
-        "producer.purgatory.purge.interval.requests", "queued.max.requests", "remote.fetch.max.wait.ms",
-        "remote.list.offsets.request.timeout.ms", "remote.log.index.file.cache.total.size.bytes",
-        "remote.log.index.file.cache.ttl.ms", "remote.log.manager.copier.thread.pool.size",
-        "remote.log.manager.copy.max.bytes.per.second", "remote.log.manager.copy.quota.window.num",
-        "remote.log.manager.copy.quota.window.size.seconds", "remote.log.manager.expiration.thread.pool.size",
-        "remote.log.manager.fetch.max.bytes.per.second", "remote.log.manager.fetch.quota.window.num",
-        "remote.log.manager.fetch.quota.window.size.seconds", "remote.log.manager.follower.thread.pool.size",
-        "remote.log.manager.task.interval.ms", "remote.log.manager.task.retry.backoff.max.ms",
+        "fetch.purgatory.purge.interval.requests", "group.consumer.assignor.offload.enable", "group.coordinator.background.threads",
+        "group.share.assignor.offload.enable", "group.share.assignors", "group.streams.assignor.offload.enable",
+        "group.streams.assignors", "group.streams.max.warmup.replicas", "group.streams.num.warmup.replicas",
+        "internal.metadata.delete.delay.millis", "internal.metadata.max.batch.size.in.bytes", "kafka.metrics.polling.interval.secs",
+        "kafka.metrics.reporters", "log.cleaner.io.buffer.size", "log.preallocate", "metric.reporters", "metrics.num.samples",
+        "metrics.recording.level", "metrics.sample.window.ms", "num.io.threads", "num.network.threads",
+        "num.replica.alter.log.dirs.threads", "producer.purgatory.purge.interval.requests", "queued.max.requests",
+        "remote.log.index.file.cache.total.size.bytes", "remote.log.index.file.cache.ttl.ms",
+        "remote.log.manager.copy.quota.window.num", "remote.log.manager.copy.quota.window.size.seconds",
+        "remote.log.manager.fetch.quota.window.num", "remote.log.manager.fetch.quota.window.size.seconds",
+        "remote.log.manager.follower.thread.pool.size", "remote.log.manager.task.retry.backoff.max.ms",
         "remote.log.manager.task.retry.backoff.ms", "remote.log.manager.task.retry.jitter", "remote.log.manager.thread.pool.size",
-        "remote.log.metadata.custom.metadata.max.bytes", "remote.log.metadata.manager.class.name",
-        "remote.log.metadata.manager.class.path", "remote.log.metadata.manager.impl.prefix",
-        "remote.log.metadata.manager.listener.name", "remote.log.reader.max.pending.tasks", "remote.log.reader.threads",
-        "remote.log.storage.manager.class.name", "remote.log.storage.manager.class.path", "remote.log.storage.manager.impl.prefix",
-        "server.max.startup.time.ms", "share.fetch.purgatory.purge.interval.requests", "socket.connection.setup.timeout.max.ms",
-        "socket.connection.setup.timeout.ms", "ssl.keymanager.algorithm", "ssl.keystore.type", "ssl.protocol", "ssl.provider",
-        "ssl.secure.random.implementation", "ssl.trustmanager.algorithm", "ssl.truststore.type",
+        "remote.log.metadata.custom.metadata.max.bytes", "remote.log.metadata.manager.class.path",
+        "remote.log.metadata.manager.listener.name", "remote.log.storage.manager.class.path", "server.max.startup.time.ms",
+        "share.fetch.purgatory.purge.interval.requests", "socket.connection.setup.timeout.max.ms", "socket.connection.setup.timeout.ms",
+        "ssl.keymanager.algorithm", "ssl.keystore.type", "ssl.protocol", "ssl.provider", "ssl.secure.random.implementation",
+        "ssl.trustmanager.algorithm", "ssl.truststore.type",
     ];
 
     /// <summary>Properties of a topic.</summary>
-    public static IReadOnlyList<string> Topic { get; } =
-    [
-        "local.retention.bytes", "local.retention.ms", "preallocate", "remote.copy.lag.bytes", "remote.copy.lag.ms",
-        "remote.log.copy.disable", "remote.log.delete.on.disable",
-    ];
+    public static IReadOnlyList<string> Topic { get; } = ["preallocate"];
 
     /// <summary>Properties of a group.</summary>
     public static IReadOnlyList<string> Group { get; } =

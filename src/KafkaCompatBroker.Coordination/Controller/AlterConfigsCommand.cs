@@ -220,6 +220,7 @@ internal static class AlterConfigsCommand
         List<IMessage> records)
     {
         ConfigProblem? problem = CheckAll(context, resource, after) ?? CheckMinInSyncReplicas(context, resource, before, after)
+            ?? (resource.Type == ConfigResourceType.Topic ? TopicConfigRules.CheckChange(before, after, context.Resolver) : null)
             ?? (resource.Type == ConfigResourceType.Broker ? StaticSecurity.CheckChange(before, after) : null);
         if (problem is not null)
         {

@@ -32,14 +32,12 @@ internal static class IgnoredProperties
         ("ldap.", "users come from SCRAM, OAuth or sasl.jaas.config"),
         ("cruise.control.", "nothing is reported to Cruise Control"),
         ("prometheus.metrics.reporter.", "metrics.topics.include and similar properties choose what /metrics shows"),
-        ("rsm.config.", "tiered storage is not supported"),
-        ("rlmm.config.", "tiered storage is not supported"),
     ];
 
     public static IEnumerable<string> Warnings(IReadOnlyDictionary<string, string> properties)
     {
         string[] names = [.. properties.Keys.Order(StringComparer.Ordinal)];
-        foreach (var family in names.Where(name => !KnownProperties.Contains(name))
+        foreach (var family in names.Where(name => !KnownProperties.Contains(name) && !IsOfTiering(name, properties))
             .GroupBy(name => Array.Find(Families, family => name.StartsWith(family.Prefix, StringComparison.Ordinal))))
         {
             if (family.Key.Prefix is not null) yield return $"{string.Join(", ", family)}: ignored; {family.Key.Reason}";
@@ -67,6 +65,12 @@ internal static class IgnoredProperties
             }
         }
     }
+
+    // The store reports which of its own properties it ignores. Those of the metadata topic that are not read tune Kafka's Java clients.
+    private static bool IsOfTiering(string name, IReadOnlyDictionary<string, string> properties) =>
+        name.StartsWith(properties.GetValueOrDefault("remote.log.storage.manager.impl.prefix", "rsm.config."), StringComparison.Ordinal)
+        || name.StartsWith(
+            properties.GetValueOrDefault("remote.log.metadata.manager.impl.prefix", "rlmm.config."), StringComparison.Ordinal);
 
     /// <summary>Kafka's properties that are accepted and change nothing. Harmless, so only check lists them.</summary>
     public static IEnumerable<string> WithoutEffect(IReadOnlyDictionary<string, string> properties) =>

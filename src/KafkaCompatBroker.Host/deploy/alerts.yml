@@ -43,6 +43,24 @@ groups:
         expr: kafka_log_directory_full > 0
         labels: { severity: critical }
         annotations: { summary: A log directory refuses records until space is freed. }
+      - alert: KafkaTieringFails
+        expr: kafka_tier_failing_partitions > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: Segments cannot be copied or expired. Local disks fill. The log has the reason. }
+      - alert: KafkaTieringBehind
+        expr: min_over_time(kafka_server_brokertopicmetrics_remotecopylagsegments{topic!=""}[1h]) > 10
+        labels: { severity: warning }
+        annotations: { summary: More than ten full segments of a topic have waited for copying for an hour. }
+      - alert: KafkaRemoteReadsFail
+        expr: increase(kafka_server_brokertopicmetrics_remotefetcherrors_total{topic!=""}[5m]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations: { summary: Consumers cannot read remote records. }
+      - alert: KafkaUnownedObjects
+        expr: kafka_tier_unowned_bytes > 0
+        labels: { severity: warning }
+        annotations: { summary: The remote store has objects of topics that the cluster does not have. }
       - alert: KafkaNodeDown
         expr: up{job="kafka"} == 0
         for: 1m

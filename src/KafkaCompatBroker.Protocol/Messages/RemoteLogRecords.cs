@@ -27,7 +27,7 @@ public static class RemoteLogRecords
         return buffer.ToArray();
     }
 
-    /// <summary>The partition of the topic that holds the records of a tiered partition. All brokers of a cluster must agree on it.</summary>
+    /// <summary>The partition of the topic that holds the records of a tiered partition. All brokers must agree on it.</summary>
     public static int PartitionOf(TopicIdPartition partition, int metadataPartitions)
     {
         // Java's hash of the list (low half, high half, partition index).

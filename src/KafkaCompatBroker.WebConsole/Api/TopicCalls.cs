@@ -60,6 +60,7 @@ internal static class TopicCalls
                 ["rate"] = overview.WrittenTo([key]),
             };
         });
+        await RemoteParts.AddAsync(call, topic, snapshot, response).ConfigureAwait(false);
         return response;
     }
 

@@ -37,7 +37,8 @@ internal static class LogRanges
             range => range.Value with { Start = firsts[range.Key] < 0 ? range.Value.End : range.Value.Clamp(firsts[range.Key]) });
     }
 
-    private static async Task<Dictionary<TopicPartition, long>> SendAsync(ClusterLink link, List<LedPartition> partitions, long time)
+    /// <summary>The offsets for a timestamp, which may be one of the special values.</summary>
+    public static async Task<Dictionary<TopicPartition, long>> SendAsync(ClusterLink link, List<LedPartition> partitions, long time)
     {
         ListOffsetsResponse?[] responses = await Task.WhenAll(
             partitions.Where(static partition => partition.Leader >= 0).GroupBy(static partition => partition.Leader)

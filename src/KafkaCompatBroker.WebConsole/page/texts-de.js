@@ -280,6 +280,9 @@ export default {
     'What you see may be out of date.': 'Die Anzeige ist womöglich veraltet.',
     'Without a log-in, changes are possible only on the broker’s own machine; with console.mode=read, nowhere.':
         'Ohne Anmeldung sind Änderungen nur am Rechner des Brokers möglich, mit console.mode=read nirgends.',
+    'Local size': 'Lokale Größe',
+    'Remote size': 'Ausgelagerte Größe',
+    'Messages not copied': 'Nicht kopierte Nachrichten',
     'Worst lag': 'Größter Rückstand',
     'Written': 'Geschrieben',
     'compacted': 'kompaktiert',

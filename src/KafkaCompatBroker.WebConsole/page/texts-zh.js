@@ -266,6 +266,9 @@ export default {
     'What you see may be out of date.': '显示的内容可能已过时。',
     'Without a log-in, changes are possible only on the broker’s own machine; with console.mode=read, nowhere.':
         '无需登录时，只能在 Broker 所在的机器上修改；console.mode=read 时一律不可修改。',
+    'Local size': '本地大小',
+    'Remote size': '远程大小',
+    'Messages not copied': '未复制的消息',
     'Worst lag': '最大积压',
     'Written': '已写入',
     'compacted': '已压实',

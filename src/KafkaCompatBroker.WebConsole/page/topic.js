@@ -47,7 +47,8 @@ const summary = (view, topic) => [
     figures([
         [t('Messages'), number(topic.records)],
         [t('Messages/s'), number(topic.rate)],
-        [t('Size'), size(topic.bytes)],
+        [topic.isTiered ? t('Local size') : t('Size'), size(topic.bytes)],
+        ...topic.isTiered ? [[t('Remote size'), size(topic.remoteBytes)], [t('Messages not copied'), number(topic.uncopied)]] : [],
         [t('Partitions'), number(topic.partitions)],
         [t('Replicas'), number(topic.replicas)],
         [t('Worst lag'), number(topic.lag)],
@@ -63,7 +64,8 @@ const partitions = topic => table([
     figure(t('Start offset'), 'start'),
     figure(t('End offset'), 'end'),
     figure(t('Messages/s'), 'rate'),
-    figure(t('Size'), 'bytes', size),
+    figure(topic.isTiered ? t('Local size') : t('Size'), 'bytes', size),
+    ...topic.isTiered ? [figure(t('Remote size'), 'remoteBytes', size), figure(t('Messages not copied'), 'uncopied')] : [],
 ], topic.logs);
 
 const readers = topic => topic.readers.length === 0 ? empty(t('No group has committed offsets in this topic')) : table([

@@ -24,8 +24,7 @@ internal static class LogsTexts
           is larger.
         fetch.purgatory.purge.interval.requests: Number of requests after which completed fetches are purged from the purgatory. No
           effect in this broker.
-        follower.fetch.last.tiered.offset.enable: Whether a new replica starts fetching after the last offset in remote storage. No
-          effect in this broker.
+        follower.fetch.last.tiered.offset.enable: Whether a new replica starts fetching after the last offset in remote storage.
         follower.replication.throttled.rate: Bytes per second that this broker fetches for the replicas in
           follower.replication.throttled.replicas. If it is too low, they never catch up.
         follower.replication.throttled.replicas: Replicas that are throttled on the follower side, as PARTITION:BROKER separated by
@@ -72,17 +71,14 @@ internal static class LogsTexts
           need a larger index.
         log.index.size.max.bytes: Largest index of a segment in bytes; when it is full a new segment begins.
         log.initial.task.delay.ms: Housekeeping of logs begins this many milliseconds after the start.
-        log.local.retention.bytes: Bytes of a partition that stay on this broker when the rest is in remote storage. No effect in
-          this broker.
-        log.local.retention.ms: Milliseconds that records stay on this broker when they are in remote storage. No effect in this
-          broker.
+        log.local.retention.bytes: Bytes of a partition that stay on this broker when the rest is in remote storage.
+        log.local.retention.ms: Milliseconds that records stay on this broker when they are in remote storage.
         log.message.timestamp.after.max.ms: A record whose timestamp is more than this many milliseconds in the future is refused.
         log.message.timestamp.before.max.ms: A record whose timestamp is more than this many milliseconds in the past is refused.
         log.message.timestamp.type: Which time a record carries: CreateTime is the producer's, LogAppendTime the broker's.
         log.preallocate: Whether the file of a segment gets its whole size at once. No effect in this broker.
-        log.remote.copy.lag.bytes: Segments are copied to remote storage when this many newer bytes follow them. No effect in this
-          broker.
-        log.remote.copy.lag.ms: Segments are copied to remote storage after this many milliseconds. No effect in this broker.
+        log.remote.copy.lag.bytes: Segments are copied to remote storage when this many newer bytes follow them.
+        log.remote.copy.lag.ms: Segments are copied to remote storage after this many milliseconds.
         log.retention.bytes: Old segments are deleted when a partition is larger than this many bytes. -1 sets no limit; it holds
           for each partition, not for the topic.
         log.retention.check.interval.ms: How often the broker checks for segments that can be deleted, in milliseconds.
@@ -113,31 +109,28 @@ internal static class LogsTexts
           network has spare capacity.
         producer.purgatory.purge.interval.requests: Number of requests after which completed produce requests are purged from the
           purgatory. No effect in this broker.
-        remote.fetch.max.wait.ms: How long a fetch waits for remote storage, in milliseconds. No effect in this broker.
-        remote.list.offsets.request.timeout.ms: How long a search by time waits for remote storage, in milliseconds. No effect in
-          this broker.
+        remote.fetch.max.wait.ms: How long a fetch waits for remote storage, in milliseconds.
+        remote.list.offsets.request.timeout.ms: How long a search by time waits for remote storage, in milliseconds.
         remote.log.copy.disable: Whether no more segments of this topic are copied to remote storage; what is there can be read.
-        remote.log.delete.on.disable: Whether remote segments are deleted when remote.storage.enable is switched off. No effect in
-          this broker.
+        remote.log.delete.on.disable: Whether remote segments are deleted when remote.storage.enable is switched off.
         remote.log.index.file.cache.total.size.bytes: Disk in bytes for indexes of remote segments. No effect in this broker.
         remote.log.index.file.cache.ttl.ms: Indexes of remote segments that are unused for this many milliseconds are evicted. No
           effect in this broker.
-        remote.log.manager.copier.thread.pool.size: Threads that copy segments to remote storage. No effect in this broker.
-        remote.log.manager.copy.max.bytes.per.second: Bytes per second that are copied to remote storage. No effect in this broker.
+        remote.log.manager.copier.thread.pool.size: Segments that are copied to remote storage at the same time.
+        remote.log.manager.copy.max.bytes.per.second: Bytes per second that are copied to remote storage.
         remote.log.manager.copy.quota.window.num: Number of sample windows for the quota of copies to remote storage. No effect in
           this broker.
         remote.log.manager.copy.quota.window.size.seconds: Length in seconds of one window by which copying to remote storage is
           measured. No effect in this broker.
-        remote.log.manager.expiration.thread.pool.size: Threads that delete old segments from remote storage. No effect in this
-          broker.
-        remote.log.manager.fetch.max.bytes.per.second: Bytes per second that are read from remote storage. No effect in this broker.
+        remote.log.manager.expiration.thread.pool.size: Partitions whose remote segments are deleted at the same time.
+        remote.log.manager.fetch.max.bytes.per.second: Bytes per second that are read from remote storage.
         remote.log.manager.fetch.quota.window.num: Number of sample windows for the quota of reads from remote storage. No effect in
           this broker.
         remote.log.manager.fetch.quota.window.size.seconds: Length in seconds of one window by which reading from remote storage is
           measured. No effect in this broker.
         remote.log.manager.follower.thread.pool.size: Threads that follow what leaders keep in remote storage. No effect in this
           broker.
-        remote.log.manager.task.interval.ms: How often remote storage tasks run, in milliseconds. No effect in this broker.
+        remote.log.manager.task.interval.ms: How often remote storage tasks run, in milliseconds.
         remote.log.manager.task.retry.backoff.max.ms: Maximum backoff after a failed remote storage task, in milliseconds. No effect
           in this broker.
         remote.log.manager.task.retry.backoff.ms: Initial backoff after a failed remote storage task, in milliseconds. No effect in
@@ -147,18 +140,18 @@ internal static class LogsTexts
         remote.log.manager.thread.pool.size: Threads for remote storage where no other setting says how many.
         remote.log.metadata.custom.metadata.max.bytes: Bytes that a storage plugin may add to what is known of a remote segment. No
           effect in this broker.
-        remote.log.metadata.manager.class.name: Class that keeps what is known of remote segments. No effect in this broker.
+        remote.log.metadata.manager.class.name: Only the default is built in; it keeps the list of remote segments in
+          __remote_log_metadata.
         remote.log.metadata.manager.class.path: Where the class of remote.log.metadata.manager.class.name is found.
-        remote.log.metadata.manager.impl.prefix: Settings that begin like this are handed to the class of
-          remote.log.metadata.manager.class.name. No effect in this broker.
+        remote.log.metadata.manager.impl.prefix: The properties of the topic __remote_log_metadata begin like this.
         remote.log.metadata.manager.listener.name: Listener by which the class of remote.log.metadata.manager.class.name reaches
           brokers. No effect in this broker.
-        remote.log.reader.max.pending.tasks: Reads of remote storage that may wait; more are refused. No effect in this broker.
-        remote.log.reader.threads: Threads that read from remote storage. No effect in this broker.
-        remote.log.storage.manager.class.name: Class that reads and writes remote storage. No effect in this broker.
+        remote.log.reader.max.pending.tasks: Reads of remote storage that may wait; more are refused.
+        remote.log.reader.threads: Reads of remote storage that run at the same time.
+        remote.log.storage.manager.class.name: The built-in store: directory, s3, or the class of Aiven's plugin or of Kafka's
+          LocalTieredStorage.
         remote.log.storage.manager.class.path: Where the class of remote.log.storage.manager.class.name is found.
-        remote.log.storage.manager.impl.prefix: Settings that begin like this are handed to the class of
-          remote.log.storage.manager.class.name. No effect in this broker.
+        remote.log.storage.manager.impl.prefix: The properties of the remote store begin like this.
         remote.log.storage.system.enable: Whether this broker uses remote storage at all.
         remote.storage.enable: Whether old segments of this topic go to remote storage.
         replica.alter.log.dirs.io.max.bytes.per.second: Bytes per second that moves between log directories may copy.

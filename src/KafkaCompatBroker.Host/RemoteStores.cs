@@ -1,0 +1,64 @@
+using System.Collections;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.ObjectStorage.Settings;
+using KafkaCompatBroker.S3;
+using KafkaCompatBroker.Tiering;
+
+namespace KafkaCompatBroker.Host;
+
+/// <summary>The store of tiered storage for the commands of the executable, which alone links the S3 client.</summary>
+internal static class RemoteStores
+{
+    private const int CheckTimeoutSeconds = 30;
+
+    public static IObjectStore OpenBucket(S3Settings settings) => new S3Store(settings);
+
+    /// <summary>Null if the node uses no store.</summary>
+    /// <exception cref="BrokerConfigException">The store's properties cannot be obeyed.</exception>
+    public static RemoteStoreSettings? Read(BrokerConfig config, Findings findings)
+    {
+        if (!config.IsBroker || !config.Values.Boolean("remote.log.storage.system.enable")) return null;
+        _ = TieringOptions.From(config.Values, config.Resolver.StaticConfigs);
+        RemoteStoreSettings settings = RemoteStoreSettings.Read(config.Resolver);
+        if (settings.IgnoredProperties.Count > 0)
+        {
+            findings.Warnings.Add($"{string.Join(", ", settings.IgnoredProperties)}: ignored; the built-in store has no such setting");
+        }
+
+        return settings;
+    }
+
+    /// <summary>Opens the store of the node that a file and the variables describe.</summary>
+    public static IRemoteSegmentStore Open(string? propertiesFile, IDictionary environment)
+    {
+        Findings findings = new();
+        Dictionary<string, string> properties =
+            NodeProperties.Load(new HostOptions(HostVerb.Check, propertiesFile, [], AutoFormat: false, []), environment, findings);
+        return findings.Errors is [var refusal, ..]
+            ? throw new BrokerConfigException(refusal) : RemoteStoreSettings.Read(new ConfigResolver(properties)).Open(OpenBucket);
+    }
+
+    /// <summary>Writes, reads, lists and deletes one object. Returns the store's location if all of that works.</summary>
+    public static string? Check(BrokerConfig config, Findings findings)
+    {
+        try
+        {
+            if (Read(config, findings) is not { } settings) return null;
+            using IObjectStore store = settings.OpenObjects(OpenBucket);
+            using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(CheckTimeoutSeconds));
+            StoreProbe.RunAsync(store, settings.KeyPrefix, timeout.Token).GetAwaiter().GetResult();
+            return store.Location;
+        }
+        catch (Exception cause) when (cause is BrokerConfigException or BrokerStartException or ObjectStoreException
+            or OperationCanceledException)
+        {
+            findings.Errors.Add(
+                cause is OperationCanceledException ? $"The remote store did not respond within {CheckTimeoutSeconds} s." : cause.Message);
+            return null;
+        }
+    }
+}

@@ -1,0 +1,150 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Tools.Tiering;
+
+/// <summary>
+/// Writes the records of the complete segments in the store that __remote_log_metadata does not mention. It changes no object, and it can
+/// be repeated and run while brokers copy and delete.
+/// </summary>
+internal sealed class MetadataRebuild(ToolContext context, ClusterClient client, IRemoteSegmentStore store, bool isDryRun)
+{
+    private const string Topic = RemoteLogRecords.Topic;
+    private const int SegmentsPerBatch = 64;
+    private const int TimeoutMs = 30_000;
+    private const short LastProduceVersionWithNames = 12;
+
+    private int _unreadable;
+
+    /// <returns>False if a segment is damaged or in an unsupported format.</returns>
+    public bool Run()
+    {
+        // The store comes first: a broker writes a record before it copies, so the topic then has every segment that brokers know.
+        List<StoredSegment> stored = [.. store.ListAsync(context.Stop).ToBlockingEnumerable()];
+        List<TopicPartition> metadata = client.Partitions([Topic]);
+        if (metadata.Count == 0)
+        {
+            throw new ToolFailure($"{Topic} does not exist. A broker creates it when it leads a tiered partition; start one first.");
+        }
+
+        HashSet<Uuid> listed = ReadSegmentIds(metadata);
+        HashSet<Uuid> topics = [.. client.Metadata("listTopics").Topics.Select(static topic => topic.TopicId)];
+        List<StoredSegment> unlisted = stored.FindAll(segment => !listed.Contains(segment.Key.SegmentId));
+        List<StoredSegment> ours = unlisted.FindAll(segment => topics.Contains(segment.Key.TopicId));
+        int added = ours.Where(static segment => segment.IsComplete)
+            .GroupBy(static segment => new TopicIdPartition(segment.Key.TopicId, segment.Key.Partition))
+            .Sum(partition => Restore([.. partition], metadata[RemoteLogRecords.PartitionOf(partition.Key, metadata.Count)]));
+        context.Out.WriteLine(
+            $"{store.Location} has {stored.Count} segments: {added} {(isDryRun ? "to add" : "added")}, {stored.Count - unlisted.Count} "
+            + $"already listed, {unlisted.Count - ours.Count} of unknown topics, {ours.Count(static segment => !segment.IsComplete)} "
+            + $"incomplete, {_unreadable} unreadable.");
+        return _unreadable == 0;
+    }
+
+    private HashSet<Uuid> ReadSegmentIds(List<TopicPartition> partitions)
+    {
+        HashSet<Uuid> ids = [];
+        Dictionary<TopicPartition, long> ends = PartitionOffsets.Find(client, partitions, PartitionOffsets.Latest);
+        RecordFetcher fetcher = new(client, new FetcherSettings { MayCreateTopic = false, ResetTo = PartitionOffsets.Earliest });
+        fetcher.Seek(partitions, PartitionOffsets.Earliest);
+        while (partitions.FindAll(partition => fetcher.Positions[partition].Offset < ends[partition]) is { Count: > 0 } unread)
+        {
+            fetcher.Poll(waitMs: 500, Visit, unread);
+        }
+
+        return ids;
+
+        bool Visit(TopicPartition partition, RecordBatchView batch, RecordView record)
+        {
+            if (TryRead(record) is RemoteLogSegmentMetadataRecord segment) ids.Add(segment.RemoteLogSegmentId.Id);
+            return true;
+        }
+    }
+
+    private static IMessage? TryRead(RecordView record)
+    {
+        try
+        {
+            return RemoteLogRecords.Read(record.Value.ToArray());
+        }
+        catch (WireFormatException)
+        {
+            // Brokers skip such a record too.
+            return null;
+        }
+    }
+
+    private int Restore(StoredSegment[] segments, TopicPartition target)
+    {
+        int count = 0;
+        foreach (StoredSegment[] chunk in segments.Chunk(SegmentsPerBatch))
+        {
+            Task<RemoteLogSegmentMetadataRecord>[] reads = [.. chunk.Select(segment => store.DescribeAsync(segment, context.Stop))];
+            RemoteLogSegmentMetadataRecord[] records = [.. reads.Select(Wait).OfType<RemoteLogSegmentMetadataRecord>()];
+            if (records.Length > 0 && !isDryRun) Produce(target, Batch(records));
+            count += records.Length;
+        }
+
+        RemoteSegmentKey first = segments[0].Key;
+        context.Out.WriteLine($"{first.Topic}-{first.Partition}: {count} segments from offset {first.StartOffset}");
+        return count;
+    }
+
+    private RemoteLogSegmentMetadataRecord? Wait(Task<RemoteLogSegmentMetadataRecord> read)
+    {
+        try
+        {
+            return read.GetAwaiter().GetResult();
+        }
+        catch (ObjectStoreException failure) when (failure.Error != ObjectStoreError.Retriable)
+        {
+            context.Error.WriteLine(failure.Message);
+            _unreadable++;
+            return null;
+        }
+    }
+
+    // Both records of a segment are in one batch: alone, the first would mark an abandoned copy, whose objects brokers delete.
+    private byte[] Batch(RemoteLogSegmentMetadataRecord[] segments)
+    {
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        foreach (RemoteLogSegmentMetadataRecord segment in segments)
+        {
+            var key = RemoteSegmentKey.Of(segment);
+            RemoteLogSegmentMetadataUpdateRecord finished = new()
+            {
+                RemoteLogSegmentId = new()
+                {
+                    Id = key.SegmentId, TopicIdPartition = new() { Name = key.Topic, Id = key.TopicId, Partition = key.Partition },
+                },
+                BrokerId = segment.BrokerId,
+                EventTimestampMs = context.NowMs,
+                RemoteLogSegmentState = (sbyte)RemoteSegmentState.CopyFinished,
+            };
+            batch.Append(context.NowMs, null, RemoteLogRecords.Write(segment));
+            batch.Append(context.NowMs, null, RemoteLogRecords.Write(finished));
+        }
+
+        return batch.Build();
+    }
+
+    private void Produce(TopicPartition target, byte[] batch) => client.Retry("produce", () =>
+    {
+        ProduceRequest request = new()
+        {
+            Acks = SenderSettings.AllReplicas,
+            TimeoutMs = TimeoutMs,
+            TopicData = [new() { Name = Topic, PartitionData = [new() { Index = target.Partition, Records = batch }] }],
+        };
+        ServerConnection leader = client.Broker(client.Leaders("metadata", [Topic]).GetValueOrDefault(target, -1));
+        short version = leader.VersionOf(ApiKey.Produce, LastProduceVersionWithNames);
+        leader.Send(request, version);
+        var result = leader.Receive<ProduceRequest, ProduceResponse>(version).Responses[0].PartitionResponses[0];
+        return result.ErrorCode == ErrorCode.None ? result : throw new ServerErrorException(result.ErrorCode, result.ErrorMessage);
+    });
+}

@@ -1,0 +1,53 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Tiering;
+
+/// <summary>kafka-broker tier rebuild. Apache Kafka has no such tool.</summary>
+/// <param name="openStore">Opens the store of the node that a properties file describes; null stands for the variables alone.</param>
+public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
+{
+    private static readonly OptionTable Options = new(
+        "kafka-broker tier rebuild: adds the segments in the remote store that __remote_log_metadata does not list.",
+        Option.Server,
+        Option.Config,
+        new("config", "FILE", "A broker's properties, which name the store. KAFKA_* variables apply as for a broker."),
+        new("dry-run", null, "Only shows what would be added."));
+
+    /// <returns>The exit code: 1 if a segment could not be restored.</returns>
+    public int Run(string[] arguments, ToolContext context)
+    {
+        try
+        {
+            return Rebuild(context, arguments);
+        }
+        catch (UsageException refusal)
+        {
+            context.Error.WriteLine(refusal.Message);
+            context.Error.Write(refusal.Options.Help());
+        }
+        catch (VersionWantedException)
+        {
+            context.Out.WriteLine(Toolbox.KafkaVersion);
+            return 0;
+        }
+        catch (Exception problem) when (ToolFailure.Covers(problem))
+        {
+            context.Out.Flush();
+            context.Error.WriteLine(problem.Message);
+        }
+
+        return 1;
+    }
+
+    private int Rebuild(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments is ["rebuild", .. var rest] ? rest : arguments);
+        if (arguments is not ["rebuild", ..]) throw given.Refuse("Expected the command rebuild.");
+        using ClusterClient client = ClientProperties.Connect(context, given);
+        using IRemoteSegmentStore store = openStore(given.Value("config"));
+        MetadataRebuild rebuild = new(context, client, store, isDryRun: given.Has("dry-run"));
+        return rebuild.Run() ? 0 : 1;
+    }
+}

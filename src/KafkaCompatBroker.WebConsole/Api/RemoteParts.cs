@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>Adds the remote size and the records that are not copied to the description of a tiered topic.</summary>
+internal static class RemoteParts
+{
+    private const string Enable = "remote.storage.enable";
+    private const long LatestTiered = -5;
+
+    /// <param name="description">The topic, with its partitions in order under "logs".</param>
+    public static async Task AddAsync(
+        ConsoleCall call, MetadataResponse.MetadataResponseTopic topic, ClusterSnapshot snapshot, JsonObject description)
+    {
+        if (!await IsTieredAsync(call, topic).ConfigureAwait(false)) return;
+        List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
+        Task<long?[]> finding = Task.WhenAll(partitions.Select(
+            partition => call.Node.FindRemoteBytesAsync(new TopicIdPartition(partition.TopicId, partition.Index))));
+        Dictionary<TopicPartition, long> copied = await LogRanges.SendAsync(call.Link, partitions, LatestTiered).ConfigureAwait(false);
+        long?[] sizes = await finding.ConfigureAwait(false);
+        long?[] uncopied =
+        [
+            .. partitions.Select(partition =>
+                snapshot.Ranges.GetValueOrDefault(partition.Key) is { } range && copied.TryGetValue(partition.Key, out long last)
+                    ? range.End - range.Clamp(last + 1) : (long?)null),
+        ];
+        foreach ((int index, JsonNode? log) in description["logs"]!.AsArray().Index())
+        {
+            // A user who may not see the local size does not see the remote one.
+            if (log!["bytes"] is null) sizes[index] = null;
+            (log["remoteBytes"], log["uncopied"]) = (sizes[index], uncopied[index]);
+        }
+
+        description["isTiered"] = true;
+        description["remoteBytes"] = sizes.Contains(null) ? null : sizes.Sum();
+        description["uncopied"] = uncopied.Contains(null) ? null : uncopied.Sum();
+    }
+
+    private static async Task<bool> IsTieredAsync(ConsoleCall call, MetadataResponse.MetadataResponseTopic topic)
+    {
+        if (!call.Node.Config.Values.Boolean("remote.log.storage.system.enable")
+            || !new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
+        {
+            return false;
+        }
+
+        Dictionary<string, JsonObject> configs =
+            await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, [topic.Name!], [Enable]).ConfigureAwait(false);
+        return configs.GetValueOrDefault(topic.Name!)?[Enable]?.ToString() == "true";
+    }
+}

@@ -1,0 +1,153 @@
+using System.Collections;
+using System.Net.Http.Headers;
+using System.Text;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.Tools;
+using KafkaCompatBroker.Tools.Tiering;
+
+namespace KafkaCompatBroker.Tiering.Tests;
+
+/// <summary>What an operator sees and does. Offsets 0 to 11 are in three remote segments and offset 12 is local.</summary>
+public sealed class OperationsTests : IAsyncLifetime, IDisposable
+{
+    private const string Series = "kafka_server_brokertopicmetrics_";
+
+    private readonly TestStore _store = new();
+    private readonly string _http = $"127.0.0.1:{Ports.Next()}";
+    private TestBroker _broker = null!;
+    private TestPartition _partition = null!;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _broker.DisposeAsync();
+
+    public void Dispose() => _store.Dispose();
+
+    [Fact]
+    public async Task Metrics_have_Kafkas_names_and_show_a_store_that_fails()
+    {
+        await StartAsync();
+        await _partition.AssertRecordsAsync(0, 13);
+        long bytes = _store.Objects("*.log").Sum(path => new FileInfo(path).Length);
+
+        await UntilMetricsAsync(
+            $"{Series}remotelogsizebytes{{topic=\"tiered\"}} {bytes}", $"{Series}remotelogmetadatacount 3", $"{Series}remotecopylagbytes 0",
+            $"{Series}remotecopybytes_total {bytes}", "kafka_tier_failing_partitions 0");
+
+        // A file in the place of the directory for unfinished objects makes every copy fail.
+        Directory.Delete(Path.Combine(_store.Path, ".unfinished"));
+        File.WriteAllText(Path.Combine(_store.Path, ".unfinished"), "");
+        await _partition.ProduceAsync(13, 21);
+        await UntilMetricsAsync($"{Series}remotecopylagsegments{{topic=\"tiered\"}} 2", "kafka_tier_failing_partitions 1");
+    }
+
+    [Theory]
+    [InlineData("report")]
+    [InlineData("delete")]
+    public async Task Old_objects_of_an_unknown_topic_are_reported_and_deleted_only_on_request(string policy)
+    {
+        await StartAsync(("tier.garbage", policy), ("tier.garbage.interval.ms", "100"));
+        string[] own = _store.Objects("*.log");
+        string recent = Plant("recent", DateTime.UtcNow.AddDays(1));
+        string old = Plant("old", DateTime.UtcNow.AddDays(-1));
+
+        if (policy == "delete") await UntilAsync(() => !File.Exists(old));
+        else await UntilMetricsAsync("kafka_tier_unowned_bytes 5");
+        string later = Plant("later", DateTime.UtcNow.AddDays(-1));
+        if (policy == "delete") await UntilAsync(() => !File.Exists(later));
+        else await UntilMetricsAsync("kafka_tier_unowned_bytes 10");
+
+        Assert.All([recent, .. own], path => Assert.True(File.Exists(path), path));
+    }
+
+    [Fact]
+    public async Task Rebuild_makes_remote_records_readable_after_their_metadata_was_deleted()
+    {
+        await StartAsync();
+        Plant("foreign", DateTime.UtcNow);
+        Assert.Contains("0 added, 3 already listed, 1 of unknown topics", Rebuild());
+
+        await _partition.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
+            new() { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
+        await _broker.RestartAsync();
+        await UntilAsync(() => Rebuild("--dry-run").Contains("3 to add", StringComparison.Ordinal));
+        Assert.Contains("3 added, 0 already listed", Rebuild());
+
+        await _partition.AssertRecordsAsync(0, 13);
+        Assert.Equal(0, (await _partition.ListAsync(OffsetListing.Earliest)).Offset);
+        Assert.Contains("0 added, 3 already listed", Rebuild());
+    }
+
+    [Fact]
+    public async Task The_console_shows_the_remote_size_and_the_records_that_are_not_copied()
+    {
+        await StartAsync();
+        long bytes = _store.Objects("*.log").Sum(path => new FileInfo(path).Length);
+        using HttpClient client = new() { DefaultRequestHeaders = { { "X-Kafka-Console", "1" } } };
+
+        await UntilPassesAsync(async () =>
+        {
+            using StringContent body = new("""{"topic":"tiered"}""", new MediaTypeHeaderValue("application/json"));
+            using HttpResponseMessage response = await client.PostAsync($"http://{_http}/console/api/topic", body);
+            Assert.Contains($"\"isTiered\":true,\"remoteBytes\":{bytes},\"uncopied\":1}}", await response.Content.ReadAsStringAsync());
+        });
+    }
+
+    [Fact]
+    public async Task Switching_a_topic_off_is_refused_unless_its_remote_records_may_be_deleted()
+    {
+        await StartAsync();
+
+        Exception refusal = await Assert.ThrowsAnyAsync<Exception>(() => _partition.AlterAsync(("remote.storage.enable", "false")));
+
+        Assert.Contains("It is invalid to disable remote storage", refusal.Message);
+    }
+
+    private async Task StartAsync(params (string Name, string Value)[] overrides)
+    {
+        Dictionary<string, string> properties = new(_store.Properties) { ["http.listener"] = _http };
+        foreach ((string name, string value) in overrides) properties[name] = value;
+        _broker = await TestBroker.StartAsync(properties);
+        _partition = new TestPartition(_broker);
+        await _partition.CreateAsync();
+        await _partition.ProduceAsync(0, 13);
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
+    }
+
+    private async Task UntilMetricsAsync(params string[] lines)
+    {
+        using HttpClient client = new();
+        await UntilAsync(
+            async () => lines.Except((await client.GetStringAsync($"http://{_http}/metrics")).Split('\n')).ToArray(),
+            missing => missing.Length == 0, missing => string.Join(", ", missing));
+    }
+
+    // The file gets its time before it appears in the store.
+    private string Plant(string topic, DateTime modified)
+    {
+        string id = topic.PadRight(22, 'A');
+        string directory = Directory.CreateDirectory(Path.Combine(_store.Path, topic)).FullName;
+        string file = Path.Combine(directory, $"{0:D20}-{id}.log");
+        File.WriteAllText(file, "12345");
+        File.SetLastWriteTimeUtc(file, modified);
+        string target = Path.Combine(_store.Path, "kafka-tiered-storage", $"{topic}-0-{id}");
+        Directory.Move(directory, target);
+        return Path.Combine(target, Path.GetFileName(file));
+    }
+
+    private string Rebuild(params string[] options)
+    {
+        using MemoryStream output = new();
+        using (ToolContext context = new(Stream.Null, output, output, new Hashtable()))
+        {
+            new TierCommand(_ => new LocalTieredLayout(new DirectoryStore(_store.Path, createsRoot: false)))
+                .Run(["rebuild", "--bootstrap-server", $"127.0.0.1:{_broker.Port}", .. options], context);
+        }
+
+        return Encoding.UTF8.GetString(output.ToArray());
+    }
+}
