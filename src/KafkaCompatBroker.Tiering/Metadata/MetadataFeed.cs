@@ -40,7 +40,10 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
             foreach ((TopicIdPartition id, RemoteSegments segments) in _catalog.Partitions.Where(entry => !isKnown(entry.Key.TopicId))
                 .ToArray())
             {
-                if (segments.All.Count == 0) _catalog.Forget(id);
+                if (segments.All.Count == 0)
+                {
+                    _catalog.Forget(id);
+                }
                 else if (segments.All.Any(static segment => segment.State == RemoteSegmentState.DeleteStarted))
                 {
                     found.Add((id, segments.Topic));
