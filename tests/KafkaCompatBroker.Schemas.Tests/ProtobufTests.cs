@@ -124,6 +124,11 @@ public sealed class ProtobufTests
         Assert.Equal(schema.NormalizedText, SchemaParser.Parse(SchemaTypes.Protobuf, schema.CanonicalText).NormalizedText);
     }
 
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r")]
+    public void A_comment_ends_with_its_line(string lineEnd) => Assert.Equal("M", Parse($"{Head}// Text{lineEnd}message M {{}}").Name);
+
     [Fact]
     public void A_group_is_written_between_its_tags()
     {

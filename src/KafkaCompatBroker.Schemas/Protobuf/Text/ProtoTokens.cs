@@ -144,10 +144,14 @@ internal sealed class ProtoTokens
             while (char.IsWhiteSpace(At(_end)) || At(_end) == '\uFEFF') _end++;
             _start = _end;
             if (At(_end) != '/' || At(_end + 1) is not ('/' or '*')) return;
-            string close = At(_end + 1) == '/' ? "\n" : "*/";
-            int found = _text.IndexOf(close, _end + 2, StringComparison.Ordinal);
-            if (found < 0 && close != "\n") throw Reject("The comment has no end");
-            _end = found < 0 ? _text.Length : found + close.Length;
+            if (At(_end + 1) == '/')
+            {
+                while (_end < _text.Length && At(_end) is not ('\n' or '\r')) _end++;
+                continue;
+            }
+
+            int close = _text.IndexOf("*/", _end + 2, StringComparison.Ordinal);
+            _end = close >= 0 ? close + 2 : throw Reject("The comment has no end");
         }
     }
 }
