@@ -19,9 +19,9 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     private const int TimeoutMs = 30_000;
     private const short LastProduceVersionWithNames = 12;
 
-    private int _unreadable;
+    private int _unusable;
 
-    /// <returns>False if a segment is damaged or in an unsupported format.</returns>
+    /// <returns>False if a segment is damaged, in an unsupported format, or of a former log.</returns>
     public bool Run()
     {
         // The store comes first: a broker writes a record before it copies, so the topic then has every segment that brokers know.
@@ -42,8 +42,8 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         context.Out.WriteLine(
             $"{store.Location} has {stored.Count} segments: {added} {(isDryRun ? "to add" : "added")}, {stored.Count - unlisted.Count} "
             + $"already listed, {unlisted.Count - ours.Count} of unknown topics, {ours.Count(static segment => !segment.IsComplete)} "
-            + $"incomplete, {_unreadable} unreadable.");
-        return _unreadable == 0;
+            + $"incomplete, {_unusable} unusable.");
+        return _unusable == 0;
     }
 
     private HashSet<Uuid> ReadSegmentIds(List<TopicPartition> partitions)
@@ -81,19 +81,37 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
 
     private int Restore(StoredSegment[] segments, TopicPartition target)
     {
+        RemoteSegmentKey first = segments[0].Key;
+        TopicPartition partition = new(first.Topic, first.Partition);
+        (int firstEpoch, long endOffset) =
+            (List(partition, OffsetListing.Earliest).LeaderEpoch, List(partition, OffsetListing.Latest).Offset);
         int count = 0;
         foreach (StoredSegment[] chunk in segments.Chunk(SegmentsPerBatch))
         {
             Task<RemoteLogSegmentMetadataRecord>[] reads = [.. chunk.Select(segment => store.DescribeAsync(segment, context.Stop))];
-            RemoteLogSegmentMetadataRecord[] records = [.. reads.Select(Wait).OfType<RemoteLogSegmentMetadataRecord>()];
+            RemoteLogSegmentMetadataRecord[] records = [.. reads.Select(Wait).OfType<RemoteLogSegmentMetadataRecord>().Where(Fits)];
             if (records.Length > 0 && !isDryRun) Produce(target, Batch(records));
             count += records.Length;
         }
 
-        RemoteSegmentKey first = segments[0].Key;
         context.Out.WriteLine($"{first.Topic}-{first.Partition}: {count} segments from offset {first.StartOffset}");
         return count;
+
+        // If the log was lost too and began anew, its leader would delete the segments of the former log as soon as they are listed.
+        bool Fits(RemoteLogSegmentMetadataRecord segment)
+        {
+            if (segment.EndOffset < endOffset && segment.SegmentLeaderEpochs.Any(epoch => epoch.LeaderEpoch >= firstEpoch)) return true;
+            context.Error.WriteLine($"The {RemoteSegmentKey.Of(segment)} is not part of the present log, and is left as it is.");
+            _unusable++;
+            return false;
+        }
     }
+
+    private ListOffsetsResponse.ListOffsetsPartitionResponse List(TopicPartition partition, long timestamp) =>
+        client.CallBroker<ListOffsetsRequest, ListOffsetsResponse>(
+            "listOffsets", client.Leaders("metadata", [partition.Topic]).GetValueOrDefault(partition, -1),
+            new OffsetListing().Request([partition], timestamp), static response => (response.Topics[0].Partitions[0].ErrorCode, null))
+        .Topics[0].Partitions[0];
 
     private RemoteLogSegmentMetadataRecord? Wait(Task<RemoteLogSegmentMetadataRecord> read)
     {
@@ -104,7 +122,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         catch (ObjectStoreException failure) when (failure.Error != ObjectStoreError.Retriable)
         {
             context.Error.WriteLine(failure.Message);
-            _unreadable++;
+            _unusable++;
             return null;
         }
     }
