@@ -69,6 +69,9 @@ internal sealed class BrokerMachine : Actor
         if (Running is not { } broker) return;
         Tell($"ends");
         _owedEpoch = broker.Epoch >= 0 ? broker.Epoch : broker.PreviousEpoch;
+
+        // After a failed call, the broker rightly does not claim that nothing was lost.
+        if (Disk.Failures.HasDeviceFailed) _owedEpoch = null;
         broker.End();
         if (Random.Chance(500)) History.Quorum.Guess(Random)?.NoticeDeath(Id, broker.Epoch);
         After(downMs, Start);
