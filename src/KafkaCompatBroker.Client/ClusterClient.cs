@@ -69,7 +69,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         Retry(call, () => SendChecked(Broker(broker), request, error, highest));
 
     /// <summary>Sends a request to every broker. If one is lost, all are retried, because others take over its work.</summary>
-    public List<(int Broker, TResponse Answer)> CallAll<TRequest, TResponse>(
+    public List<(int Broker, TResponse Response)> CallAll<TRequest, TResponse>(
         string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>

@@ -36,7 +36,7 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
     }
 
     /// <summary>Runs one round. Its records are valid until the next. Partitions without a reachable leader are skipped.</summary>
-    public List<(ServerConnection Leader, TResponse Answer)> Send<TRequest, TResponse>(
+    public List<(ServerConnection Leader, TResponse Response)> Send<TRequest, TResponse>(
         IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
         Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> createRequest)
         where TRequest : IRequest<TRequest>

@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Metrics;
 /// </summary>
 internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
 {
-    private const int ElectionsToldMax = 20;
+    private const int ElectionsLoggedMax = 20;
 
     public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
@@ -39,7 +39,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             }
         }
 
-        if (elections > ElectionsToldMax) MetricsLog.MoreLeadersElected(logger, elections - ElectionsToldMax);
+        if (elections > ElectionsLoggedMax) MetricsLog.MoreLeadersElected(logger, elections - ElectionsLoggedMax);
         foreach (ConfigResource resource in changes.ChangedConfigs)
         {
             // The configuration of a topic is deleted with it.
@@ -79,7 +79,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
             {
                 MetricsLog.PartitionWithoutLeader(logger, name, old.Leader, now.LeaderEpoch, inSync);
             }
-            else if (elections++ < ElectionsToldMax)
+            else if (elections++ < ElectionsLoggedMax)
             {
                 MetricsLog.LeaderElected(logger, name, old.Leader, now.Leader, now.LeaderEpoch, inSync);
             }

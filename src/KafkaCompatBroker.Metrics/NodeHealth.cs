@@ -28,8 +28,8 @@ internal sealed class NodeHealth(Func<NodeState> state, Func<ThreadLoad[]> threa
         NodeState.Running when quorum.Leadership.LeaderId < 0 => "no active controller is known",
         NodeState.Running => null,
         NodeState.Recovery when Recovery is var (done, all) => $"recovering: {done} of {all} logs are open",
-        NodeState.Recovery => "the logs are being opened, or the cluster has not let the broker in yet",
-        NodeState.Starting => "starting: the quorum of controllers has not answered yet",
+        NodeState.Recovery => "the logs are being opened, or the cluster has not unfenced the broker yet",
+        NodeState.Starting => "starting: the quorum of controllers has not responded yet",
         _ => "shutting down",
     };
 }

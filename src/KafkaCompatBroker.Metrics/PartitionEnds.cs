@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Metrics;
 /// </summary>
 internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
 
     public async Task<Dictionary<TopicPartition, PartitionEnd?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
@@ -49,7 +49,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         ListOffsetsRequest request = new OffsetListing().Request(partitions, OffsetListing.Latest);
         try
         {
-            return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, Patience).ConfigureAwait(false);
+            return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, RequestTimeout).ConfigureAwait(false);
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

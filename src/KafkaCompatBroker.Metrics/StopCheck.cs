@@ -73,7 +73,7 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
             }
             catch (TimeoutException)
             {
-                return "no active controller answers";
+                return "no active controller responds";
             }
         }
 

@@ -16,7 +16,7 @@ internal sealed class TrafficMetrics(PartitionHost host) : IMetricsSource
         new(Topics.Meter("BytesInPerSec", "Bytes appended, compressed as they are in the log."), static topic => topic.Traffic.BytesIn),
         new(Topics.Meter("BytesOutPerSec", "Bytes of records that consumers got."), static topic => topic.Traffic.BytesOut),
         new(Topics.Meter("TotalProduceRequestsPerSec", "Partitions that were to be appended to."), static topic => topic.Traffic.Produces),
-        new(Topics.Meter("TotalFetchRequestsPerSec", "Partitions that consumers and followers asked for."),
+        new(Topics.Meter("TotalFetchRequestsPerSec", "Partitions that consumers and followers requested."),
             static topic => topic.Traffic.Fetches),
         new(Topics.Meter("FailedProduceRequestsPerSec", "Appends that failed for a reason of the broker."),
             static topic => topic.Traffic.FailedProduces),

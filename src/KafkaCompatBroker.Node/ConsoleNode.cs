@@ -3,7 +3,7 @@ using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;

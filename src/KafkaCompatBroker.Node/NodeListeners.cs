@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;

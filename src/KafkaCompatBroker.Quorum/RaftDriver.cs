@@ -34,7 +34,7 @@ internal sealed class RaftDriver
     private readonly Thread _thread;
     private readonly QuorumClock _clock;
     // Requests from other nodes that have no response yet.
-    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Answer, int BytesMax)> _pendingRequests = [];
+    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Response, int BytesMax)> _pendingRequests = [];
     // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
     private readonly HashSet<int> _notifiedVoters = [];
     private long _lastCorrelationId;
@@ -356,7 +356,7 @@ internal sealed class RaftDriver
             case RaftResponse response:
                 if (_pendingRequests.Remove(response.CorrelationId, out var incoming))
                 {
-                    incoming.Answer.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
+                    incoming.Response.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
                 }
 
                 break;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;

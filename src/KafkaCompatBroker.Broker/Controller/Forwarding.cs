@@ -32,13 +32,13 @@ public static class Forwarding
         where TResponse : IMessage<TResponse>
     {
         IMessage? localResponse = null;
-        EnvelopeResponse answer = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
+        EnvelopeResponse envelopeResponse = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             () => ForwardedRequest.Seal(client, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
             client.Session.Closed).ConfigureAwait(false);
         if (localResponse is not null) return localResponse;
-        if (answer.ErrorCode != ErrorCode.None || answer.ResponseData is not { } response)
+        if (envelopeResponse.ErrorCode != ErrorCode.None || envelopeResponse.ResponseData is not { } response)
         {
-            throw new CloseConnectionException($"the controller responded with {answer.ErrorCode}");
+            throw new CloseConnectionException($"the controller responded with {envelopeResponse.ErrorCode}");
         }
 
         return ForwardedRequest.Decode<TResponse>(response, client);

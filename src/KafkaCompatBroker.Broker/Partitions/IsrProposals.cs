@@ -157,23 +157,23 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         ErrorCode again = ErrorCode.None;
         foreach (AlterPartitionResponse.TopicData topic in response.Topics)
         {
-            foreach (AlterPartitionResponse.PartitionData answer in topic.Partitions)
+            foreach (AlterPartitionResponse.PartitionData result in topic.Partitions)
             {
-                TopicIdPartition id = new(topic.TopicId, answer.PartitionIndex);
+                TopicIdPartition id = new(topic.TopicId, result.PartitionIndex);
                 if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed)) continue;
-                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, answer, time.GetUtcNow().ToUnixTimeMilliseconds()))
+                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, result, time.GetUtcNow().ToUnixTimeMilliseconds()))
                 {
-                    again = answer.ErrorCode;
+                    again = result.ErrorCode;
                     continue;
                 }
 
-                if (answer.ErrorCode == ErrorCode.None)
+                if (result.ErrorCode == ErrorCode.None)
                 {
-                    RecordIsrChange(proposed.Partition, proposed.Proposal.Before, answer);
+                    RecordIsrChange(proposed.Partition, proposed.Proposal.Before, result);
                 }
                 else
                 {
-                    BrokerLog.ProposalRefused(logger, proposed.Partition.Name, answer.ErrorCode);
+                    BrokerLog.ProposalRefused(logger, proposed.Partition.Name, result.ErrorCode);
                 }
 
                 batch.Remove(id);

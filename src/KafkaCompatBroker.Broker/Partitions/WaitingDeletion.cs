@@ -31,7 +31,7 @@ internal sealed class WaitingDeletion(TimerQueue timers) : WaitingRequest(timers
 
 /// <summary>One partition of a <see cref="WaitingDeletion"/>.</summary>
 internal sealed class WaitingDeletionPart(
-    WaitingDeletion owner, Partition partition, long requiredOffset, DeleteRecordsResponse.DeleteRecordsPartitionResult answer)
+    WaitingDeletion owner, Partition partition, long requiredOffset, DeleteRecordsResponse.DeleteRecordsPartitionResult result)
 {
     public Partition Partition => partition;
 
@@ -39,13 +39,13 @@ internal sealed class WaitingDeletionPart(
     public long RequiredOffset => requiredOffset;
 
     /// <summary>The low watermark when the records were deleted here.</summary>
-    public long LowWatermark { get; } = answer.LowWatermark;
+    public long LowWatermark { get; } = result.LowWatermark;
 
     /// <summary>Called without the partition's lock, once.</summary>
     public void Complete(ErrorCode error, long lowWatermark)
     {
-        answer.ErrorCode = error;
-        answer.LowWatermark = lowWatermark;
+        result.ErrorCode = error;
+        result.LowWatermark = lowWatermark;
         owner.CompletePending();
     }
 }

@@ -48,21 +48,21 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 
 /// <summary>One partition of a <see cref="WaitingProduce"/>.</summary>
 internal sealed class WaitingProducePart(
-    WaitingProduce owner, Partition partition, ProduceResponse.PartitionProduceResponse answer) : ProduceWait
+    WaitingProduce owner, Partition partition, ProduceResponse.PartitionProduceResponse response) : ProduceWait
 {
     public Partition Partition => partition;
 
-    public ProduceResponse.PartitionProduceResponse Response => answer;
+    public ProduceResponse.PartitionProduceResponse Response => response;
 
     public override void Committed()
     {
-        answer.ErrorCode = Result;
+        response.ErrorCode = Result;
         owner.CompletePending();
     }
 
     public void Expired()
     {
-        answer.ErrorCode = ErrorCode.RequestTimedOut;
+        response.ErrorCode = ErrorCode.RequestTimedOut;
         owner.CompletePending();
     }
 }

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -55,8 +55,8 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>The address of the console user to whom a node has handed this connection over; null for all other connections.</summary>
     internal IPEndPoint? ConsoleUserAddress { get; private set; }
 
-    internal void HandOver(Principal visitor, IPEndPoint address) =>
-        (Principal, ConsoleUserAddress, _address) = (visitor, address, ClientAddress.Of(address.Address));
+    internal void HandOver(Principal user, IPEndPoint address) =>
+        (Principal, ConsoleUserAddress, _address) = (user, address, ClientAddress.Of(address.Address));
 
     public void SetSoftware(string name, string version) => (SoftwareName, SoftwareVersion, HasSoftware) = (name, version, true);
 

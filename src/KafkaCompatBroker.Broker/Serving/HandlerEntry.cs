@@ -33,8 +33,8 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
     public abstract ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body);
 
     /// <summary>Completes a request whose handler did not finish synchronously. Like the dispatcher, it catches every exception.</summary>
-    protected static async void RespondLater<TAnswer>(RequestExchange exchange, ValueTask<TAnswer> response)
-        where TAnswer : class?, IMessage?
+    protected static async void RespondLater<TResult>(RequestExchange exchange, ValueTask<TResult> response)
+        where TResult : class?, IMessage?
     {
         exchange.Context.Quota?.Pause();
         exchange.Timing?.MarkWaiting();
@@ -91,9 +91,9 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
         return response;
     }
 
-    private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> answer, Action<TResponse> complete)
+    private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> pending, Action<TResponse> complete)
     {
-        TResponse response = await answer.ConfigureAwait(false);
+        TResponse response = await pending.ConfigureAwait(false);
         complete(response);
         return response;
     }

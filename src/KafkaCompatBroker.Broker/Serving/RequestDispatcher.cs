@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Broker.Serving.LogIn;
+using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;

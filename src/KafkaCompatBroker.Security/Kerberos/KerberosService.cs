@@ -39,7 +39,7 @@ internal sealed class KerberosService
         {
             try
             {
-                return _hasOffered ? Finish(message) : SaslStep.Continue(Answer(message));
+                return _hasOffered ? Finish(message) : SaslStep.Continue(Respond(message));
             }
             catch (IOException cause)
             {
@@ -48,7 +48,7 @@ internal sealed class KerberosService
             }
         }
 
-        private byte[] Answer(ReadOnlySpan<byte> message)
+        private byte[] Respond(ReadOnlySpan<byte> message)
         {
             if (!_context.IsEstablished)
             {

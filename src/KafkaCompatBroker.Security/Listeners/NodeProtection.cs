@@ -190,7 +190,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         string host = listener.Advertise(listener.Port).Host;
         if (!certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: true))
         {
-            yield return $"{listener.Name}: clients are told {host}, which is no name in the certificate of {certificate.Subject}.";
+            yield return $"{listener.Name}: the advertised host is {host}, which is no name in the certificate of {certificate.Subject}.";
         }
     }
 

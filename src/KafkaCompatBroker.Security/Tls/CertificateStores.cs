@@ -77,7 +77,7 @@ internal static class CertificateStores
     private static X509Certificate2Collection Load(IEnumerable<byte[]> certificates) =>
         [.. certificates.Select(static der => X509CertificateLoader.LoadCertificate(der))];
 
-    // Old versions of keytool make DSA keys unless told otherwise, so a store may hold one beside the key that is meant.
+    // Old versions of keytool make DSA keys by default, so a store may hold one beside the key that is meant.
     private static List<OwnCertificate> Pair(IReadOnlyList<StoredKey> keys)
     {
         if (keys.Count == 0) throw new FormatException("the store has no private key");

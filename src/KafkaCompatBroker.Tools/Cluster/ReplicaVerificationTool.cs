@@ -21,7 +21,7 @@ internal static class ReplicaVerificationTool
         Option.Config,
         new("topics-include", "REGEX", "The topics; all unless given."),
         new("time", "TIME", "Where to begin: -1, the default, is the end, -2 the start; otherwise ms since 1970."),
-        new("fetch-size", "BYTES", "How much of a partition is asked for at once."),
+        new("fetch-size", "BYTES", "How much of a partition is fetched at once."),
         new("max-wait-ms", "MS", "The longest pause when there is nothing new."),
         new("report-interval-ms", "MS", "How often the lag is reported; 30000 unless given."));
 

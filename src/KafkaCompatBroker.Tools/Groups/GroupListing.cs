@@ -14,7 +14,7 @@ internal static class GroupListing
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
         RequireBroker(client);
         return client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static response => (response.ErrorCode, null))
-            .SelectMany(static reply => reply.Answer.Groups).DistinctBy(static group => group.GroupId)
+            .SelectMany(static reply => reply.Response.Groups).DistinctBy(static group => group.GroupId)
             .InHashOrder(static group => group.GroupId);
     }
 

@@ -20,7 +20,7 @@ internal sealed class ConsumerMeasurement
         new("num-records", "NUMBER", "REQUIRED: how many records to read."),
         new("messages", "NUMBER", "The former name of --num-records."),
         new("timeout", "[MS]", "Ends when no record comes for so long; 10000 unless given."),
-        new("fetch-size", "BYTES", "How much is asked for at once."),
+        new("fetch-size", "BYTES", "How much is fetched at once."),
         new("socket-buffer-size", "BYTES", "Accepted; the system chooses."),
         new("show-detailed-stats", null, "A line for each interval."),
         new("reporting-interval", "MS", "The interval; 5000 unless given."),

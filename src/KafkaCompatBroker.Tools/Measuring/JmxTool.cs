@@ -25,7 +25,7 @@ internal static class JmxTool
         new("reporting-interval", "MS", "Time between two reports; 2000 unless given, -1 for one report."),
         new("report-format", "FORMAT", "original, properties, csv or tsv."),
         new("date-format", "FORMAT", "How the time is written; milliseconds since 1970 unless given."),
-        new("wait", null, "Waits up to 10 s until the node answers and has all the MBeans."));
+        new("wait", null, "Waits up to 10 s until the node responds and has all the MBeans."));
 
     public static int Run(ToolContext context, string[] arguments)
     {

@@ -57,7 +57,7 @@ internal static class TransactionsTool
         ClusterClient client, ListTransactionsRequest request) =>
         client.CallAll<ListTransactionsRequest, ListTransactionsResponse>(
                 "listTransactions", request, response => (response.ErrorCode, null))
-            .SelectMany(static listed => listed.Answer.TransactionStates.Select(transaction => (listed.Broker, transaction)));
+            .SelectMany(static listed => listed.Response.TransactionStates.Select(transaction => (listed.Broker, transaction)));
 
     /// <summary>The producers that write to partitions, by the broker that leads them unless one is named.</summary>
     public static Dictionary<TopicPartition, Producer[]> Producers(ClusterClient client, IReadOnlyCollection<TopicPartition> partitions,

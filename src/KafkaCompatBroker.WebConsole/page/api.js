@@ -1,22 +1,22 @@
 // Calls of the broker, and who makes them.
 import { t } from './texts.js';
 
-/** The answer of the call "session"; it has no user before a log-in. */
+/** The result of the call "session"; it has no user before a log-in. */
 export let session = {};
 
 export async function call(name, parameters = {}, signal = undefined) {
     const headers = { 'Content-Type': 'application/json', 'X-Kafka-Console': '1' };
-    let response, answer;
+    let response, result;
     try {
         response = await fetch(`api/${name}`, { method: 'POST', headers, body: JSON.stringify(parameters), signal });
-        answer = response.headers.get('Content-Type') === 'application/json' ? await response.json()
+        result = response.headers.get('Content-Type') === 'application/json' ? await response.json()
             : { error: `${response.status} ${response.statusText}` };
     } catch (cause) {
-        throw new Error(t('The broker does not answer.'), { cause });
+        throw new Error(t('The broker does not respond.'), { cause });
     }
-    if (response.ok) return answer;
+    if (response.ok) return result;
     if (response.status === 401 && session.user) forgetSession();
-    throw Object.assign(new Error(answer.error), { status: response.status });
+    throw Object.assign(new Error(result.error), { status: response.status });
 }
 
 export async function loadSession() {

@@ -29,7 +29,7 @@ async function make(view, [first = '', ...parts]) {
     if (view === current) showFrame(section);
     if (!module) throw Object.assign(new Error(t('There is no such page.')), { status: 404 });
     const page = await import(`./${module}.js`).catch(cause => {
-        throw new Error(t('The broker does not answer.'), { cause });
+        throw new Error(t('The broker does not respond.'), { cause });
     });
     return page.default(view, ...parts.map(decodeURIComponent));
 }
@@ -64,7 +64,7 @@ addEventListener('keydown', event => {
 });
 addEventListener('hashchange', show);
 addEventListener('sessionchange', event => {
-    // What one user was told is not for the next.
+    // The next user must not see the messages of this one.
     toast();
     show(event);
 });

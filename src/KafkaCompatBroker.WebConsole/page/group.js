@@ -15,10 +15,10 @@ export default async function groupPage(view, name) {
     const offsets = await list(view, {
         title: t('Partitions'),
         async load(choices) {
-            const answer = await view.ask('group', { ...choices, group: name });
-            patch(head, summary(view, answer));
-            patch(members, memberTable(view, answer));
-            return answer;
+            const response = await view.ask('group', { ...choices, group: name });
+            patch(head, summary(view, response));
+            patch(members, memberTable(view, response));
+            return response;
         },
         columns: [
             sortable(column(t('Topic'), row => link(row.topic, 't', row.topic), 'short'), 'name'),
@@ -33,12 +33,12 @@ export default async function groupPage(view, name) {
     return [head, offsets, card(t('Members'), members)];
 }
 
-function summary(view, answer) {
-    const { group } = answer;
+function summary(view, response) {
+    const { group } = response;
     return [
         heading(group.name, link(t('Groups'), 'groups'),
-            mayChange('Delete', answer) && button(t('Delete group'), () => deleteGroup(group.name), 'bad'),
-            mayChange('Read', answer) && group.topics.length > 0 && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
+            mayChange('Delete', response) && button(t('Delete group'), () => deleteGroup(group.name), 'bad'),
+            mayChange('Read', response) && group.topics.length > 0 && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
         figures([
             [t('State'), stateBadge(group.state)],
             [t('Members'), number(group.members)],
@@ -53,18 +53,18 @@ function summary(view, answer) {
     ];
 }
 
-function memberTable(view, answer) {
-    if (answer.members.length === 0) return empty(t('No consumer is running'));
+function memberTable(view, response) {
+    if (response.members.length === 0) return empty(t('No consumer is running'));
     const remove = member => removeButton(
         t('Remove {0}?', member.id), t('Its partitions go to the other members. A consumer that is still running joins again.'),
-        () => view.change('members/remove', { group: answer.group.name, member: member.id, instanceId: member.instanceId }));
+        () => view.change('members/remove', { group: response.group.name, member: member.id, instanceId: member.instanceId }));
     return table([
         column(t('Client ID'), member => [member.clientId, h('small', member.instanceId ?? member.id)], 'wrap'),
         column(t('Host'), 'host'),
         column(t('Partitions'), member => member.assigned.map(part => h('p', `${part.topic}: ${part.partitions.join(', ')}`)), 'wrap'),
         // Kafka has no request that removes members of the other types.
-        mayChange('Read', answer) && ['classic', 'consumer'].includes(answer.group.type) && actions(remove),
-    ], answer.members);
+        mayChange('Read', response) && ['classic', 'consumer'].includes(response.group.type) && actions(remove),
+    ], response.members);
 }
 
 const deleteGroup = name => confirmByName(t('Delete group'), t('Its offsets are deleted. This cannot be undone.'), name, async () => {

@@ -46,8 +46,8 @@ export function resetOffsets(view, group) {
             }
             const editsBefore = edits;
             const at = values.to === 'time' ? timeOfInput(values.at) : values.at;
-            const answer = await view.ask('offsets/plan', { ...values, at, group: group.name });
-            if (edits === editsBefore) show(answer.offsets);
+            const response = await view.ask('offsets/plan', { ...values, at, group: group.name });
+            if (edits === editsBefore) show(response.offsets);
             return false;
         },
     });

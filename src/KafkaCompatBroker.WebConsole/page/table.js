@@ -25,7 +25,7 @@ export function table(givenColumns, rows, { head = plainHead, open } = {}) {
 }
 
 /**
- * A list that the broker filters, sorts and pages; all three stand in the address. load gets them and gives the broker's answer,
+ * A list that the broker filters, sorts and pages; all three stand in the address. load gets them and gives the broker's response,
  * none makes what is shown instead of an empty list.
  */
 export async function list(view, { title, load, columns, none, tools }) {
@@ -64,9 +64,9 @@ export async function list(view, { title, load, columns, none, tools }) {
     });
     await view.watch(async () => {
         const asked = latest = load(Object.fromEntries(view.query));
-        const answer = await asked;
+        const response = await asked;
         if (asked !== latest) return;
-        if (answer.total > 0) patch(body, table(columns, answer.rows, { head }), pager(answer));
+        if (response.total > 0) patch(body, table(columns, response.rows, { head }), pager(response));
         else patch(body, view.query.has('filter') ? empty(t('Nothing matches “{0}”', view.query.get('filter'))) : none?.());
     });
     return h('section.card', h('div.row.bar', title ? [h('h2.grow', title), filter] : [h('div.grow', filter), tools]), body);

@@ -62,7 +62,7 @@ function createTopic() {
             const topic = values.topic.trim();
             const configs = pairsOf(values.configs, '=').map(([name, value]) => ({ name, value }));
             await call('topics/create', { ...values, topic, configs });
-            // The controller answers before the brokers have heard of it.
+            // The controller responds before the brokers have heard of it.
             const isServed = () => call('topic', { topic }).then(found => found.records !== null, () => false);
             for (let tries = 0; tries < 20 && !await isServed(); tries++) await rest(200);
             location.hash = address('t', topic);

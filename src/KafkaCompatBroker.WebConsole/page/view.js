@@ -5,7 +5,7 @@ import { t } from './texts.js';
 
 const refreshMs = 4000;
 
-// A change reaches the other brokers a moment after its answer.
+// A change reaches the other brokers a moment after its response.
 const settleMs = 600;
 
 const showTrouble = text => patch(document.getElementById('trouble'), text);
@@ -33,10 +33,10 @@ export class View {
     }
 
     async change(name, parameters) {
-        const answer = await call(name, parameters);
+        const response = await call(name, parameters);
         this.refresh();
         setTimeout(() => this.refresh(), settleMs);
-        return answer;
+        return response;
     }
 
     /** Loads something now, and again while the page is looked at. */

@@ -103,7 +103,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
     private static int Number(string word) => int.Parse(word, CultureInfo.InvariantCulture);
 
     // Retries on the errors that every client retries.
-    private static Task<TAnswer> UntilSettledAsync<TAnswer>(Func<Task<TAnswer>> ask, Func<TAnswer, ErrorCode> errorOf) =>
+    private static Task<TResult> UntilSettledAsync<TResult>(Func<Task<TResult>> ask, Func<TResult, ErrorCode> errorOf) =>
         UntilAsync(ask, response => errorOf(response) is not (ErrorCode.ConcurrentTransactions or ErrorCode.NotEnoughReplicas
             or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress or ErrorCode.CoordinatorNotAvailable));
 

@@ -55,9 +55,9 @@ internal class Actor(ClusterHistory history, int id)
     }
 
     /// <summary>Sends a request to another process over the network; returns null when no response arrives.</summary>
-    public Task<TAnswer?> CallAsync<TServer, TAnswer>(TServer? server, Func<TServer, Task<TAnswer?>> serve)
+    public Task<TResult?> CallAsync<TServer, TResult>(TServer? server, Func<TServer, Task<TResult?>> serve)
         where TServer : Actor
-        where TAnswer : class => history.Network.CallAsync(this, server, serve);
+        where TResult : class => history.Network.CallAsync(this, server, serve);
 
     public void Tell(FormattableString what) => history.Tell?.Invoke($"{history.Timeline.NowMs,6} {GetType().Name} {id}: {what}");
 }

@@ -15,11 +15,11 @@ internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom ran
 
     public void Heal() => _cuts.Clear();
 
-    public Task<TAnswer?> CallAsync<TServer, TAnswer>(Actor client, TServer? server, Func<TServer, Task<TAnswer?>> serve)
+    public Task<TResult?> CallAsync<TServer, TResult>(Actor client, TServer? server, Func<TServer, Task<TResult?>> serve)
         where TServer : Actor
-        where TAnswer : class
+        where TResult : class
     {
-        TaskCompletionSource<TAnswer?> answered = new();
+        TaskCompletionSource<TResult?> answered = new();
         history.Timeline.Add(client, server is { IsAlive: true } ? TimeoutMs : 10, () => answered.TrySetResult(null), answered.Task);
         if (server is null) return answered.Task;
         Send(client, server, Serve);
@@ -28,7 +28,7 @@ internal sealed class ClusterNetwork(ClusterHistory history, SimulatedRandom ran
 
         void Serve() => server.Spawn(async () =>
         {
-            TAnswer? response = await serve(server);
+            TResult? response = await serve(server);
             server.Settle();
             Send(server, client, () => answered.TrySetResult(response));
         });

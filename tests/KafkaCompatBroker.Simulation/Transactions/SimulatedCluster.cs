@@ -63,8 +63,8 @@ internal sealed class SimulatedCluster
     public void Later(Action action) => _later.Add(action);
 
     /// <summary>Calls back with the response when it arrives, or with null when it is lost.</summary>
-    public void When<TAnswer>(TestReply<TAnswer> reply, Action<TAnswer?> then)
-        where TAnswer : class => _waiting.Add((reply, () => then(reply.IsLost ? null : reply.Response)));
+    public void When<TResult>(TestReply<TResult> reply, Action<TResult?> then)
+        where TResult : class => _waiting.Add((reply, () => then(reply.IsLost ? null : reply.Response)));
 
     /// <summary>Runs the history; gives the first invariant that it breaks, null when it keeps all.</summary>
     public string? Play(int acts = Acts)

@@ -23,12 +23,12 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         lock (_lock)
         {
             _waiting.Enqueue(waiting);
-            if (_isScheduled) return waiting.Answer.Task;
+            if (_isScheduled) return waiting.Response.Task;
             _isScheduled = true;
         }
 
         schedule(SendNext);
-        return waiting.Answer.Task;
+        return waiting.Response.Task;
     }
 
     private void SendNext()
@@ -56,25 +56,25 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {
-            if (batch.Remove(result.ProducerId, out Waiting? completed)) completed.Answer.SetResult(result);
+            if (batch.Remove(result.ProducerId, out Waiting? completed)) completed.Response.SetResult(result);
         }
 
         foreach (Waiting missing in batch.Values)
         {
             if (call.Exception is { } failure)
             {
-                missing.Answer.SetException(failure.InnerExceptions);
+                missing.Response.SetException(failure.InnerExceptions);
             }
             else
             {
-                missing.Answer.SetResult(null);
+                missing.Response.SetResult(null);
             }
         }
     }
 
     private sealed record Waiting(WriteTxnMarkersRequest.WritableTxnMarker Marker)
     {
-        public TaskCompletionSource<WriteTxnMarkersResponse.WritableTxnMarkerResult?> Answer { get; } =
+        public TaskCompletionSource<WriteTxnMarkersResponse.WritableTxnMarkerResult?> Response { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

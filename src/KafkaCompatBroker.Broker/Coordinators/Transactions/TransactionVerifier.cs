@@ -68,7 +68,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
                 .SelectMany(static topic =>
                     topic.ResultsByPartition.Select(partition =>
                         (new TopicPartition(topic.Name, partition.PartitionIndex), partition.PartitionErrorCode)))
-                .ToDictionary(static answer => answer.Item1, static answer => answer.PartitionErrorCode);
+                .ToDictionary(static result => result.Item1, static result => result.PartitionErrorCode);
             ErrorCode missing = response.ErrorCode != ErrorCode.None ? response.ErrorCode : ErrorCode.NetworkException;
             return [.. partitions.Select(partition => errors.GetValueOrDefault(partition, missing))];
         }

@@ -50,7 +50,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || follower is null) ? 0 : request.MaxWaitMs;
         return operation.IsComplete(waitMsMax)
-            ? new(Answer(context, parameters, plan, operation))
+            ? new(Respond(context, parameters, plan, operation))
             : WaitAsync(context, parameters, plan, operation, follower, waitMsMax, token);
     }
 
@@ -91,7 +91,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         follower?.SetWaitingFetch(operation);
         Func<FetchRead[]?>? changed = follower is null ? null : ChangedPartitions(context, follower, plan.Session, parameters.ReplicaId);
         await operation.WaitAsync(waitMsMax, changed, token);
-        return Answer(context, parameters, plan, operation);
+        return Respond(context, parameters, plan, operation);
     }
 
     private Func<FetchRead[]?> ChangedPartitions(
@@ -143,7 +143,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return reads;
     }
 
-    private FetchResponse Answer(RequestContext context, in FetchParameters parameters, in FetchPlan plan, FetchOperation operation)
+    private FetchResponse Respond(RequestContext context, in FetchParameters parameters, in FetchPlan plan, FetchOperation operation)
     {
         operation.MoveLeases(context.AddLease);
         if (!parameters.IsFollower && context.Quota is { } quota

@@ -61,7 +61,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         if (request.TopicData.Length == 0) return ResponseOrClose(request, new ProduceResponse { Responses = refusals });
         return new AuthorizationResult<ProduceResponse?>(null, response =>
         {
-            if (ResponseOrClose(request, response) is { } answer) answer.Responses = [.. answer.Responses, .. refusals];
+            if (ResponseOrClose(request, response) is { } sent) sent.Responses = [.. sent.Responses, .. refusals];
         });
     }
 

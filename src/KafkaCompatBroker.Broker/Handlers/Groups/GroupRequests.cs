@@ -24,19 +24,19 @@ internal static class GroupRequests
     /// <param name="groupId">The group of an item.</param>
     /// <param name="command">Runs on a shard for one item.</param>
     /// <param name="refuse">Builds the error result when the shard is unavailable.</param>
-    public static Task<TAnswer[]> ReadEachAsync<TAsked, TAnswer>(
+    public static Task<TResult[]> ReadEachAsync<TAsked, TResult>(
         this CoordinatorRuntime<GroupShard> groups,
         IEnumerable<TAsked> items,
         Func<TAsked, string> groupId,
-        Action<GroupShard, ShardStep, TAsked, Reply<TAnswer>> command,
-        Func<TAsked, ErrorCode, TAnswer> refuse)
-        where TAnswer : class
+        Action<GroupShard, ShardStep, TAsked, Reply<TResult>> command,
+        Func<TAsked, ErrorCode, TResult> refuse)
+        where TResult : class
     {
         return Task.WhenAll(items.Select(AskAsync));
 
-        async Task<TAnswer> AskAsync(TAsked item)
+        async Task<TResult> AskAsync(TAsked item)
         {
-            ShardResult<TAnswer> response = await groups.ReadAsync<TAnswer>(
+            ShardResult<TResult> response = await groups.ReadAsync<TResult>(
                 groupId(item), (shard, step, reply) => command(shard, step, item, reply));
             return response.Response ?? refuse(item, response.Error);
         }

@@ -23,9 +23,9 @@ public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : I
     public async ValueTask<LeaveGroupResponse> HandleAsync(RequestContext context, LeaveGroupRequest request, CancellationToken token)
     {
         GroupClient client = context.Client();
-        ShardResult<LeaveGroupResponse> answer = await groups.ExecuteAsync<LeaveGroupResponse>(
+        ShardResult<LeaveGroupResponse> result = await groups.ExecuteAsync<LeaveGroupResponse>(
             request.GroupId, (shard, step, reply) => shard.LeaveGroup(step, client, request, reply));
-        LeaveGroupResponse response = answer.Response ?? new() { ErrorCode = answer.Error };
+        LeaveGroupResponse response = result.Response ?? new() { ErrorCode = result.Error };
         bool isGroupUnknown = context.ApiVersion >= FirstVersionWithManyMembers && response.ErrorCode == ErrorCode.UnknownMemberId;
         return isGroupUnknown ? AllMembersUnknown(request) : response;
     }

@@ -52,11 +52,11 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
 
         List<OffsetDeleteResponseTopic> topics = TakeMissing(request, cluster.Image);
         GroupClient client = context.Client();
-        ShardResult<OffsetDeleteResponse> answer = await groups.ExecuteAsync<OffsetDeleteResponse>(
+        ShardResult<OffsetDeleteResponse> outcome = await groups.ExecuteAsync<OffsetDeleteResponse>(
             request.GroupId, (shard, step, reply) => shard.OffsetDelete(step, client, request, reply));
-        if (answer.Response is not { ErrorCode: ErrorCode.None } response)
+        if (outcome.Response is not { ErrorCode: ErrorCode.None } response)
         {
-            return answer.Response ?? new() { ErrorCode = answer.Error };
+            return outcome.Response ?? new() { ErrorCode = outcome.Error };
         }
 
         foreach (OffsetDeleteResponseTopic topic in response.Topics)

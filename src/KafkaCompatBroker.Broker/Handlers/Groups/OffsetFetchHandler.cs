@@ -62,12 +62,12 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         GroupClient client = context.Client();
         void Fetch(GroupShard shard, ShardStep step, Reply<OffsetFetchResponseGroup> reply) =>
             shard.OffsetFetch(step, client, request, requireStable, reply);
-        ShardResult<OffsetFetchResponseGroup> answer = requireStable
+        ShardResult<OffsetFetchResponseGroup> result = requireStable
             ? await groups.ExecuteAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch)
             : await groups.ReadAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch);
-        if (answer.Response is not { ErrorCode: ErrorCode.None } response)
+        if (result.Response is not { ErrorCode: ErrorCode.None } response)
         {
-            return answer.Response ?? new() { GroupId = request.GroupId, ErrorCode = ErrorOf(answer.Error) };
+            return result.Response ?? new() { GroupId = request.GroupId, ErrorCode = ErrorOf(result.Error) };
         }
 
         if (isById) response.Topics = [.. WithIds(response.Topics, cluster.Image), .. unknown];

@@ -28,21 +28,21 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
         RequestContext context, BeginQuorumEpochRequest request, CancellationToken token)
     {
         RaftBeginQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, raftRequest, token)
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
-        if (answer.Error == RaftError.None)
+        if (result is null) return new() { ErrorCode = error };
+        if (result.Error == RaftError.None)
         {
             endpoints.Learn(
                 raftRequest!.Source,
                 [.. request.LeaderEndpoints.Select(static endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port))]);
-            leader = endpoints.Find(answer.LeaderId);
+            leader = endpoints.Find(result.LeaderId);
         }
 
-        BeginQuorumEpochResponse response = ElectionMessages.ToWire(answer);
+        BeginQuorumEpochResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
         {
-            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+            response.NodeEndpoints = [new() { NodeId = result.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
         }
 
         return response;

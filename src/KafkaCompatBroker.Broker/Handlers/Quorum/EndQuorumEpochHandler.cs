@@ -28,13 +28,13 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
         RequestContext context, EndQuorumEpochRequest request, CancellationToken token)
     {
         RaftEndQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(request.ClusterId, raftRequest, token)
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
-        EndQuorumEpochResponse response = ElectionMessages.ToWire(answer);
+        if (result is null) return new() { ErrorCode = error };
+        EndQuorumEpochResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
         {
-            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+            response.NodeEndpoints = [new() { NodeId = result.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
         }
 
         return response;

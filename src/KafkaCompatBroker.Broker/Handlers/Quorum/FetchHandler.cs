@@ -29,14 +29,14 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
     {
         context.Quota?.ExemptTime();
         context.IsOfFollower = true;
-        RaftFetchRequest? asked = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(request.ClusterId, asked, token, request.MaxBytes)
+        RaftFetchRequest? raftRequest = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(request.ClusterId, raftRequest, token, request.MaxBytes)
             .ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
-        FetchResponse response = FetchMessages.ToWire(answer, log.StartOffset);
+        if (result is null) return new() { ErrorCode = error };
+        FetchResponse response = FetchMessages.ToWire(result, log.StartOffset);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
         {
-            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+            response.NodeEndpoints = [new() { NodeId = result.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
         }
 
         return response;

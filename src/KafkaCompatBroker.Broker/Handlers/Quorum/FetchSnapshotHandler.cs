@@ -28,14 +28,14 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
     public async ValueTask<FetchSnapshotResponse> HandleAsync(RequestContext context, FetchSnapshotRequest request, CancellationToken token)
     {
         RaftFetchSnapshotRequest? raftRequest = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.SubmitAsync<RaftFetchSnapshotResponse>(
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchSnapshotResponse>(
             request.ClusterId, raftRequest, token, request.MaxBytes)
             .ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
-        FetchSnapshotResponse response = SnapshotMessages.ToWire(answer);
+        if (result is null) return new() { ErrorCode = error };
+        FetchSnapshotResponse response = SnapshotMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
         {
-            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+            response.NodeEndpoints = [new() { NodeId = result.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
         }
 
         return response;

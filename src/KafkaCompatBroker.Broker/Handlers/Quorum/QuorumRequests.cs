@@ -15,9 +15,9 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
     /// <param name="token">Cancels the wait.</param>
     /// <param name="bytesMax">The most bytes of records in the response.</param>
     /// <returns>The core's response and the leader's endpoint, if known; or no response and a top-level error.</returns>
-    public async Task<(TAnswer? Answer, DnsEndPoint? Leader, ErrorCode Error)> SubmitAsync<TAnswer>(
+    public async Task<(TResult? Response, DnsEndPoint? Leader, ErrorCode Error)> SubmitAsync<TResult>(
         string? clusterId, RaftMessage? request, CancellationToken token, int bytesMax = int.MaxValue)
-        where TAnswer : RaftResponse
+        where TResult : RaftResponse
     {
         if (clusterId is not null && clusterId != cluster.ClusterId) return (null, null, ErrorCode.InconsistentClusterId);
         if (request is null) return (null, null, ErrorCode.InvalidRequest);
@@ -25,7 +25,7 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
         {
             RaftResponse response = await log.HandleRequestAsync(id => request with { CorrelationId = id }, bytesMax).WaitAsync(token)
                 .ConfigureAwait(false);
-            return ((TAnswer)response, endpoints.Find(response.LeaderId), ErrorCode.None);
+            return ((TResult)response, endpoints.Find(response.LeaderId), ErrorCode.None);
         }
         catch (NotLeaderException)
         {

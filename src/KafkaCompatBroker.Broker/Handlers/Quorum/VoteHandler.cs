@@ -27,13 +27,13 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {
         RaftVoteRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (answer, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token)
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token)
             .ConfigureAwait(false);
-        if (answer is null) return new() { ErrorCode = error };
-        VoteResponse response = ElectionMessages.ToWire(answer);
+        if (result is null) return new() { ErrorCode = error };
+        VoteResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)
         {
-            response.NodeEndpoints = [new() { NodeId = answer.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
+            response.NodeEndpoints = [new() { NodeId = result.LeaderId, Host = leader.Host, Port = (ushort)leader.Port }];
         }
 
         return response;

@@ -8,9 +8,9 @@ internal static class ShareStateRequests
     /// <summary>
     /// Handles all partitions concurrently. As in Kafka, an empty group id or a topic without partitions produces no result.
     /// </summary>
-    public static Task<TTopic[]> HandleEachAsync<TAsked, TAnswer, TTopic>(
-        string groupId, IEnumerable<(Uuid Id, TAsked[] Partitions)> topics, Func<string, Uuid, TAsked, Task<TAnswer>> response,
-        Func<Uuid, TAnswer[], TTopic> gather) =>
+    public static Task<TTopic[]> HandleEachAsync<TAsked, TResult, TTopic>(
+        string groupId, IEnumerable<(Uuid Id, TAsked[] Partitions)> topics, Func<string, Uuid, TAsked, Task<TResult>> response,
+        Func<Uuid, TResult[], TTopic> gather) =>
         Task.WhenAll(topics.Where(topic => groupId.Length > 0 && topic.Partitions.Length > 0).Select(async topic => gather(
             topic.Id,
             await Task.WhenAll(topic.Partitions.Select(requested => response(groupId, topic.Id, requested))).ConfigureAwait(false))));

@@ -64,8 +64,8 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             Dictionary<(string, int), ErrorCode> given = (response?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex, partition.ErrorCode)))
-                .DistinctBy(static answer => (answer.Name, answer.PartitionIndex))
-                .ToDictionary(static answer => (answer.Name, answer.PartitionIndex), static answer => answer.ErrorCode);
+                .DistinctBy(static result => (result.Name, result.PartitionIndex))
+                .ToDictionary(static result => (result.Name, result.PartitionIndex), static result => result.ErrorCode);
             foreach (TxnOffsetCommitRequestTopic topic in requested)
             {
                 foreach (TxnOffsetCommitRequestPartition partition in topic.Partitions)

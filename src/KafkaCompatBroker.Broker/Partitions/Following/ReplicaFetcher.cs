@@ -139,16 +139,16 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             ReusedFrame frame = _frame ?? new();
             _frame = null;
-            Task<FetchResponse> answer = peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, context.Timeout, frame);
+            Task<FetchResponse> call = peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, context.Timeout, frame);
             lock (_lock)
             {
                 _isWaiting = !changed.IsCompleted;
                 if (!_isWaiting) _ = Task.Run(InterruptAsync);
             }
 
-            await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             lock (_lock) _isWaiting = false;
-            FetchResponse response = await answer.ConfigureAwait(false);
+            FetchResponse response = await call.ConfigureAwait(false);
             _isReachable = true;
             FetchCount++;
             IReadOnlyList<FollowerStep> steps;

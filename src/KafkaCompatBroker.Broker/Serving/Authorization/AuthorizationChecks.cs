@@ -81,8 +81,8 @@ internal static class AuthorizationChecks
     }
 
     /// <summary>Splits items that can fail with different errors, and builds the error result for each rejected item.</summary>
-    public static (T[] Allowed, TAnswer[] Refusals) Split<T, TAnswer>(
-        T[] all, Func<T, ErrorCode> errorOf, Func<T, ErrorCode, TAnswer> refuse)
+    public static (T[] Allowed, TResult[] Refusals) Split<T, TResult>(
+        T[] all, Func<T, ErrorCode> errorOf, Func<T, ErrorCode, TResult> refuse)
     {
         ErrorCode[] codes = [.. all.Select(errorOf)];
         return Array.TrueForAll(codes, static code => code == ErrorCode.None) ? (all, [])

@@ -64,7 +64,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
     {
         int place = Environment.CurrentManagedThreadId & (Places - 1);
         Interlocked.Increment(ref _byVersion[(place * _placeLength) + version]);
-        int none = response is IErrorResponse answer ? answer.CountErrors(this) : 1;
+        int none = response is IErrorResponse errors ? errors.CountErrors(this) : 1;
         if (none > 0) Interlocked.Add(ref _withoutError[place * CountsPerCacheLine], none);
     }
 

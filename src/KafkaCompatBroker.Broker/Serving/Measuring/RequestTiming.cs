@@ -46,7 +46,7 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
     {
         _responseReadyTicks = Stopwatch.GetTimestamp();
         (_measures, _context) = (measures, context);
-        if (trace is not null && response is IErrorResponse answer) answer.CountErrors(this);
+        if (trace is not null && response is IErrorResponse errors) errors.CountErrors(this);
     }
 
     public void OnSending() => _sendingTicks = Stopwatch.GetTimestamp();

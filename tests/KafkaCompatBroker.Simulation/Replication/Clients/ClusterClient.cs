@@ -39,9 +39,9 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
     }
 
     /// <summary>Sends a request to a partition's leader until it gets a response without a retriable error.</summary>
-    protected async Task<TAnswer> CallWithRetriesAsync<TAnswer>(
-        TopicPartition name, Func<BrokerProcess, Task<TAnswer?>> ask, Func<TAnswer, ErrorCode> errorOf)
-        where TAnswer : class
+    protected async Task<TResult> CallWithRetriesAsync<TResult>(
+        TopicPartition name, Func<BrokerProcess, Task<TResult?>> ask, Func<TResult, ErrorCode> errorOf)
+        where TResult : class
     {
         while (true)
         {
@@ -50,8 +50,8 @@ internal abstract class ClusterClient(ClusterHistory history) : Actor(history, O
         }
     }
 
-    protected Task<TAnswer> AskGroupsAsync<TAnswer>(Action<GroupShard, ShardStep, Reply<TAnswer>> command, Func<TAnswer, ErrorCode> errorOf)
-        where TAnswer : class =>
+    protected Task<TResult> AskGroupsAsync<TResult>(Action<GroupShard, ShardStep, Reply<TResult>> command, Func<TResult, ErrorCode> errorOf)
+        where TResult : class =>
             CallWithRetriesAsync(ClusterHistory.OffsetsPartition, broker => broker.Coordinators.Groups.CallAsync(command), errorOf);
 
     /// <summary>The stable offset of a group in a partition.</summary>

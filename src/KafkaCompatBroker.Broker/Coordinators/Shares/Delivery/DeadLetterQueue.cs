@@ -109,7 +109,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         };
         ProduceResponse response = await peers.CallAsync<ProduceRequest, ProduceResponse>(
             topic.Partitions[index].Leader, request, ShareRetries.Timeout).ConfigureAwait(false);
-        return response.Responses is [{ PartitionResponses: [var answer] }] ? answer.ErrorCode : ErrorCode.UnknownServerError;
+        return response.Responses is [{ PartitionResponses: [var result] }] ? result.ErrorCode : ErrorCode.UnknownServerError;
     }
 
     private sealed record Outcome(ErrorCode Error, string? Reason = null, int Count = 0);

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Security.Listeners;
 
-namespace KafkaCompatBroker.Broker.Serving.LogIn;
+namespace KafkaCompatBroker.Broker.Serving.Authentication;
 
 /// <summary>What the connections of a Kafka listener may use before they have authenticated.</summary>
 public static class AuthenticationLimits

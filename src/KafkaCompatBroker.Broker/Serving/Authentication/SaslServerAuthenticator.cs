@@ -6,7 +6,7 @@ using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 
-namespace KafkaCompatBroker.Broker.Serving.LogIn;
+namespace KafkaCompatBroker.Broker.Serving.Authentication;
 
 /// <summary>What the dispatcher does with a frame on a SASL listener.</summary>
 internal enum FrameFate

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker.Serving.LogIn;
+namespace KafkaCompatBroker.Broker.Serving.Authentication;
 
 /// <summary>
 /// Lets a node hand one of its connections over to a console user, whose certificate or address it cannot present to brokers. The node
@@ -16,8 +16,8 @@ namespace KafkaCompatBroker.Broker.Serving.LogIn;
 /// </summary>
 internal static class ConnectionHandover
 {
-    public static EnvelopeRequest Of(Principal visitor, IPAddress host) =>
-        new() { RequestPrincipal = ForwardedRequest.Encode(visitor), ClientHostAddress = host.GetAddressBytes() };
+    public static EnvelopeRequest Of(Principal user, IPAddress host) =>
+        new() { RequestPrincipal = ForwardedRequest.Encode(user), ClientHostAddress = host.GetAddressBytes() };
 
     /// <summary>Handles a request that the listener does not otherwise serve, if it is a handover by a super user.</summary>
     /// <exception cref="WireFormatException">The request is malformed.</exception>
@@ -31,11 +31,11 @@ internal static class ConnectionHandover
         EnvelopeRequest envelope = EnvelopeRequest.Read(ref reader, head.Version);
         if (envelope is not { RequestData.IsEmpty: true, RequestPrincipal: { } name, ClientHostAddress.Length: 4 or 16 }) return false;
 
-        Principal visitor = ForwardedRequest.PrincipalOf(name);
+        Principal user = ForwardedRequest.PrincipalOf(name);
         IPAddress host = new(envelope.ClientHostAddress.Span);
-        string both = $"{visitor}, introduced by {session.Principal},";
+        string both = $"{user}, introduced by {session.Principal},";
         BrokerLog.ConsoleLogIn(logger, both, host);
-        session.HandOver(visitor, new IPEndPoint(host, 0));
+        session.HandOver(user, new IPEndPoint(host, 0));
         byte[] response = ForwardedRequest.Encode(new EnvelopeResponse(), head.Key, head.Version, head.CorrelationId);
         connection.OpenSlot().Complete(new ResponseFrame(response));
         return true;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
-namespace KafkaCompatBroker.Broker.Serving.LogIn;
+namespace KafkaCompatBroker.Broker.Serving.Authentication;
 
 /// <summary>Builds ILLEGAL_SASL_STATE responses for other requests that arrive during authentication.</summary>
 internal static class SaslStateErrors
