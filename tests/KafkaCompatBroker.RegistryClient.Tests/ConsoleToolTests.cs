@@ -80,11 +80,11 @@ public sealed class ConsoleToolTests : IAsyncLifetime, IDisposable
     public void The_lines_before_an_invalid_one_are_sent()
     {
         (int code, string text) = Produce(
-            "Avro", "1\t{\"note\":null}\n2\t-\n3\t{\"note\":5}",
+            "Avro", "1\t{\"note\":null}\n2\t-\n \n3\t{\"note\":5}",
             $"value.schema={AvroText}", "key.schema=\"int\"", "parse.key=true", "null.marker=-");
 
         Assert.Equal(1, code);
-        Assert.Contains("The value on line 3: The field 'note' must be of type [null, string], not 5.", text);
+        Assert.Contains("The value on line 4: The field 'note' must be of type [null, string], not 5.", text);
         Assert.Equal((0, "1\t{\"note\":null}\n2\tnull\n"), Consume("Avro", 2, "print.key=true"));
     }
 

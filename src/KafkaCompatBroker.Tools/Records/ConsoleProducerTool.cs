@@ -100,6 +100,7 @@ internal static class ConsoleProducerTool
         {
             for (; lines.TryRead(out ReadOnlyMemory<byte> line); count++)
             {
+                if (parser.Skip(line.Span)) continue;
                 (ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value, RecordHeader[] headers) = parser.Parse(line);
                 sender.Add(context.NowMs, key, value, headers);
                 if (sender.HasStarted) grace.SetBusy();

@@ -49,6 +49,14 @@ internal sealed class LineParser
             (properties.GetValueOrDefault(name) ?? standard) is { } text ? Encoding.UTF8.GetBytes(text) : null;
     }
 
+    /// <summary>Counts and skips a blank line where it cannot be a record: with a schema, and unless it is the null marker.</summary>
+    public bool Skip(ReadOnlySpan<byte> line)
+    {
+        if (_schemas is null || line.ContainsAnyExcept(" \t"u8) || (_nullMarker is not null && line.EndsWith(_nullMarker))) return false;
+        _line++;
+        return true;
+    }
+
     /// <exception cref="ToolFailure">A separator is missing, or the line does not match its schema.</exception>
     public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value, RecordHeader[] Headers) Parse(ReadOnlyMemory<byte> line)
     {
@@ -59,7 +67,7 @@ internal sealed class LineParser
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;
-        (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
+        (key, ReadOnlyMemory<byte>? value) = _schemas?.Encode(_line, Marked(key), Marked(rest)) ?? (Marked(key), Marked(rest));
         return (key, value, Marked(headers) is { } text ? ReadHeaders(text) : []);
     }
 

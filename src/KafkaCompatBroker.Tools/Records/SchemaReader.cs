@@ -18,7 +18,6 @@ internal sealed class SchemaReader
     private readonly string _topic;
     private readonly Func<string, byte[]>? _key;
     private readonly Func<string, byte[]> _value;
-    private long _line;
 
     /// <exception cref="ToolFailure">A property is missing or invalid, or a schema cannot be fetched.</exception>
     public SchemaReader(ToolContext context, string type, string topic, IReadOnlyDictionary<string, string> properties)
@@ -31,11 +30,9 @@ internal sealed class SchemaReader
     }
 
     /// <exception cref="ToolFailure">The line does not match a schema, or the registry refuses the schema.</exception>
-    public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value) Encode(ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value)
-    {
-        _line++;
-        return (Encode("key", key, _key), Encode("value", value, _value));
-    }
+    public (ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value) Encode(
+        int line, ReadOnlyMemory<byte>? key, ReadOnlyMemory<byte>? value) =>
+        (Encode($"The key on line {line}", key, _key), Encode($"The value on line {line}", value, _value));
 
     private static Func<string, byte[]> Serializer(string name) => name switch
     {
@@ -60,9 +57,9 @@ internal sealed class SchemaReader
 
     private static T Wait<T>(Task<T> task) => task.GetAwaiter().GetResult();
 
-    private ReadOnlyMemory<byte>? Encode(string part, ReadOnlyMemory<byte>? text, Func<string, byte[]>? encode) =>
+    private static ReadOnlyMemory<byte>? Encode(string place, ReadOnlyMemory<byte>? text, Func<string, byte[]>? encode) =>
         text is { } json && encode is not null
-            ? RegistryProperties.Run($"The {part} on line {_line}", () => encode(Encoding.UTF8.GetString(json.Span))) : text;
+            ? RegistryProperties.Run(place, () => encode(Encoding.UTF8.GetString(json.Span))) : text;
 
     private Func<string, byte[]> Encoder(string part)
     {
