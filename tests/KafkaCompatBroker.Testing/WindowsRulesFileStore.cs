@@ -110,7 +110,7 @@ public sealed class WindowsRulesFileStore(IFileStore inner) : IFileStore
     private string ForOpening(string path)
     {
         string name = Path.GetFileName(path);
-        if (name.Length > NameLengthMax || name.EndsWith('.') || name.AsSpan().ContainsAny("<>:\"|?*\\")
+        if (name.Length > NameLengthMax || name.EndsWith('.') || name.Any("<>:\"|?*\\".Contains)
             || Devices.Contains(name.Split('.')[0], StringComparer.OrdinalIgnoreCase))
         {
             throw Refuse(path, "The filename, directory name, or volume label syntax is incorrect.", InvalidName);
