@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Coordination.Configs.Definitions;
-using KafkaCompatBroker.Coordination.Policies;
+using KafkaCompatBroker.Coordination.Configs.Rules;
 
 namespace KafkaCompatBroker.Coordination.Configs;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Coordination.Configs.Rules;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordination.Configs;
 
-namespace KafkaCompatBroker.Coordination.Policies;
+namespace KafkaCompatBroker.Coordination.Configs.Rules;
 
 /// <summary>One condition of a topic rule, such as <c>retention.ms&lt;=604800000</c> or <c>cleanup.policy=delete|compact</c>.</summary>
 internal sealed class Requirement

@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
-
-namespace KafkaCompatBroker.Coordination.Policies;
+namespace KafkaCompatBroker.Coordination.Configs.Rules;
 
 /// <summary>One rule for topics: the properties <c>policy.NAME.*</c>.</summary>
 internal sealed record TopicRule(string Name)
