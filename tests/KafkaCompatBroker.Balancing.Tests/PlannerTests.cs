@@ -23,8 +23,7 @@ public sealed class PlannerTests(ITestOutputHelper output)
                 foreach (Move move in moves)
                 {
                     string? problem = FindHarm(load, move)
-                        ?? (move.Goal != BalanceGoal.EvenLeaders && left.Contains((move.Topic, move.Partition, move.To))
-                        ? "returns" : null);
+                        ?? (IsOptional(move) && left.Contains((move.Topic, move.Partition, move.To)) ? "returns" : null);
                     Assert.True(problem is null, $"seed {seed}: {move} {problem}");
                     if (move is { From: not Move.NoBroker, Goal: not BalanceGoal.EvenLeaders })
                     {
@@ -93,6 +92,9 @@ public sealed class PlannerTests(ITestOutputHelper output)
 
         Assert.Equal(new Move("orders", 1, BalanceGoal.DiskLimit, 0, 1, 20), Assert.Single(plan.Moves));
     }
+
+    // An evacuation or a higher replication factor may need any broker, also one that the partition has left.
+    private static bool IsOptional(Move move) => move.Goal is > BalanceGoal.ReplicationFactor and not BalanceGoal.EvenLeaders;
 
     private static PartitionLoad InSync(int[] replicas, long bytes) => new(replicas, replicas, bytes);
 
