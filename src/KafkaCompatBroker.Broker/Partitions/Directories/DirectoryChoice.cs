@@ -9,8 +9,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
 /// Chooses the log directory of a new replica: the one an administrator requested (KIP-113), else the one the controller assigned
-/// (KIP-858), else the one with the fewest logs for its free space, avoiding cordoned directories if possible (KIP-1066).
-/// Thread-safe. Requested directories are not persisted.
+/// (KIP-858), else the one with the fewest logs, avoiding cordoned directories if possible (KIP-1066). Thread-safe. Requested directories
+/// are not persisted.
 /// </summary>
 public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
 {
@@ -64,13 +64,10 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
             throw failed.Failure!;
         }
 
-        if (usable is [var only]) return only;
         return usable.Where(directory => !IsCordoned(image, directory)).MinBy(Load)
             ?? usable.MinBy(Load);
     }
 
-    // A stalled directory is the last choice, and its size query would hang. Free space counts in powers of two, so that directories with
-    // about as much take turns.
-    private static (bool, double) Load(LogDirectory directory) => directory.Disk.IsStalled ? (true, directory.LogCount)
-        : (false, Math.ScaleB(directory.LogCount + 1, -(int)long.Log2(Math.Max(1, directory.Store.Space()?.FreeBytes ?? 1))));
+    // A stalled directory is the last choice.
+    private static (bool, int) Load(LogDirectory directory) => (directory.Disk.IsStalled, directory.LogCount);
 }
