@@ -35,8 +35,13 @@ public sealed class ReferenceTests
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
 
-        // The snapshot of producer states is a file format that the reference keeps elsewhere; its vectors prove it.
-        Assert.Equal(["ProducerSnapshot"], ours.Keys);
+        // The reference keeps these formats elsewhere. Files that Apache Kafka wrote prove them.
+        Assert.Equal(
+            [
+                "ProducerSnapshot", "RemoteLogSegmentMetadataRecord", "RemoteLogSegmentMetadataSnapshotRecord",
+                "RemoteLogSegmentMetadataUpdateRecord", "RemotePartitionDeleteMetadataRecord",
+            ],
+            ours.Keys.Order(StringComparer.Ordinal));
         Assert.True(compared > 250, $"only {compared} messages compared");
     }
 

@@ -95,8 +95,11 @@ public sealed class GoldenWireTests
     {
         var covered = GoldenVector.All().Select(vector => (vector.ClassName, vector.Version)).ToHashSet();
 
+        // Apache Kafka does not have the balancer's APIs, and ObjectStorage.Tests compares the remote log records with its files.
+        string[] withoutVectors = ["DescribeBalance", "AlterBalance", "ReportDisks", "RemoteLogSegment", "RemotePartition"];
         IEnumerable<string> missing =
             from codec in MessageCodec.All
+            where !withoutVectors.Any(prefix => codec.Type.Name.StartsWith(prefix, StringComparison.Ordinal))
             from version in Enumerable.Range(codec.LowestVersion, codec.HighestVersion - codec.LowestVersion + 1)
             where !covered.Contains((codec.Type.Name, (short)version))
             select $"{codec.Type.Name} v{version}";
