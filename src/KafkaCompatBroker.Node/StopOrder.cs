@@ -25,6 +25,9 @@ internal sealed class StopOrder
             // A part that fails to stop must not keep the others from closing their files.
             Task stopping = RunAsync(stop.Stop, isClean);
             await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // The part may have ended on a thread that a later part waits for, such as one of a log directory.
+            if (!Thread.CurrentThread.IsThreadPoolThread) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             if (stopping.Exception?.InnerException is { } cause) NodeLog.StopFailed(logger, cause, stop.Part);
         }
     }

@@ -34,6 +34,27 @@ public sealed class NodeServicesTests
     }
 
     [Fact]
+    public async Task A_part_is_not_stopped_on_the_thread_that_ended_the_previous_one()
+    {
+        TaskCompletionSource stopCalled = new(TaskCreationOptions.RunContinuationsAsynchronously), ended = new();
+        Thread owned = new(ended.SetResult);
+        Thread? stoppedOn = null;
+        _services.Stops.Add("owner of the thread", _ => { stoppedOn = Thread.CurrentThread; });
+        _services.Stops.Add("user of the thread", _ =>
+        {
+            stopCalled.SetResult();
+            return ended.Task;
+        });
+
+        Task stopping = _services.Stops.StopAsync(isClean: true, NullLogger.Instance);
+        await stopCalled.Task;
+        owned.Start();
+        await stopping;
+
+        Assert.NotSame(owned, stoppedOn);
+    }
+
+    [Fact]
     public void Routes_exist_before_their_service_has_started()
     {
         HttpRoute route = new("GET", "/late", static _ => HttpResponse.Of(200, ""));
