@@ -10,7 +10,7 @@ play(async ports => {
     const admin = await connected(first.client().admin());
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 6, replicationFactor: 1 }], waitForLeaders: false });
 
-    const { page, sees, press, choose, look } = await openBrowser();
+    const { page, sees, press, look } = await openBrowser();
     const row = index => page.locator('tbody tr').nth(index);
     const submit = () => page.locator('dialog button.primary').click();
     await page.goto(`${first.url}/console/#/nodes`);
@@ -39,10 +39,7 @@ play(async ports => {
     await submit();
     await sees('May be stopped');
     await look('nodes');
-    await press('Preferences');
-    await choose('Theme', 'Dark');
-    await press('Save');
-    await sees('May be stopped');
+    await page.emulateMedia({ colorScheme: 'dark' });
     await look('nodes-dark');
     await row(1).getByRole('button', { name: 'Resume' }).click();
     await row(1).getByRole('button', { name: 'Drain' }).waitFor();
