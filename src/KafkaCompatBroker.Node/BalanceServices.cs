@@ -35,8 +35,11 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
             .AddActive(new AlterBalanceHandler(balancer), AlterBalanceHandler.Refuse)
             .Add(new ReportDisksHandler(balancer));
         node.Services.Add(
-            StartPhase.QuorumJoined, new NodeService("balancer", balancer.Start, balancer.StopAsync) { Metrics =
-                [new Gauges(balancer, cluster)] });
+            StartPhase.QuorumJoined, new NodeService("balancer", balancer.Start, balancer.StopAsync)
+            {
+                Metrics =
+                [new Gauges(balancer, cluster)]
+            });
     }
 
     /// <summary>Call it after <see cref="AddController"/> on a node that has both roles.</summary>

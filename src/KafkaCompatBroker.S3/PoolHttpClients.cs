@@ -16,8 +16,11 @@ internal sealed class PoolHttpClients(TimeSpan? attemptTimeout) : HttpClientFact
     private readonly HttpClient _client = new(
         new SocketsHttpHandler
         {
-            AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = ConnectionLifetime,
-            ConnectTimeout = S3Call.StallTimeout / 3, ConnectCallback = ConnectAsync,
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            PooledConnectionLifetime = ConnectionLifetime,
+            ConnectTimeout = S3Call.StallTimeout / 3,
+            ConnectCallback = ConnectAsync,
         })
     {
         Timeout = attemptTimeout ?? Timeout.InfiniteTimeSpan,

@@ -24,7 +24,9 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
             if (destination.IsEmpty) return 0;
             GetObjectRequest request = new()
             {
-                BucketName = settings.Bucket, Key = key, ByteRange = new ByteRange(position, position + destination.Length - 1),
+                BucketName = settings.Bucket,
+                Key = key,
+                ByteRange = new ByteRange(position, position + destination.Length - 1),
             };
             try
             {

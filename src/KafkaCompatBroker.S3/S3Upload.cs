@@ -26,8 +26,13 @@ internal sealed class S3Upload(S3Calls calls, S3Settings settings, string key, I
     private Task<PutObjectResponse> PutWholeAsync(S3Call call, Stream body) => call.Client.PutObjectAsync(
         new PutObjectRequest
         {
-            BucketName = settings.Bucket, Key = key, InputStream = body, AutoCloseStream = false, StorageClass = StorageClass,
-            ContentType = "application/octet-stream", DisablePayloadSigning = _skipsPayloadSignature,
+            BucketName = settings.Bucket,
+            Key = key,
+            InputStream = body,
+            AutoCloseStream = false,
+            StorageClass = StorageClass,
+            ContentType = "application/octet-stream",
+            DisablePayloadSigning = _skipsPayloadSignature,
         },
         call.Token);
 
@@ -35,7 +40,10 @@ internal sealed class S3Upload(S3Calls calls, S3Settings settings, string key, I
     {
         InitiateMultipartUploadRequest start = new()
         {
-            BucketName = settings.Bucket, Key = key, StorageClass = StorageClass, ContentType = "application/octet-stream",
+            BucketName = settings.Bucket,
+            Key = key,
+            StorageClass = StorageClass,
+            ContentType = "application/octet-stream",
             ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
         };
         InitiateMultipartUploadResponse started = await calls
@@ -67,8 +75,14 @@ internal sealed class S3Upload(S3Calls calls, S3Settings settings, string key, I
     private Task<UploadPartResponse> PutPartAsync(S3Call call, Stream body, string uploadId, int number) => call.Client.UploadPartAsync(
         new UploadPartRequest
         {
-            BucketName = settings.Bucket, Key = key, UploadId = uploadId, PartNumber = number, InputStream = body, PartSize = body.Length,
-            DisablePayloadSigning = _skipsPayloadSignature, ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
+            BucketName = settings.Bucket,
+            Key = key,
+            UploadId = uploadId,
+            PartNumber = number,
+            InputStream = body,
+            PartSize = body.Length,
+            DisablePayloadSigning = _skipsPayloadSignature,
+            ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
         },
         call.Token);
 

@@ -78,7 +78,10 @@ internal sealed class BalancedCluster
         if (partition.Leader < 0 || isr.Length == partition.Isr.Length) return;
         AlterPartitionRequest.PartitionData proposal = new()
         {
-            PartitionIndex = index, LeaderEpoch = partition.LeaderEpoch, PartitionEpoch = partition.PartitionEpoch, NewIsr = isr,
+            PartitionIndex = index,
+            LeaderEpoch = partition.LeaderEpoch,
+            PartitionEpoch = partition.PartitionEpoch,
+            NewIsr = isr,
         };
         Fixture.Run(Fixture.Controller.AlterPartition(new()
         {
@@ -96,6 +99,9 @@ internal sealed class BalancedCluster
             .ToArray()
         select new ReportDisksRequest
         {
-            BrokerId = id, TotalBytes = DiskBytes, UsableBytes = DiskBytes - (replicas.Length * PartitionBytes), Replicas = replicas,
+            BrokerId = id,
+            TotalBytes = DiskBytes,
+            UsableBytes = DiskBytes - (replicas.Length * PartitionBytes),
+            Replicas = replicas,
         });
 }

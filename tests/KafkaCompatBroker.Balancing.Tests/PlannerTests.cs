@@ -111,7 +111,9 @@ public sealed class PlannerTests(ITestOutputHelper output)
         int[] replicas = move.Apply(partition.Replicas);
         partition = partition with
         {
-            Replicas = replicas, Isr = replicas, Settled = settles ? [.. partition.Settled, move.From, move.To] : partition.Settled,
+            Replicas = replicas,
+            Isr = replicas,
+            Settled = settles ? [.. partition.Settled, move.From, move.To] : partition.Settled,
         };
     }
 

@@ -113,7 +113,11 @@ public sealed class HandshakeLimitTests : IDisposable
         TlsTransportFactory transports = new(Options, _time, new RecordingLog()) { HandshakeTimeMax = Timeout.InfiniteTimeSpan };
         return new(TestServer.Echo, null, _time, new()
         {
-            Name = "TLS", Host = "127.0.0.1", Port = 0, Transports = transports, Unauthenticated = limits with { TimeoutMs = int.MaxValue },
+            Name = "TLS",
+            Host = "127.0.0.1",
+            Port = 0,
+            Transports = transports,
+            Unauthenticated = limits with { TimeoutMs = int.MaxValue },
         });
 
         SslServerAuthenticationOptions Options()

@@ -20,8 +20,14 @@ internal static class StoreContract
 
     public static RemoteLogSegmentMetadataRecord Record(int logBytes) => new()
     {
-        RemoteLogSegmentId = Key.ToRecordId(), StartOffset = Key.StartOffset, EndOffset = 999, BrokerId = 2, MaxTimestampMs = 1000,
-        EventTimestampMs = 2000, SegmentSizeInBytes = logBytes, TxnIndexEmpty = true,
+        RemoteLogSegmentId = Key.ToRecordId(),
+        StartOffset = Key.StartOffset,
+        EndOffset = 999,
+        BrokerId = 2,
+        MaxTimestampMs = 1000,
+        EventTimestampMs = 2000,
+        SegmentSizeInBytes = logBytes,
+        TxnIndexEmpty = true,
         SegmentLeaderEpochs = [new() { LeaderEpoch = 0, Offset = 100 }, new() { LeaderEpoch = 3, Offset = 200 }],
     };
 

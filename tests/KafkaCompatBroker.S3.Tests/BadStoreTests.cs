@@ -65,8 +65,12 @@ public sealed class BadStoreTests : IDisposable
 
     private S3Store Store(TimeSpan? timeout = null) => new(new S3Settings
     {
-        Bucket = "bucket", Endpoint = new Uri($"http://{_listener.LocalEndpoint}"), UsesPathStyle = true, AccessKeyId = "id",
-        SecretAccessKey = "hush", CallTimeout = timeout,
+        Bucket = "bucket",
+        Endpoint = new Uri($"http://{_listener.LocalEndpoint}"),
+        UsesPathStyle = true,
+        AccessKeyId = "id",
+        SecretAccessKey = "hush",
+        CallTimeout = timeout,
     });
 
     private async Task ServeAsync(Func<string, string> respond)

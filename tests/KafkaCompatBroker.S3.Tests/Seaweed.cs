@@ -51,7 +51,9 @@ public sealed class Seaweed : IAsyncLifetime
                 .. ports.Select(name => $"-{name}={Ports.Next()}"),
             ])
         {
-            RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = _directory,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = _directory,
             Environment = { ["TMPDIR"] = _directory },
         };
         _server = Process.Start(start)!;

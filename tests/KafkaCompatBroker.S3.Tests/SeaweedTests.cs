@@ -68,7 +68,12 @@ public sealed class SeaweedTests(Seaweed server) : IClassFixture<Seaweed>
 
     private S3Store Store(string secret = Seaweed.Secret, string bucket = Seaweed.Bucket, bool usesChecksums = false) => new(new S3Settings
     {
-        Bucket = bucket, Endpoint = server.Endpoint, UsesPathStyle = true, AccessKeyId = Seaweed.AccessKey, SecretAccessKey = secret,
-        PartBytes = PartBytes, UsesChecksums = usesChecksums,
+        Bucket = bucket,
+        Endpoint = server.Endpoint,
+        UsesPathStyle = true,
+        AccessKeyId = Seaweed.AccessKey,
+        SecretAccessKey = secret,
+        PartBytes = PartBytes,
+        UsesChecksums = usesChecksums,
     });
 }

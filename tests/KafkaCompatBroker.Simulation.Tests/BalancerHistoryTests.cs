@@ -12,7 +12,7 @@ public sealed class BalancerHistoryTests
         long moves = 0;
         for (ulong seed = 0; seed < seeds; seed++)
         {
-ClusterResult result = ClusterSimulator.Run(seed, hasBalancer: true);
+            ClusterResult result = ClusterSimulator.Run(seed, hasBalancer: true);
             Assert.True(result.Violation is null, $"seed {seed}: {result.Violation}");
             moves += result.BalancerMoves;
         }

@@ -214,8 +214,12 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     {
         await FillAsync();
         IncrementalAlterConfigsRequest.AlterConfigsResource group =
-            new() { ResourceType = 32, ResourceName = "queue",
-                Configs = [new() { Name = "share.auto.offset.reset", Value = "by_duration:P1D" }] };
+            new()
+            {
+                ResourceType = 32,
+                ResourceName = "queue",
+                Configs = [new() { Name = "share.auto.offset.reset", Value = "by_duration:P1D" }]
+            };
         await _partition.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(new() { Resources = [group] }, 1);
         await _partition.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "queue" }, 2);
         ShareGroupHeartbeatResponse joined = await UntilAsync(

@@ -34,7 +34,11 @@ public static class BalanceReport
             Nodes = [.. new ClusterSurvey(view).Nodes.Select(node => DescribeNode(engine, view, quorum, node.Key, node.Value))],
             Moves = Array.ConvertAll(running, static move => new DescribeBalanceResponse.MoveData
             {
-                Topic = move.Topic, PartitionIndex = move.Partition, Goal = (sbyte)move.Goal, SourceId = move.From, TargetId = move.To,
+                Topic = move.Topic,
+                PartitionIndex = move.Partition,
+                Goal = (sbyte)move.Goal,
+                SourceId = move.From,
+                TargetId = move.To,
                 BytesLeft = move.Bytes,
             }),
         };

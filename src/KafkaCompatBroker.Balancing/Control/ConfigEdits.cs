@@ -25,6 +25,12 @@ internal sealed class ConfigEdits(MetadataImage image)
         from edit in _values
         let resource = edit.Key.Resource
         where edit.Value != image.ConfigsOf(resource).GetValueOrDefault(edit.Key.Name)
-        select new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = resource.Name, Name = edit.Key.Name, Value =
-            edit.Value };
+        select new ConfigRecord
+        {
+            ResourceType = (sbyte)resource.Type,
+            ResourceName = resource.Name,
+            Name = edit.Key.Name,
+            Value =
+            edit.Value
+        };
 }

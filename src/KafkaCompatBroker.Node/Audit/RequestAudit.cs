@@ -19,7 +19,7 @@ internal static class RequestAudit
         (_, DeleteRecordsResponse deleted) =>
             from topic in deleted.Topics
             from partition in topic.Partitions
-            // After a timeout the leader has deleted the records, and only a follower is behind.
+                // After a timeout the leader has deleted the records, and only a follower is behind.
             where partition.ErrorCode is ErrorCode.None or ErrorCode.RequestTimedOut
             select new AuditedAction(
                 "delete-records", $"topic:{topic.Name}", ("partition", partition.PartitionIndex), ("lowWatermark", partition.LowWatermark)),

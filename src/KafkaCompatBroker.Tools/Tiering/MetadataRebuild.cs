@@ -138,7 +138,8 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
             {
                 RemoteLogSegmentId = new()
                 {
-                    Id = key.SegmentId, TopicIdPartition = new() { Name = key.Topic, Id = key.TopicId, Partition = key.Partition },
+                    Id = key.SegmentId,
+                    TopicIdPartition = new() { Name = key.Topic, Id = key.TopicId, Partition = key.Partition },
                 },
                 BrokerId = segment.BrokerId,
                 EventTimestampMs = context.NowMs,

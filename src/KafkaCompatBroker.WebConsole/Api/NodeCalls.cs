@@ -71,7 +71,8 @@ internal static class NodeCalls
         int[] replicas = [.. call.Given.Items("replicas").Select(static replica => replica.Number<int>("id"))];
         AlterPartitionReassignmentsRequest.ReassignablePartition partition = new()
         {
-            PartitionIndex = call.Given.Number<int>("partition"), Replicas = replicas.Length > 0 ? replicas : null,
+            PartitionIndex = call.Given.Number<int>("partition"),
+            Replicas = replicas.Length > 0 ? replicas : null,
         };
         var response = await call.Link.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
             new() { Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }] }).ConfigureAwait(false);

@@ -26,9 +26,9 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
     public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) =>
         new(listener, clientId, () => node.Image)
-    {
-        Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
-    };
+        {
+            Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
+        };
 
     /// <summary>Sends a request to a broker; to this one when none is named.</summary>
     public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? broker = null)

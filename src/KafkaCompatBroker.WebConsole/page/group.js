@@ -38,7 +38,8 @@ function summary(view, response) {
     return [
         heading(group.name, link(t('Groups'), 'groups'),
             mayChange('Delete', response) && button(t('Delete group'), () => deleteGroup(group.name), 'bad'),
-            mayChange('Read', response) && group.topics.length > 0 && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
+            mayChange('Read', response) && group.topics.length > 0
+                && button(t('Reset offsets'), () => resetOffsets(view, group), 'primary')),
         figures([
             [t('State'), stateBadge(group.state)],
             [t('Members'), number(group.members)],

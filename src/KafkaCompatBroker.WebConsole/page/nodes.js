@@ -8,6 +8,29 @@ import { t } from './texts.js';
 
 const tones = { up: 'good', down: 'bad', lost: 'bad', unregistered: 'bad' };
 
+const topicField = () => field(t('Topic'), input('topic', { required: true }));
+
+const reassign = view => openForm({
+    title: t('Reassign'),
+    content: [
+        topicField(),
+        field(t('Partition'), input('partition', { type: 'number', min: 0, required: true })),
+        field(t('Replicas'), input('replicas', { required: true, pattern: String.raw`\d+([, ]+\d+)*`, placeholder: '1, 2, 3' })),
+    ],
+    action: t('Reassign'),
+    submit: values => view.change('partitions/reassign', { ...values, replicas: values.replicas.split(/[, ]+/).map(id => ({ id })) }),
+});
+
+const changeFactor = confirm => confirm(
+    t('Change replication factor'),
+    [topicField(), field(t('Replicas'), input('factor', { type: 'number', min: 1, required: true }))],
+    { operation: 'ChangeReplicationFactor' });
+
+async function elect(view) {
+    const { elected, needed } = await view.change('leaders/elect');
+    toast(t('{0} of {1} partitions have their preferred leader back.', elected, needed));
+}
+
 export default async function nodesPage(view) {
     const mayAlter = mayChange('Alter');
     const alter = parameters => view.change('nodes/alter', parameters);
@@ -30,25 +53,6 @@ export default async function nodesPage(view) {
         const summary = t('{0} partitions will change, and {1} will be copied.', plan.partitions, size(plan.bytes));
         confirm(t('Balance'), h('p', summary), { operation: 'BalanceOnce' });
     };
-    const elect = async () => {
-        const { elected, needed } = await view.change('leaders/elect');
-        toast(t('{0} of {1} partitions have their preferred leader back.', elected, needed));
-    };
-    const topicField = () => field(t('Topic'), input('topic', { required: true }));
-    const changeFactor = () => confirm(
-        t('Change replication factor'),
-        [topicField(), field(t('Replicas'), input('factor', { type: 'number', min: 1, required: true }))],
-        { operation: 'ChangeReplicationFactor' });
-    const reassign = () => openForm({
-        title: t('Reassign'),
-        content: [
-            topicField(),
-            field(t('Partition'), input('partition', { type: 'number', min: 0, required: true })),
-            field(t('Replicas'), input('replicas', { required: true, pattern: String.raw`\d+([, ]+\d+)*`, placeholder: '1, 2, 3' })),
-        ],
-        action: t('Reassign'),
-        submit: values => view.change('partitions/reassign', { ...values, replicas: values.replicas.split(/[, ]+/).map(id => ({ id })) }),
-    });
     const cancel = ({ topic, partition }) => report(view.change('partitions/reassign', { topic, partition }));
 
     const content = h('div.stack');
@@ -87,9 +91,9 @@ export default async function nodesPage(view) {
     });
     return [
         heading(t('Nodes'), null, mayAlter && [
-            button(t('Elect preferred leaders'), () => report(elect())),
-            button(t('Reassign'), reassign),
-            button(t('Change replication factor'), changeFactor),
+            button(t('Elect preferred leaders'), () => report(elect(view))),
+            button(t('Reassign'), () => reassign(view)),
+            button(t('Change replication factor'), () => changeFactor(confirm)),
             button(t('Balance'), () => report(balance()), 'primary'),
         ]),
         content,

@@ -56,7 +56,9 @@ internal static class ErrorResponses
                     Name = topic.Name,
                     Partitions = Array.ConvertAll(topic.PartitionIndexes, index => new OffsetFetchResponse.OffsetFetchResponsePartition
                     {
-                        PartitionIndex = index, CommittedOffset = -1, ErrorCode = error,
+                        PartitionIndex = index,
+                        CommittedOffset = -1,
+                        ErrorCode = error,
                     }),
                 }),
             };
@@ -71,7 +73,11 @@ internal static class ErrorResponses
             {
                 Coordinators = Array.ConvertAll(request.CoordinatorKeys, key => new FindCoordinatorResponse.Coordinator
                 {
-                    Key = key, ErrorCode = error, ErrorMessage = error.Text(), NodeId = -1, Port = -1,
+                    Key = key,
+                    ErrorCode = error,
+                    ErrorMessage = error.Text(),
+                    NodeId = -1,
+                    Port = -1,
                 }),
             };
 }

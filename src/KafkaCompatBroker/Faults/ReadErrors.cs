@@ -33,7 +33,8 @@ internal static class ReadErrors
         {
             topic.Partitions = Array.ConvertAll(topic.Partitions, partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
             {
-                PartitionIndex = partition.PartitionIndex, ErrorCode = request.Error,
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = request.Error,
             });
         }
 

@@ -40,7 +40,8 @@ internal static class WriteErrors
             TopicId = topic.TopicId,
             Partitions = Array.ConvertAll(topic.Partitions, partition => new OffsetCommitResponse.OffsetCommitResponsePartition
             {
-                PartitionIndex = partition.PartitionIndex, ErrorCode = request.Error,
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = request.Error,
             }),
         });
         var rest = commit.Topics is [] ? null : (OffsetCommitResponse?)await request.HandleAsync(commit).ConfigureAwait(false);
@@ -59,7 +60,8 @@ internal static class WriteErrors
             TopicId = topic.TopicId,
             Partitions = Array.ConvertAll(topic.Partitions, partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
             {
-                PartitionIndex = partition.PartitionIndex, ErrorCode = request.Error,
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = request.Error,
             }),
         });
         var rest = commit.Topics is [] ? null : (TxnOffsetCommitResponse?)await request.HandleAsync(commit).ConfigureAwait(false);

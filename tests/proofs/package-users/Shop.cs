@@ -16,7 +16,9 @@ internal sealed class Billing(IConfiguration configuration, IProducer<string, st
     {
         using IConsumer<string, string> consumer = new ConsumerBuilder<string, string>(new ConsumerConfig
         {
-            BootstrapServers = configuration.GetConnectionString("kafka"), GroupId = "billing", AutoOffsetReset = AutoOffsetReset.Earliest,
+            BootstrapServers = configuration.GetConnectionString("kafka"),
+            GroupId = "billing",
+            AutoOffsetReset = AutoOffsetReset.Earliest,
         }).Build();
         consumer.Subscribe("orders");
         while (true)

@@ -66,7 +66,10 @@ internal sealed class BalancerOperator(ClusterHistory history) : ClusterClient(h
         Tell($"{operation} {broker}");
         AlterBalanceRequest request = new()
         {
-            Operation = (sbyte)operation, BrokerId = broker, AcceptsUnavoidable = true, Topics = [ClusterHistory.Topic],
+            Operation = (sbyte)operation,
+            BrokerId = broker,
+            AcceptsUnavoidable = true,
+            Topics = [ClusterHistory.Topic],
         };
         return History.Quorum.CallAsync(this, (controller, _) =>
             new BalanceCommand(EngineOf(controller), BalanceView.Of(controller), new([], [], false), request)
