@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
@@ -22,10 +21,11 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>The client software name by which a broker recognizes the connections of nodes.</summary>
     public const string SoftwareName = "kafka-compat-broker";
 
-    // After a network partition heals, a new connection works at once, while an old one waits for TCP's exponential retransmission backoff.
-    private const int UnacknowledgedMsMax = 4_000;
-    private const int TcpUserTimeoutOption = 18;
+    // A small response then takes one system call, not one for its size and one for its body.
+    private const int ReadAheadBytes = 8 * 1024;
 
+    private readonly PeerSocket _socket = new(receiveBufferBytes);
+    private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly ConcurrentDictionary<int, Waiter> _waiting = new();
@@ -34,8 +34,6 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private long _reauthenticateAtMs = long.MaxValue;
     private int _lastCorrelationId;
     private bool _hasTried;
-    private volatile Socket? _socket;
-    private volatile bool _isBroken;
 
     public DnsEndPoint Address { get; } = address;
 
@@ -45,8 +43,19 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>Sent before all other requests, so that the connection acts as a user's principal; null to keep this node's.</summary>
     public EnvelopeRequest? Introduction { get; init; }
 
+    /// <summary>
+    /// Gives the connection a thread of this name, which blocks in the socket and continues each caller when its response arrives. That
+    /// saves two hand-offs between threads for each request. A caller that blocks there delays the connection's other responses.
+    /// </summary>
+    public string? ThreadName { get; init; }
+
+    // On macOS nothing interrupts a blocking connect.
+    private bool HasThread => ThreadName is not null && OperatingSystem.IsLinux();
+
+    private bool IsClosed => _broken.Task.IsCompleted;
+
     // This node cannot re-authenticate on a connection that acts as a user.
-    public bool IsBroken => _isBroken || (Introduction is not null && Environment.TickCount64 >= _reauthenticateAtMs);
+    public bool IsBroken => IsClosed || (Introduction is not null && Environment.TickCount64 >= _reauthenticateAtMs);
 
     /// <summary>Counts requests and responses; null for no counting.</summary>
     public PeerTraffic? Traffic { get; set; }
@@ -101,18 +110,6 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
     }
 
-    public static Socket NewSocket(int receiveBufferBytes, AddressFamily family = AddressFamily.InterNetwork)
-    {
-        Socket socket = new(family, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        // Must be set before connecting, when TCP fixes the largest window.
-        if (receiveBufferBytes > 0) socket.ReceiveBufferSize = receiveBufferBytes;
-        if (!OperatingSystem.IsLinux()) return socket;
-        Span<byte> value = stackalloc byte[sizeof(int)];
-        MemoryMarshal.Write(value, UnacknowledgedMsMax);
-        socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeoutOption, value);
-        return socket;
-    }
-
     /// <summary>Connects if necessary and returns the negotiated version of an API.</summary>
     private async Task<short> OpenAsync(ApiKey api, CancellationToken token)
     {
@@ -136,12 +133,26 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
     {
         // Callers that waited for a failed or timed-out attempt do not retry it.
-        if (_isBroken || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
+        if (IsClosed || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
         _hasTried = true;
         Link?.Add(this);
-        NetworkStream plain = new(await ReachAsync(token).ConfigureAwait(false), ownsSocket: false);
-        _stream = await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
-        _ = ReceiveAsync(_stream);
+        IPAddress[] addresses = await Dns.GetHostAddressesAsync(Address.Host, token).ConfigureAwait(false);
+        TaskCompletionSource<Stream> connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        void Run() => _ = ConnectAndReceiveAsync(addresses, connected, token);
+        if (HasThread) new Thread(Run) { IsBackground = true, Name = ThreadName }.UnsafeStart();
+        else Run();
+
+        try
+        {
+            _stream = await connected.Task.WaitAsync(token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            // A blocking call does not observe the token.
+            _socket.Dispose();
+            throw;
+        }
+
         await AuthenticateAsync(token).ConfigureAwait(false);
         if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
         return new(await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
@@ -164,29 +175,19 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         throw new IOException(Refusal);
     }
 
-    /// <summary>
-    /// Tries each address of the host in turn, each with a new socket, because a socket cannot be reused after a failure.
-    /// </summary>
-    private async Task<Socket> ReachAsync(CancellationToken token)
+    private async Task ConnectAndReceiveAsync(IPAddress[] addresses, TaskCompletionSource<Stream> connected, CancellationToken token)
     {
-        SocketException? last = null;
-        foreach (IPAddress address in await Dns.GetHostAddressesAsync(Address.Host, token).ConfigureAwait(false))
-        {
-            try
-            {
-                Socket socket = _socket = NewSocket(receiveBufferBytes, address.AddressFamily);
-                if (_isBroken) socket.Dispose();
-                await socket.ConnectAsync(new IPEndPoint(address, Address.Port), token).ConfigureAwait(false);
-                return socket;
-            }
-            catch (SocketException cause)
-            {
-                _socket?.Dispose();
-                last = cause;
-            }
-        }
+        Task<Stream> connecting = OpenStreamAsync();
+        await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        connected.SetFromTask(connecting);
+        if (!connecting.IsCompletedSuccessfully) return;
+        await ReceiveAsync(HasThread ? new BufferedStream(connecting.Result, ReadAheadBytes) : connecting.Result).ConfigureAwait(false);
 
-        throw last ?? new SocketException((int)SocketError.HostNotFound);
+        async Task<Stream> OpenStreamAsync()
+        {
+            Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).ConfigureAwait(false);
+            return await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
+        }
     }
 
     private async Task<TResponse> ExchangeAsync<TRequest, TResponse>(
@@ -195,7 +196,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         where TResponse : IMessage<TResponse>
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
-        Waiter response = new(frame);
+        Waiter response = new(frame, HasThread);
         _waiting[correlationId] = response;
         try
         {
@@ -216,7 +217,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         await _turn.WaitAsync(token).ConfigureAwait(false);
         try
         {
-            if (_isBroken) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
+            if (IsClosed) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
             if (Environment.TickCount64 >= _reauthenticateAtMs) await AuthenticateAsync(token).ConfigureAwait(false);
             await WriteAsync(frame, token).ConfigureAwait(false);
             Traffic?.Sent(frame.Length);
@@ -259,7 +260,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             while (true)
             {
                 await stream.ReadExactlyAsync(start).ConfigureAwait(false);
-                if (Link is not null) await Link.PassAsync().ConfigureAwait(false);
+                if (Link is not null) await PassAsync(Link).ConfigureAwait(false);
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (!ClientFrames.IsResponseSize(size))
                 {
@@ -276,7 +277,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                 }
                 catch (Exception cause) when (cause is IOException or ObjectDisposedException)
                 {
-                    waiter?.TrySetException(Ended(cause));
+                    waiter?.Fail(Ended(cause));
                     throw;
                 }
 
@@ -290,22 +291,38 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
     }
 
+    private Task PassAsync(NetworkLink link)
+    {
+        if (!HasThread) return link.PassAsync();
+
+        // After an await, the blocking receives would continue on a pool thread.
+        Task.WaitAny(link.PassAsync(), _broken.Task);
+        return Task.CompletedTask;
+    }
+
     private void Break(Exception cause)
     {
-        _isBroken = true;
+        _broken.TrySetResult();
         Link?.Remove(this);
-        _socket?.Dispose();
+        _socket.Dispose();
         foreach ((int id, Waiter waiter) in _waiting)
         {
-            if (_waiting.TryRemove(id, out _)) waiter.TrySetException(Ended(cause));
+            if (_waiting.TryRemove(id, out _)) waiter.Fail(Ended(cause));
         }
     }
 
     private IOException Ended(Exception cause) => new($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause);
 
-    private sealed class Waiter(ReusedFrame? frame)
-        : TaskCompletionSource<ReadOnlyMemory<byte>>(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Waiter(ReusedFrame? frame, bool continuesInline) : TaskCompletionSource<ReadOnlyMemory<byte>>(
+        continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public ReusedFrame? Frame { get; } = frame;
+
+        // The thread that breaks a connection may hold locks, so the caller never continues on it.
+        public void Fail(Exception cause)
+        {
+            if (continuesInline) ThreadPool.QueueUserWorkItem(_ => TrySetException(cause));
+            else TrySetException(cause);
+        }
     }
 }

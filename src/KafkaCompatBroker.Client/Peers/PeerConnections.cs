@@ -20,6 +20,9 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     /// <summary>Gives an address to use instead of the one that a broker has registered, or null.</summary>
     public Func<int, DnsEndPoint?>? Shortcut { get; init; }
 
+    /// <inheritdoc cref="NodeConnection.ThreadName"/>
+    public string? ThreadName { get; init; }
+
     /// <summary>Sends a request to another broker.</summary>
     /// <exception cref="IOException">It cannot be reached, or the connection failed.</exception>
     /// <exception cref="TimeoutException">The request timed out.</exception>
@@ -72,6 +75,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
             {
                 Link = listener.Link,
                 Introduction = listener.Introduction,
+                ThreadName = ThreadName,
             };
         }
     }

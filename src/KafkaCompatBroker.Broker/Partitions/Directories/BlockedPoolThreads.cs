@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Raises the thread pool's minimum while writes are blocked. Followers append on pool threads, and so do requests that had to wait. The
+/// Raises the thread pool's minimum while writes are blocked. Followers may append on pool threads, as do requests that had to wait. The
 /// pool does not notice when a system call blocks a thread and would take seconds to add another, which delays heartbeats and elections.
 /// Other brokers in the process may do the same, so this object only removes what it added. Not thread-safe.
 /// </summary>

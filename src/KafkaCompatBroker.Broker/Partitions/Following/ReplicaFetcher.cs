@@ -12,11 +12,10 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 
 /// <summary>
 /// One replica fetcher: replicates some partitions from one leader over its own connection. It sends one fetch at a time and appends the
-/// response before it sends the next. It runs while it has partitions, and holds no thread while it waits for the leader.
+/// response before it sends the next. It runs while it has partitions, mostly on the thread of its connection.
 /// </summary>
 internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, ReplicaFetcherContext context)
 {
-
     private readonly Lock _lock = new();
     private readonly OutgoingFetches _fetches = new(context.Limits);
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);

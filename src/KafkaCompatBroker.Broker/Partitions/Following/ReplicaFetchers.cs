@@ -142,7 +142,10 @@ public sealed class ReplicaFetchers
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
         {
             _connections[(directory, index)] = connections =
-                new PeerConnections(_listener, $"broker-{_cluster.NodeId}-fetcher-{index}", () => _cluster.Image, _receiveBufferBytes);
+                new PeerConnections(_listener, $"broker-{_cluster.NodeId}-fetcher-{index}", () => _cluster.Image, _receiveBufferBytes)
+                {
+                    ThreadName = $"fetcher-{index}",
+                };
         }
 
         return _fetchers[(copy.LeaderId, directory, index)] = new ReplicaFetcher(copy.LeaderId, connections, _context);
