@@ -38,7 +38,7 @@ public abstract class FetchWait : ChainLink<FetchWait>
     public ReadLimit Limit { get; init; }
 
     /// <summary>For a follower, the high watermark last sent to it. A higher one justifies a response without records.</summary>
-    public long KnownHighWatermark { get; init; } = long.MaxValue;
+    public long KnownHighWatermark { get; set; } = long.MaxValue;
 
     /// <summary>The next wait in the list of those that are ready for completion.</summary>
     public FetchWait? NextReady { get; internal set; }

@@ -27,7 +27,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     private readonly ListOffsetsHandler _offsets;
     private long _nowMs;
 
-    public FetchFixture()
+    public FetchFixture(params int[] followers)
     {
         string[] directories = [Directory.CreateDirectory($"{_root}/a").FullName, Directory.CreateDirectory($"{_root}/b").FullName];
         _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
@@ -36,7 +36,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
             ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, System, NullLogger.Instance);
         ImageSource images = new();
         _host.Follow(images.Publisher);
-        images.Publish(new TopicRecord { Name = "t", TopicId = TopicId }, Led(0), Led(1));
+        images.Publish(new TopicRecord { Name = "t", TopicId = TopicId }, Led(0, [1, .. followers]), Led(1, [1, .. followers]));
         Assert.NotSame(Files(0), Files(1));
         _timers = new TimerQueue(this, static _ => { });
         DiskReadThreads disk = new(_timers);
@@ -88,11 +88,18 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     /// <summary>The bytes of records of each partition. A fetch that needs no disk completes on the thread that ends its wait.</summary>
     public async Task<int[]> FetchAsync(FetchRequest request)
     {
-        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12);
-        FetchResponse response = await _fetches.HandleAsync(context, request, CancellationToken.None).ConfigureAwait(false);
-        context.DisposeLeases();
+        FetchResponse response = await SendAsync(request).ConfigureAwait(false);
         FetchResponse.PartitionData[] partitions = [.. response.Responses.SelectMany(static topic => topic.Partitions)];
         return Array.ConvertAll(partitions, static found => found.ErrorCode == ErrorCode.None ? found.Records?.Length ?? 0 : -1);
+    }
+
+    /// <summary>The response, of whose records only the length may be used.</summary>
+    public async Task<FetchResponse> SendAsync(FetchRequest request, long connectionId = 1)
+    {
+        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12, connectionId: connectionId);
+        FetchResponse response = await _fetches.HandleAsync(context, request, CancellationToken.None).ConfigureAwait(false);
+        context.DisposeLeases();
+        return response;
     }
 
     public async Task<(ErrorCode Error, long Offset)> SearchAsync(int index, long timestampMs)
@@ -110,6 +117,14 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         Directory.Delete(_root, recursive: true);
     }
 
-    private static PartitionRecord Led(int index) =>
-        new() { TopicId = TopicId, PartitionId = index, Replicas = [1], Isr = [1], Leader = 1, LeaderEpoch = 0, Directories = [Any] };
+    private static PartitionRecord Led(int index, int[] replicas) => new()
+    {
+        TopicId = TopicId,
+        PartitionId = index,
+        Replicas = replicas,
+        Isr = replicas,
+        Leader = 1,
+        LeaderEpoch = 0,
+        Directories = Array.ConvertAll(replicas, static _ => Any),
+    };
 }

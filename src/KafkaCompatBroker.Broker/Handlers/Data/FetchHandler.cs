@@ -24,6 +24,10 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     private const sbyte ReadCommitted = 1;
     private const int SizePrefixBytes = 4;
 
+    // A response for every new high watermark would double the fetches of a busy partition, where the next records carry it anyway.
+    // Apache Kafka waits the whole replica.fetch.wait.max.ms. There is no delay if consumers may read from followers.
+    private const int HighWatermarkDelayMs = 10;
+
     private readonly ConcurrentDictionary<long, FollowerConnection> _followers = new();
 
     public bool MayOverlap => true;
@@ -110,6 +114,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, context.NowMs)
         {
             ReplicaEpoch = replicaEpoch,
+            HighWatermarkDelayMs = host.PrefersNearbyReplicas ? 0 : HighWatermarkDelayMs,
             Throttle = replicaId >= 0 ? host.Throttles.Leaders : null,
             Nearby = replicaId < 0 && host.PrefersNearbyReplicas && !string.IsNullOrEmpty(request.RackId)
                 ? Nearby(request.RackId, context.ListenerName) : null,

@@ -14,6 +14,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     private bool _hasRead;
     private bool _isCold;
     private bool _isSatisfied;
+    private bool _hasNewHighWatermark;
 
     /// <summary>The partitions to read. They may be replaced while the fetch is not waiting.</summary>
     public FetchRead[] Reads { get; internal set; } = reads;
@@ -54,6 +55,11 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
 
                 if (!_isSatisfied && !_isDue)
                 {
+                    if (_hasNewHighWatermark && waitMsMax > parameters.HighWatermarkDelayMs)
+                    {
+                        waiting.Reschedule(this, waitMsMax = parameters.HighWatermarkDelayMs);
+                    }
+
                     (parked ??= new ParkedFetch(Reads, parameters, wakeup)).Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().ConfigureAwait(false);
                 }
@@ -125,6 +131,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
             available += read.AvailableBytes;
             _isCold |= read.IsCold;
             _isSatisfied |= read.EndsWait(parameters);
+            _hasNewHighWatermark |= read.HasNewHighWatermark(parameters);
         }
 
         _isSatisfied |= available >= parameters.BytesMin;

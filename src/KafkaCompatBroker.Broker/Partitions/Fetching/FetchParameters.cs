@@ -37,6 +37,9 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     /// <summary>The follower's state according to the metadata.</summary>
     public FollowerEligibility Follower { get; init; }
 
+    /// <summary>How long a follower's fetch still waits for records once it has a new high watermark to report.</summary>
+    public int HighWatermarkDelayMs { get; init; }
+
     /// <summary>A high watermark above this value triggers a response even without records. Applies to followers only.</summary>
     public long KnownHighWatermark(FetchedPartition requested) => IsFollower ? requested.KnownHighWatermark : long.MaxValue;
 }

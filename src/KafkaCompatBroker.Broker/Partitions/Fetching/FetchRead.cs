@@ -71,8 +71,10 @@ public struct FetchRead
     /// <summary>Whether the fetch completes because of this partition, however few bytes there are.</summary>
     public readonly bool EndsWait(in FetchParameters parameters) =>
         Error != ErrorCode.None || DivergingEpoch >= 0 || PreferredReplica >= 0 || CannotGrow
-        || parameters.KnownHighWatermark(Requested) < HighWatermark
+        || (parameters.HighWatermarkDelayMs == 0 && HasNewHighWatermark(parameters))
         || (parameters.IsFollower && Requested.KnownLogStartOffset < LogStartOffset);
+
+    public readonly bool HasNewHighWatermark(in FetchParameters parameters) => parameters.KnownHighWatermark(Requested) < HighWatermark;
 
     /// <summary>Discards the result of the last read; its bytes must not be used any more.</summary>
     public void Clear()

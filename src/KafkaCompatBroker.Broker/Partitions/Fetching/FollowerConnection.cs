@@ -101,6 +101,9 @@ internal sealed class FollowerConnection(long lagTimeMaxMs)
     {
         if (read.Partition is not { } partition || read.Requested.MustBeInResponse(read.Result)) return false;
 
+        // The high watermark is about to move, and a parked partition would end the fetch for that alone.
+        if (read.HighWatermark < read.Requested.FetchOffset) return false;
+
         // The follower listed the partition in a request while it was parked.
         if (_parked.Remove(read.Requested, out ParkedPartition? earlier)) earlier.Partition.Unpark(earlier);
 

@@ -25,8 +25,7 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
             read.Lease?.Dispose();
             (read.Lease, read.Records) = (null, default);
             _availableBytes += read.AvailableBytes;
-            Part part = _parts[index] ??=
-                new Part(this, index) { Limit = parameters.Limit, KnownHighWatermark = parameters.KnownHighWatermark(read.Requested) };
+            Part part = _parts[index] ??= new Part(this, index) { Limit = parameters.Limit };
             if (!part.IsParked) Park(part);
         }
     }
@@ -61,13 +60,16 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
         _availableBytes -= read.AvailableBytes;
         PartitionReader.Recount(ref read, parameters);
         _availableBytes += read.AvailableBytes;
-        return read.IsCold || read.EndsWait(parameters) || _availableBytes >= parameters.BytesMin;
+        return read.IsCold || read.EndsWait(parameters) || read.HasNewHighWatermark(parameters) || _availableBytes >= parameters.BytesMin;
     }
 
     private void Park(Part part)
     {
         part.IsParked = true;
         ref FetchRead read = ref reads[part.Index];
+
+        // A high watermark that the last read has seen has shortened the wait already.
+        part.KnownHighWatermark = read.HasNewHighWatermark(parameters) ? long.MaxValue : parameters.KnownHighWatermark(read.Requested);
         if (!read.Partition!.TryPark(part, read.ReadableBytes)) AddChanged(part);
     }
 

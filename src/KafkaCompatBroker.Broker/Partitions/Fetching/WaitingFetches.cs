@@ -20,6 +20,12 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
         if (waitMsMax > 0) timers.Add(fetch, waitMsMax);
     }
 
+    /// <summary>Replaces the deadline of a waiting fetch, unless it has passed.</summary>
+    internal void Reschedule(FetchOperation fetch, long waitMsMax)
+    {
+        if (timers.Cancel(fetch)) timers.Add(fetch, waitMsMax);
+    }
+
     internal void Remove(FetchOperation fetch)
     {
         timers.Cancel(fetch);
