@@ -18,15 +18,11 @@ internal static class Load
         foreach (LoadConnection connection in connections) connection.Start();
         Wait(options.WarmupSeconds, () => connections.Any(connection => connection.Errors > 0));
 
-        double brokerCpu = options.BrokerPids.Sum(ProcessCpu.Ms);
-        double clientCpu = ProcessCpu.Ms(Environment.ProcessId);
-        long start = Stopwatch.GetTimestamp();
+        var window = new CpuWindow(options);
         foreach (LoadConnection connection in connections) connection.Measure();
         Wait(options.Seconds, () => connections.Any(c => c.Errors > 0) || connections.Sum(c => c.Bytes) >= options.BytesTotal);
         foreach (LoadConnection connection in connections) connection.EndMeasure();
-        double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-        brokerCpu = options.BrokerPids.Sum(ProcessCpu.Ms) - brokerCpu;
-        clientCpu = ProcessCpu.Ms(Environment.ProcessId) - clientCpu;
+        (double seconds, double? brokerCpu, double clientCpu) = window.End();
 
         foreach (LoadConnection connection in connections) connection.Stop();
         Wait(10, () => connections.All(connection => connection.IsFinished));
@@ -41,7 +37,7 @@ internal static class Load
             Errors = connections.Sum(connection => connection.Errors),
             FirstError = connections.FirstOrDefault(connection => connection.Errors > 0)?.FirstError ?? "",
             Latency = latency,
-            BrokerCpuMs = options.BrokerPid is null ? null : brokerCpu,
+            BrokerCpuMs = brokerCpu,
             ClientCpuMs = clientCpu,
         };
         foreach (LoadConnection connection in connections) connection.Dispose();

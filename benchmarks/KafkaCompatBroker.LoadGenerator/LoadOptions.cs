@@ -18,6 +18,13 @@ internal sealed class LoadOptions
 
     public int Connections => Number("connections", 1);
 
+    public int Consumers => Number("consumers", 0);
+
+    public int BatchBytes => Number("batch-bytes", 16 * 1024);
+
+    /// <summary>The directory that the bare loop writes to, or the file that it sends from.</summary>
+    public string Path => Text("path", ".");
+
     public int Depth => Number("depth", 1);
 
     public int BatchRecords => Number("batch-records", 1);

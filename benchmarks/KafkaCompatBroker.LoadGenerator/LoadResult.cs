@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 
 namespace KafkaCompatBroker.LoadGenerator;
 
@@ -32,7 +33,8 @@ internal sealed class LoadResult
         var json = new StringBuilder();
         json.Append(
             CultureInfo.InvariantCulture, $"{{\"verb\":\"{verb}\",\"seconds\":{Seconds:F3},\"requests\":{Requests},\"records\":{Records}");
-        json.Append(CultureInfo.InvariantCulture, $",\"bytes\":{Bytes},\"errors\":{Errors},\"firstError\":\"{FirstError}\"");
+        json.Append(CultureInfo.InvariantCulture, $",\"bytes\":{Bytes},\"errors\":{Errors}");
+        json.Append(CultureInfo.InvariantCulture, $",\"firstError\":\"{JsonEncodedText.Encode(FirstError)}\"");
         if (Seconds > 0)
         {
             json.Append(
@@ -42,7 +44,11 @@ internal sealed class LoadResult
         }
         if (Latency.Count > 0)
         {
-            json.Append(CultureInfo.InvariantCulture, $",\"p50Us\":{Latency.PercentileUs(50):F1},\"p99Us\":{Latency.PercentileUs(99):F1}");
+            foreach (int percentile in (int[])[10, 25, 50, 75, 90, 95, 98, 99])
+            {
+                json.Append(CultureInfo.InvariantCulture, $",\"p{percentile}Us\":{Latency.PercentileUs(percentile):F1}");
+            }
+
             json.Append(CultureInfo.InvariantCulture, $",\"p999Us\":{Latency.PercentileUs(99.9):F1},\"maxUs\":{Latency.MaxUs:F1}");
         }
         if (BrokerCpuMs is { } cpu)

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.LoadGenerator.Librdkafka;
+using KafkaCompatBroker.LoadGenerator.Limit;
+
 namespace KafkaCompatBroker.LoadGenerator;
 
 internal static class Program
@@ -26,6 +29,12 @@ internal static class Program
           heartbeat  --group G [--members M]                            members in groups of 20 that beat every 3 s
           transactions  --topic T [--partitions N] [--connections PRODUCERS]   one record a transaction, version 2
           librdkafka    --topic T [--connections PRODUCERS] [--config key=value]...   the same by that client
+          stream   --topic T [--rate R] [--record-bytes B] [--consumers N] [--config key=value]...
+                   a librdkafka producer at a fixed rate, and consumers that follow it; the topic must be empty
+          catch-up --topic T --consumers N [--record-bytes B]           librdkafka consumers read from offset 0, again and again
+          limit-append  --path DIRECTORY --batch-bytes B --rate BATCHES [--consumers N] [--replication-factor F]
+                   no broker: a bare loop receives, checksums, writes and passes on
+          limit-serve   --path FILE --batch-bytes B --rate RESPONSES --consumers N   no broker: a bare loop sends from the file
           connect  [--connections C] [--scram USER:PASSWORD]            connects, asks for versions, logs in, and again
           acls     [--topics N]                                         one ACL each for so many topics
         connect, produce, ping, fetch: --tls FILE (the broker's certificate in DER)
@@ -63,6 +72,10 @@ internal static class Program
                 "rebalance" => RebalanceLoad.Run(options),
                 "heartbeat" => HeartbeatLoad.Run(options),
                 "librdkafka" => LibraryTransactionLoad.Run(options),
+                "stream" => StreamLoad.Run(options),
+                "catch-up" => CatchUpLoad.Run(options),
+                "limit-append" => LimitLoad.Append(options),
+                "limit-serve" => LimitLoad.Serve(options),
                 "transactions" => TransactionLoad.Run(options),
                 "connect" => SecurityLoad.Connect(options),
                 "acls" => SecurityLoad.CreateAcls(options),
@@ -71,7 +84,8 @@ internal static class Program
             Console.WriteLine(result.ToJson(arguments[0]));
             return result.Errors == 0 ? 0 : 1;
         }
-        catch (Exception exception) when (exception is ArgumentException or IOException or System.Net.Sockets.SocketException)
+        catch (Exception exception)
+            when (exception is ArgumentException or IOException or System.Net.Sockets.SocketException or Confluent.Kafka.KafkaException)
         {
             Console.Error.WriteLine(exception.Message);
             return 2;

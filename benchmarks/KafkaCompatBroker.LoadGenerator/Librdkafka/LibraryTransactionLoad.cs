@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Confluent.Kafka;
 
-namespace KafkaCompatBroker.LoadGenerator;
+namespace KafkaCompatBroker.LoadGenerator.Librdkafka;
 
 /// <summary>Transactions of one record by librdkafka, each producer's first included: what the client's own pauses add.</summary>
 internal static class LibraryTransactionLoad
@@ -10,13 +10,20 @@ internal static class LibraryTransactionLoad
 
     public static LoadResult Run(LoadOptions options)
     {
+        var window = new CpuWindow(options);
         Task<List<long>>[] producers = [.. Enumerable.Range(0, options.Connections).Select(index => Task.Factory.StartNew(
             () => Produce(options, index), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))];
         List<long>[] times = Task.WhenAll(producers).Result;
         var latency = new LatencyHistogram();
         foreach (long ticks in times.SelectMany(static own => own)) latency.Record(ticks);
 
-        var result = new LoadResult { Seconds = options.Seconds, Requests = times.Sum(static own => own.Count), Latency = latency };
+        var result = new LoadResult
+        {
+            Seconds = options.Seconds,
+            Requests = times.Sum(static own => own.Count),
+            Latency = latency,
+            BrokerCpuMs = window.End().BrokerCpuMs,
+        };
         result.Extra["firstMs"] = Stopwatch.GetElapsedTime(0, times.Max(static own => own[0])).TotalMilliseconds;
         result.Extra["worstLaterMs"] =
             Stopwatch.GetElapsedTime(0, times.SelectMany(static own => own.Skip(1)).DefaultIfEmpty().Max()).TotalMilliseconds;
