@@ -1,0 +1,70 @@
+"""The rules of the method, without any input or output."""
+import statistics
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from .model import Sample, Side
+
+# A slice that is cheaper than the one before by less than this share counts as level.
+FALL_TOLERANCE = 0.05
+WARMUP_SECONDS_MAX = 90
+# Our folder is compiled ahead of time, so it only has to open its files and fill its pools.
+NATIVE_WARMUP_SECONDS = 2
+LIMIT_SECONDS = 2
+LIMIT_GOAL = 1.25
+
+
+@dataclass(frozen=True)
+class Method:
+    warmup: float = 30
+    seconds: float = 10
+    pairs: int = 3
+
+    def deviations(self) -> list[str]:
+        """Why results of this method must not be published."""
+        checks = [
+            (self.warmup < PUBLISHED.warmup, f"warm-up of {self.warmup:g} s"),
+            (self.seconds < PUBLISHED.seconds, f"slices of {self.seconds:g} s"),
+            (self.pairs < PUBLISHED.pairs, f"{self.pairs} pair(s)"),
+        ]
+        return [text for deviates, text in checks if deviates]
+
+    def is_warm(self, seconds: float, costs: Sequence[float]) -> bool:
+        """Whether a warm-up may end after these slices. One that is shorter than the published one ends by time alone."""
+        if seconds < self.warmup:
+            return False
+        return self.warmup < PUBLISHED.warmup or not is_falling(costs) or seconds >= max(self.warmup, WARMUP_SECONDS_MAX)
+
+
+PUBLISHED = Method()
+
+
+def is_falling(costs: Sequence[float]) -> bool:
+    """Whether the last slice is clearly cheaper than the one before. One slice alone shows no trend, so it counts as falling."""
+    return len(costs) < 2 or costs[-1] < costs[-2] * (1 - FALL_TOLERANCE)
+
+
+def cpu_per_unit(sample: Sample) -> float:
+    """The broker's microseconds of CPU for each record, or for each request where there are no records."""
+    return 1000 * sample.get("brokerCpuMs", 0) / (sample.get("records") or sample.get("requests") or 1)
+
+
+def order(pair: int, sides: Sequence[Side]) -> Sequence[Side]:
+    """The sides take turns at going first, so that a drift of the machine favours neither."""
+    return sides if pair % 2 == 0 else sides[::-1]
+
+
+@dataclass(frozen=True)
+class Spread:
+    median: float
+    low: float
+    high: float
+
+
+def spread(values: Sequence[float]) -> Spread | None:
+    return Spread(statistics.median(values), min(values), max(values)) if values else None
+
+
+def ratio(numerators: Sequence[float], denominators: Sequence[float]) -> Spread | None:
+    """The ratios of neighbouring slices. A slice without a partner, or with one that is not positive, has none."""
+    return spread([numerator / denominator for numerator, denominator in zip(numerators, denominators) if denominator > 0])

@@ -1,0 +1,36 @@
+"""The types that the parts of the harness share."""
+from dataclasses import dataclass
+from typing import Literal
+
+Side = Literal["kafka", "ours"]
+Sample = dict[str, float]
+"""The figures of one slice, by the load generator's field names."""
+
+
+class BenchmarkError(Exception):
+    """A measurement failed or cannot be trusted."""
+
+
+@dataclass(frozen=True)
+class Metric:
+    field: str
+    unit: str
+    better: Literal["less", "more"] = "less"
+
+
+@dataclass(frozen=True)
+class Setup:
+    """The nodes that a row needs. Rows with the same setup share running brokers."""
+
+    nodes: int = 1
+    properties: tuple[str, ...] = ()
+    is_secured: bool = False
+
+
+@dataclass(frozen=True)
+class Sizes:
+    """The sizes of the rows about many topics and partitions."""
+
+    topics: int = 20_000
+    partitions: int = 100_000
+    idle_seconds: float = 60

@@ -1,0 +1,208 @@
+"""Nodes of either product on fresh directories, formatted and started by the folder's own scripts."""
+import base64
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+
+from .model import BenchmarkError, Sample, Setup
+from .programs import TIMEOUT_SECONDS, generate
+from .wire import Client
+
+PORTS_PER_NODE = 4
+SCRAM_USER = "ann:secret"
+SINGLE_REPLICA_INTERNAL_TOPICS = (
+    "offsets.topic.replication.factor=1", "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
+    "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1",
+    "group.initial.rebalance.delay.ms=0")
+
+
+def wait_until(what: str, is_done: Callable[[], object], seconds: float = 120, interval: float = 0.01) -> None:
+    deadline = time.monotonic() + seconds
+    while not is_done():
+        if time.monotonic() > deadline:
+            raise BenchmarkError(f"timed out after {seconds:g} s waiting until {what}")
+        time.sleep(interval)
+
+
+@dataclass(frozen=True)
+class Site:
+    """Which folder runs, on which ports, and where its data goes."""
+
+    home: pathlib.Path
+    port: int
+    directory: str | None = None
+
+
+class Node:
+    """A broker that is also a controller. Its listeners follow its port: PLAINTEXT, CONTROLLER, SSL, SASL_PLAINTEXT."""
+
+    def __init__(self, home: pathlib.Path, node_id: int, port: int, work: pathlib.Path) -> None:
+        self.home, self.id, self.port, self.work = home, node_id, port, work
+        self.address, self.data = f"127.0.0.1:{port}", work / "data"
+        self.spawned_at = 0.0
+        self._process: subprocess.Popen[bytes] | None = None
+        work.mkdir()
+
+    @property
+    def is_running(self) -> bool:
+        return self._process is not None and self._process.poll() is None
+
+    @property
+    def pid(self) -> int:
+        """The scripts replace themselves with the broker; if one does not, its only child is the broker."""
+        if self._process is None or not self.is_running:
+            raise BenchmarkError(f"node {self.id} of {self.home} is not running: {self.log_tail()}")
+        pid = self._process.pid
+        while children := pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
+            pid = int(children[0])
+        return pid
+
+    def format(self, cluster_id: str, properties: Sequence[str], options: Sequence[str], listeners: Sequence[str]) -> None:
+        addresses = ",".join(f"{name}://127.0.0.1:{self.port + place}" for place, name in enumerate(listeners))
+        protocols = ",".join(f"{name}:{'PLAINTEXT' if name == 'CONTROLLER' else name}" for name in listeners)
+        (self.work / "server.properties").write_text("\n".join([
+            "process.roles=broker,controller", f"node.id={self.id}", f"listeners={addresses}", f"advertised.listeners={addresses}",
+            f"listener.security.protocol.map={protocols}", "controller.listener.names=CONTROLLER", f"log.dirs={self.data}",
+            *properties, ""]))
+        if self._script("kafka-storage.sh", "format", "-t", cluster_id, "-c", self.work / "server.properties", *options).wait() != 0:
+            raise BenchmarkError(f"{self.home} could not format a node: {self.log_tail()}")
+
+    def spawn(self) -> None:
+        self.spawned_at = time.monotonic()
+        self._process = self._script("kafka-server-start.sh", self.work / "server.properties")
+
+    def wait_for_brokers(self, count: int) -> float:
+        """Returns the milliseconds from the spawn to the first Metadata response that lists so many brokers."""
+        def lists_all() -> bool:
+            if not self.is_running:
+                raise BenchmarkError(f"node {self.id} of {self.home} ended: {self.log_tail()}")
+            with contextlib.suppress(OSError), Client(self.port) as client:
+                return client.broker_count() >= count
+            return False
+
+        wait_until(f"node {self.id} of {self.home} lists {count} broker(s)", lists_all, seconds=180, interval=0.002)
+        return (time.monotonic() - self.spawned_at) * 1000
+
+    def cpu_ms(self) -> float:
+        # The id that clock_getcpuclockid gives for a process.
+        return time.clock_gettime((~self.pid << 3) | 2) * 1000
+
+    def status_kib(self, field: str) -> int:
+        lines = pathlib.Path(f"/proc/{self.pid}/status").read_text().splitlines()
+        return next(int(line.split()[1]) for line in lines if line.startswith(f"{field}:"))
+
+    def send_signal(self, number: signal.Signals) -> None:
+        if self._process is not None and self.is_running:
+            os.killpg(self._process.pid, number)
+
+    def wait_for_exit(self, seconds: float = 600) -> None:
+        wait_until(f"node {self.id} of {self.home} has ended", lambda: not self.is_running, seconds, interval=0.001)
+
+    def stop(self) -> None:
+        self.send_signal(signal.SIGTERM)
+        self.wait_for_exit()
+
+    def kill(self) -> None:
+        self.send_signal(signal.SIGKILL)
+        self.wait_for_exit()
+
+    def log_tail(self) -> str:
+        return (self.work / "output.log").read_text(errors="replace")[-2000:]
+
+    def _script(self, name: str, *arguments: object) -> "subprocess.Popen[bytes]":
+        # Without LOG_DIR, Apache's scripts write into their own folder.
+        environment = dict(os.environ, LOG_DIR=str(self.work / "logs"))
+        with open(self.work / "output.log", "ab") as log:
+            return subprocess.Popen([str(self.home / "bin" / name), *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                    env=environment, process_group=0)
+
+
+class Cluster:
+    """One node or several. The first leads every topic that is created here, and the load goes to it."""
+
+    def __init__(self, site: Site, count: int, work: pathlib.Path) -> None:
+        self.work = work
+        self.nodes = [Node(site.home, index + 1, site.port + PORTS_PER_NODE * index, work / f"node-{index + 1}") for index in range(count)]
+        self.first = self.nodes[0]
+        self._names = 0
+
+    def format(self, setup: Setup) -> None:
+        cluster_id = "C" + base64.urlsafe_b64encode(os.urandom(16)).decode()[1:22]
+        properties, options, listeners = list(setup.properties), [], ["PLAINTEXT", "CONTROLLER"]
+        if len(self.nodes) == 1:
+            properties.append(f"controller.quorum.bootstrap.servers=127.0.0.1:{self.first.port + 1}")
+            options.append("--standalone")
+        else:
+            properties.append("controller.quorum.voters=" + ",".join(f"{node.id}@127.0.0.1:{node.port + 1}" for node in self.nodes))
+        if setup.is_secured:
+            properties += self._security_properties()
+            options += ["--add-scram", "SCRAM-SHA-256=[name={},password={}]".format(*SCRAM_USER.split(":"))]
+            listeners += ["SSL", "SASL_PLAINTEXT"]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: node.format(cluster_id, properties, options, listeners), self.nodes))
+
+    def start(self) -> float:
+        """Returns the milliseconds until every node lists all brokers."""
+        for node in self.nodes:
+            node.spawn()
+        return max(node.wait_for_brokers(len(self.nodes)) for node in self.nodes)
+
+    def load(self, verb: str, *options: object, timeout: float = TIMEOUT_SECONDS) -> Sample:
+        """Runs the load generator, which also measures the CPU of all nodes, and the memory of the first."""
+        pids = [word for node in reversed(self.nodes) if node.is_running for word in ("--pid", node.pid)]
+        return generate(verb, "--bootstrap", self.first.address, *pids, *options, timeout=timeout)
+
+    def cpu_ms(self) -> float:
+        return sum(node.cpu_ms() for node in self.nodes)
+
+    def new_name(self) -> str:
+        self._names += 1
+        return f"load-{self._names:04}"
+
+    def create_topic(self, name: str, partitions: int = 1, configs: Sequence[str] = ()) -> None:
+        """Every node gets a replica."""
+        replicas = ",".join(str(node.id) for node in self.nodes)
+        all_configs = [*configs, "min.insync.replicas=2"] if len(self.nodes) > 1 else configs
+        self.load("topic", "--topic", name, "--partitions", partitions, "--replicas", replicas,
+                  *(word for config in all_configs for word in ("--config", config)), timeout=300)
+
+    @contextlib.contextmanager
+    def fresh_topic(self, partitions: int = 1, configs: Sequence[str] = ()) -> Iterator[str]:
+        """A topic for one slice. Its files are gone before the next slice begins, so no side pays for the other's dirty pages."""
+        name = self.new_name()
+        self.create_topic(name, partitions, configs)
+        yield name
+        self.load("delete", "--topic", name, timeout=60)
+        wait_until(f"the files of {name} are deleted",
+                   lambda: not any(entry.startswith(f"{name}-") for node in self.nodes for entry in os.listdir(node.data)))
+
+    def _security_properties(self) -> list[str]:
+        subprocess.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key -out certificate"
+                       " && cat key certificate > store && openssl x509 -in certificate -outform DER -out certificate.der",
+                       shell=True, cwd=self.work, check=True, capture_output=True)
+        return [
+            f"ssl.keystore.location={self.work}/store", "ssl.keystore.type=PEM", "sasl.enabled.mechanisms=SCRAM-SHA-256",
+            "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"]
+
+
+@contextlib.contextmanager
+def formatted_cluster(site: Site, setup: Setup) -> Iterator[Cluster]:
+    """A cluster that has not started yet. At the end its nodes are killed and its directories deleted."""
+    work = pathlib.Path(tempfile.mkdtemp(prefix="benchmark-", dir=site.directory)).resolve()
+    cluster = Cluster(site, setup.nodes, work)
+    try:
+        cluster.format(setup)
+        yield cluster
+    finally:
+        for node in cluster.nodes:
+            node.kill()
+        shutil.rmtree(work, ignore_errors=True)

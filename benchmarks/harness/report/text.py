@@ -1,0 +1,69 @@
+"""The cells of the table, and the table as Markdown."""
+from collections.abc import Iterable, Sequence
+
+from ..method import Spread
+from ..results import RowResult
+
+NOT_PUBLISHED = "NOT BY THE PUBLISHED METHOD"
+TEXT_COLUMNS = 3
+
+
+def number(value: float | None) -> str:
+    """About three significant digits."""
+    if value is None:
+        return ""
+    return f"{value:,.0f}" if abs(value) >= 99.95 else f"{value:.1f}" if abs(value) >= 9.995 else f"{value:.2f}"
+
+
+def ratio_text(value: float) -> str:
+    return f"{value:.3f}" if abs(value) < 0.095 else number(value)
+
+
+def baseline(rows: Sequence[RowResult]) -> str:
+    return " or ".join(_distinct(row.conditions.baseline for row in rows)) or "Kafka"
+
+
+def header(rows: Sequence[RowResult]) -> list[str]:
+    return ["Row", "Workload and client", "Metric", baseline(rows), "Ours", "Ratio", "Its spread", "The limit", "Ours / limit"]
+
+
+def cells(row: RowResult) -> list[list[str]]:
+    """One line for each metric; only the first names the row."""
+    lines = []
+    for metric in row.metrics:
+        ratio = row.ratio(metric)
+        names = ["", ""] if lines else [row.name, f"{row.title}; {row.client}"]
+        lines.append([
+            *names, metric.unit, _median(row.figure("kafka", metric.field)), _median(row.figure("ours", metric.field)),
+            ratio_text(ratio.median) if ratio else "", f"{ratio_text(ratio.low)} to {ratio_text(ratio.high)}" if ratio else "",
+            _median(row.limit(metric)), _median(row.ratio_to_limit(metric))])
+    return lines
+
+
+def warnings(rows: Sequence[RowResult]) -> list[str]:
+    """What a reader must know before believing the table."""
+    found = [f"{NOT_PUBLISHED} ({reasons}): {', '.join(row.name for row in rows if ', '.join(row.conditions.deviations) == reasons)}."
+             for reasons in _distinct(", ".join(row.conditions.deviations) for row in rows) if reasons]
+    incomplete = [row.name for row in rows if not row.is_complete]
+    return found + ([f"Incomplete: {', '.join(incomplete)}."] if incomplete else [])
+
+
+def notes(rows: Sequence[RowResult]) -> list[str]:
+    return [*_distinct(row.conditions.description for row in rows), *(f"{row.name}: {note}" for row in rows for note in row.notes)]
+
+
+def markdown(rows: Sequence[RowResult]) -> str:
+    titles = header(rows)
+    lines = [titles, ["---" if column < TEXT_COLUMNS else "--:" for column in range(len(titles))]]
+    lines += [[f"`{line[0]}`" if line[0] else "", *line[1:]] for row in rows for line in cells(row)]
+    table = "\n".join("| " + " | ".join(cell.replace("|", "\\|") for cell in line) + " |" for line in lines)
+    listed = "\n".join(f"- {' '.join(note.split())}" for note in notes(rows))
+    return "\n\n".join([*(f"**{warning}**" for warning in warnings(rows)), table, listed]) + "\n"
+
+
+def _median(figure: Spread | None) -> str:
+    return number(figure.median) if figure else ""
+
+
+def _distinct(texts: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys(texts))

@@ -1,0 +1,163 @@
+"""Every row, and the groups in which they are usually run."""
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from .model import BenchmarkError, Metric, Setup
+from .nodes import SINGLE_REPLICA_INTERNAL_TOPICS
+from .workloads import scale
+from .workloads.base import FromStart, Steady
+from .workloads.fetches import ColdFetch, LibrdkafkaCatchUp, RawFetch
+from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
+from .workloads.streams import JavaStream, LibrdkafkaStream
+
+# By default Kafka keeps a deleted topic's files for a minute, and begins to delete or retain only half a minute after its start.
+COMMON = (*SINGLE_REPLICA_INTERNAL_TOPICS, "log.segment.delete.delay.ms=250", "log.initial.task.delay.ms=0")
+RETAINING = (*COMMON, "log.retention.check.interval.ms=250")
+ONE, THREE = Setup(1, COMMON), Setup(3, COMMON)
+ONE_RETAINING, THREE_RETAINING = Setup(1, RETAINING), Setup(3, RETAINING)
+SECURED = Setup(1, RETAINING, is_secured=True)
+ONE_UNTOUCHED, THREE_UNTOUCHED = Setup(1, SINGLE_REPLICA_INTERNAL_TOPICS), Setup(3, SINGLE_REPLICA_INTERNAL_TOPICS)
+
+CPU_GB, CPU_REQUEST = Metric("brokerCpuMsPerGb", "CPU, ms/GB"), Metric("brokerCpuUsPerRequest", "CPU, us/request")
+CPU_RECORD, CPU_SECOND = Metric("brokerCpuUsPerRequest", "CPU, us/record"), Metric("cpuMsPerSecond", "CPU, ms/s")
+THROUGHPUT, RATE = Metric("megabytesPerSecond", "MB/s", "more"), Metric("requestsPerSecond", "requests/s", "more")
+P50, P99 = Metric("p50Us", "p50, us"), Metric("p99Us", "p99, us")
+BYTES, ROUND_TRIPS, PIPELINED = (THROUGHPUT, P99, CPU_GB), (RATE, P50, P99, CPU_REQUEST), (RATE, P99, CPU_REQUEST)
+DELIVERIES = (Metric("recordsPerSecond", "records/s", "more"), Metric("brokerCpuMsPerMillionRecords", "CPU, ms/million records"))
+CROWDED = (
+    Metric("createdMs", "creation, ms"), Metric("kibPerReplica", "memory, KiB/replica"), Metric("cpuMsPerSecond", "idle CPU, ms/s"),
+    Metric("descriptors", "open files"), Metric("mappings", "mappings"), Metric("answerMs", "Metadata for all, ms"), P50, P99)
+
+
+@dataclass(frozen=True)
+class Row:
+    name: str
+    title: str
+    workload: Steady | FromStart
+    metrics: tuple[Metric, ...]
+    setup: Setup = ONE
+
+
+# With Java's limit of five requests in flight, a broker that falls behind gets larger batches instead of an endless queue.
+UNBATCHED = ("linger.ms=0", "max.in.flight=5")
+BATCHES = Metric("batchesPerSecond", "batches/s", "more")
+HEADLINE = [
+    Row("rd-produce-1k", "produce 100,000 records/s of 1 KiB", LibrdkafkaStream(100_000), (CPU_GB,)),
+    Row("rd-produce-100b", "produce 200,000 records/s of 100 B", LibrdkafkaStream(200_000, record_bytes=100), (CPU_GB,)),
+    Row("rd-produce-lz4", "produce 50,000 records/s of 1 KiB, lz4",
+        LibrdkafkaStream(50_000, producer_configs=("compression.type=lz4",)), (CPU_GB,)),
+    Row("rd-end-to-end", "end to end, 2,000 records/s", LibrdkafkaStream(2_000, consumers=1, producer_configs=UNBATCHED),
+        (P50, P99, CPU_RECORD)),
+    Row("rd-catch-up", "catch-up, four consumers", LibrdkafkaCatchUp(4), (CPU_GB, THROUGHPUT)),
+    Row("rd-fan-out", "fan-out of 20,000 records/s to eight", LibrdkafkaStream(20_000, consumers=8), (CPU_GB,)),
+    Row("java-tools", "produce and consume 20,000 records/s", JavaStream(20_000, consumers=1), (CPU_GB,)),
+    Row("rd-three-nodes", "three nodes, end to end, 2,000 records/s", LibrdkafkaStream(2_000, consumers=1, producer_configs=UNBATCHED),
+        (CPU_RECORD, P50, P99, BATCHES), THREE),
+]
+
+LARGE_BATCHES = "--batch-records 1000 --depth 5"
+DURABLE = "--connections 64 --acks -1"
+PRODUCE = [
+    Row("java-produce", "produce 20,000 records/s of 1 KiB", JavaStream(20_000, consumers=0), (CPU_GB,)),
+    *(Row(name, title, workload, metrics, ONE_RETAINING) for name, title, workload, metrics in [
+        ("produce-1m", "produce 1 MB batches, 5 in flight", Produce(LARGE_BATCHES), BYTES),
+        ("produce-16k", "produce 16 KB batches on 16 connections, 5 in flight",
+         Produce("--batch-records 15 --depth 5 --connections 16", partitions=16), BYTES),
+        ("produce-100b", "produce 16 KB batches of 100 B records, 5 in flight",
+         Produce("--batch-records 145 --record-bytes 100 --depth 5"), BYTES),
+        ("produce-1k-depth1", "produce one record, one in flight", Produce(""), ROUND_TRIPS),
+        ("produce-1k-depth64", "produce one record, 64 in flight", Produce("--depth 64"), PIPELINED),
+        *((f"produce-{codec}", f"produce {codec} batches of 64 records, 5 in flight",
+           Produce(f"--batch-records 64 --depth 5 --codec {codec}"), BYTES) for codec in ("lz4", "zstd", "snappy", "gzip")),
+        ("idempotent-16k", "produce 16 KB batches idempotently, 5 in flight",
+         Produce("--batch-records 15 --depth 5 --acks -1 --idempotent"), BYTES),
+    ]),
+    Row("replicated-1m", "three replicas, 1 MB batches, 5 in flight", Produce(f"{LARGE_BATCHES} --acks -1"), BYTES, THREE_RETAINING),
+    Row("replicated-1k", "three replicas, one record, one in flight", Produce("--acks -1"), ROUND_TRIPS, THREE_RETAINING),
+    Row("replicated-1k-depth64", "three replicas, one record, 64 in flight", Produce("--acks -1 --depth 64"), PIPELINED, THREE_RETAINING),
+]
+DURABLE_ROWS = [
+    Row("durable-1", "flush.messages=1, 64 producers, one partition", Produce(DURABLE, is_durable=True), PIPELINED),
+    Row("durable-64", "flush.messages=1, 64 producers, 64 partitions", Produce(DURABLE, partitions=64, is_durable=True), PIPELINED),
+    Row("durable-replicated", "flush.messages=1, 64 producers, three replicas", Produce(DURABLE, is_durable=True), PIPELINED, THREE),
+]
+FETCH = [
+    *(Row(f"fetch-{name}{suffix}", f"catch-up, {size // 1024} KiB responses, {consumers} consumer(s)", RawFetch(size, consumers), BYTES)
+      for name, size in (("1m", 1 << 20), ("64k", 1 << 16)) for suffix, consumers in (("", 1), ("-4", 4))),
+    Row("fetch-cold", "ApiVersions on 4 connections beside a consumer", ColdFetch(),
+        (Metric("warmP99Us", "p99 while it reads from memory, us"), Metric("p99Us", "p99 while it reads from the disk, us"), THROUGHPUT)),
+    Row("tail-1k", "end to end, 1,000 records/s", Requests("tail", "--rate 1000"), (P50, P99, CPU_RECORD)),
+    Row("ping-depth1", "ApiVersions, one in flight", Requests("ping", partitions=0), ROUND_TRIPS),
+    Row("ping-depth64", "ApiVersions, 64 in flight", Requests("ping", "--depth 64", partitions=0), PIPELINED),
+]
+COORDINATORS = [
+    Row("commit-depth1", "offset commits on 8 connections", Requests("commit", "--connections 8"), ROUND_TRIPS),
+    Row("rebalance-200", "200 members of one group", Requests("rebalance", "--members 200", partitions=0),
+        (Metric("formedMs", "until all are in one generation, ms"), Metric("grownMs", "until one more is in, ms"))),
+    Row("heartbeat-10k", "10,000 members that heartbeat every 3 s", Requests("heartbeat", "--members 10000", partitions=0), (CPU_SECOND,)),
+    Row("transactions-1", "transactions of one record, 1 producer", Requests("transactions"), ROUND_TRIPS),
+    Row("transactions-10", "transactions of one record, 10 producers", Requests("transactions", "--connections 10", 10), ROUND_TRIPS),
+    Row("transactions-librdkafka", "transactions of one record, 10 producers",
+        Requests("librdkafka", "--connections 10", 10, client="librdkafka"),
+        (RATE, P50, P99, Metric("firstMs", "a producer's first, ms"), Metric("worstLaterMs", "the worst after that, ms"))),
+    Row("reload-1m", "1,000,000 committed offsets after a restart", FromStart(scale.reload, 60),
+        (Metric("loadedMs", "from the first response until they are served, ms"),),
+        Setup(1, (*SINGLE_REPLICA_INTERNAL_TOPICS, "offsets.topic.num.partitions=1"))),
+]
+SECURED_ROWS = [Row(name, title, workload, metrics, SECURED) for name, title, workload, metrics in [
+    ("tls-connect", "full TLS handshakes, 4 at once", Requests("connect", "--connections 4", 0, "tls"), (RATE, CPU_REQUEST)),
+    ("tls-produce", "produce 1 MB batches over TLS, 5 in flight", Produce(LARGE_BATCHES, listener="tls"), (THROUGHPUT, CPU_GB)),
+    ("tls-fetch", "catch-up over TLS, 1 MiB responses", TlsFetch(1 << 20, 1), (THROUGHPUT, CPU_GB)),
+    ("tls-one", "produce one record over TLS, one in flight", Produce("", listener="tls"), (RATE, CPU_REQUEST)),
+    ("scram-connect", "authentications by SCRAM-SHA-256, 4 at once", Requests("connect", "--connections 4", 0, "scram"),
+     (RATE, CPU_REQUEST)),
+    ("acls-produce", "produce one record among 10,000 ACLs, 64 in flight", ProduceAmongAcls("--depth 64"), (RATE, CPU_REQUEST)),
+]]
+QUEUES = [
+    Row("share-each", "10 members acknowledge record by record", ShareGroup("share", "--connections 10 --max-records 1", 1), DELIVERIES),
+    Row("share-1", "a share group of one member", ShareGroup("share", ""), DELIVERIES),
+    Row("share-10", "a share group of 10 members", ShareGroup("share", "--connections 10"), DELIVERIES),
+    Row("share-tail", "from produce to delivery in a share group", Requests("tail", "--share"), (P50, P99)),
+    Row("share-hold", "250 share groups hold 2,000 records each", FromStart(scale.share_hold, 60),
+        (Metric("kibPerMillionRecords", "memory, KiB/million records"), Metric("residentKib", "resident, KiB")), ONE_UNTOUCHED),
+]
+SCALE = [
+    Row("start", "a start, then idle", FromStart(scale.start, 42), (
+        Metric("readyMs", "first response, ms"), Metric("residentMib", "resident, MiB"), Metric("anonymousMib", "anonymous, MiB"),
+        Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "memory, KiB/idle connection")), ONE_UNTOUCHED),
+    Row("cluster-start", "a start of three nodes", FromStart(scale.cluster_start, 25),
+        (Metric("servingMs", "until each lists all three, ms"),), THREE_UNTOUCHED),
+    Row("topic-memory", "2,000 more topics in each slice", scale.TopicMemory(),
+        (Metric("kibPerTopic", "memory, KiB/topic"), Metric("residentMib", "resident, MiB")), ONE_UNTOUCHED),
+    Row("many-topics", "--topics topics of one partition", FromStart(scale.many_topics, 240), (
+        Metric("singlePerSecond", "created/s, one a request", "more"), Metric("singleP99Us", "p99, one a request, us"),
+        Metric("batchedPerSecond", "created/s, 100 a request", "more"), Metric("usablePerSecond", "created and served/s", "more"),
+        Metric("kibPerPartition", "memory, KiB/partition"), Metric("metadataMs", "Metadata for all, ms"),
+        Metric("loadedMs", "restart until all have leaders, ms"), Metric("killedMs", "the same after kill -9, ms"),
+        Metric("deletedPerSecond", "deleted/s", "more")), ONE_UNTOUCHED),
+    Row("many-partitions", "--partitions partitions on one node", FromStart(scale.many_partitions, 400),
+        (*CROWDED, Metric("stoppedMs", "stop, ms"), Metric("loadedMs", "restart until all have leaders, ms")), ONE_UNTOUCHED),
+    Row("many-replicas", "half of --partitions partitions with three replicas", FromStart(scale.many_replicas, 600),
+        (*CROWDED, Metric("failoverMs", "kill -9 until all have leaders, ms"), Metric("loadedMs", "restart until all are in sync, ms")),
+        THREE_UNTOUCHED),
+]
+
+ROWS = {row.name: row for rows in (HEADLINE, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE) for row in rows}
+GROUPS = {
+    "headline": HEADLINE,
+    "librdkafka": [row for row in HEADLINE if row.workload.client == "librdkafka"],
+    "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],
+    "durable": DURABLE_ROWS,
+    "secured": SECURED_ROWS,
+    "queues": QUEUES,
+    "all": list(ROWS.values()),
+}
+
+
+def select(names: Sequence[str]) -> list[Row]:
+    """The rows and groups of these names. Rows that can share brokers follow each other."""
+    if unknown := [name for name in names if name not in ROWS and name not in GROUPS]:
+        raise BenchmarkError(f"there is no row or group named {', '.join(unknown)}; --list shows them")
+    rows = list({row.name: row for name in names for row in GROUPS.get(name) or [ROWS[name]]}.values())
+    setups = [row.setup for row in rows]
+    return sorted(rows, key=lambda row: setups.index(row.setup))

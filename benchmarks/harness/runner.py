@@ -1,0 +1,128 @@
+"""Measures rows by the method: both sides up, a warm-up, then slices in turn."""
+import concurrent.futures
+import contextlib
+import pathlib
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from .method import LIMIT_SECONDS, NATIVE_WARMUP_SECONDS, PUBLISHED, Method, cpu_per_unit, is_falling, order
+from .model import Sample, Setup, Side, Sizes
+from .nodes import Cluster, Site, formatted_cluster
+from .programs import is_our_folder, progress
+from .report.text import number
+from .results import RowResult
+from .rows import Row
+from .workloads.base import FromStart, Slice, Steady
+
+KAFKA_START_SECONDS = 7
+RATE_KEPT = 0.95
+
+
+@dataclass(frozen=True)
+class Plan:
+    sites: dict[Side, Site]
+    method: Method
+    sizes: Sizes
+    java_tools: pathlib.Path | None
+
+    @property
+    def has_jvm(self) -> bool:
+        return any(not is_our_folder(site.home) for site in self.sites.values())
+
+    def expected_seconds(self, row: Row, previous: Row | None) -> float:
+        workload, method, sides = row.workload, self.method, len(self.sites)
+        if isinstance(workload, FromStart):
+            return workload.pair_seconds * method.pairs * sides / 2
+        starting = KAFKA_START_SECONDS * row.setup.nodes if self.has_jvm and (previous is None or previous.setup != row.setup) else 0
+        turn = method.seconds + workload.overhead_seconds
+        # A JVM usually needs one slice more than the least.
+        warmup = (method.warmup / method.seconds + (method.warmup >= PUBLISHED.warmup)) * turn
+        own_warmup = warmup if workload.accumulates or not self.has_jvm else NATIVE_WARMUP_SECONDS + workload.overhead_seconds
+        limits = method.pairs * (min(LIMIT_SECONDS, method.seconds) + 0.7) * workload.has_limit
+        return starting + warmup + own_warmup * (sides - 1) + method.pairs * sides * turn + limits
+
+
+class Runner:
+    """Keeps the brokers of one setup running from row to row."""
+
+    def __init__(self, plan: Plan, on_sample: Callable[[RowResult, Side, Sample], None]) -> None:
+        self._plan, self._on_sample = plan, on_sample
+        self._running = contextlib.ExitStack()
+        self._setup: Setup | None = None
+        self._clusters: dict[Side, Cluster] = {}
+
+    def stop_brokers(self) -> None:
+        self._setup = None
+        self._running.close()
+
+    def measure(self, row: Row, result: RowResult) -> None:
+        if isinstance(row.workload, FromStart):
+            self._measure_from_start(row.workload, row.setup, result)
+        else:
+            self._start_brokers(row.setup)
+            self._measure_steady(row.workload, result)
+        result.is_complete = True
+
+    def _measure_from_start(self, workload: FromStart, setup: Setup, result: RowResult) -> None:
+        self.stop_brokers()
+        for pair in range(self._plan.method.pairs):
+            for side in order(pair, list(self._plan.sites)):
+                with formatted_cluster(self._plan.sites[side], setup) as cluster:
+                    self._record(result, side, workload.run(self._slice(cluster, self._plan.method.seconds)))
+
+    def _start_brokers(self, setup: Setup) -> None:
+        if setup == self._setup:
+            return
+        self.stop_brokers()
+        self._clusters = {side: self._running.enter_context(formatted_cluster(site, setup)) for side, site in self._plan.sites.items()}
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(Cluster.start, self._clusters.values()))
+        self._setup = setup
+        pids = (f"{side} {' '.join(str(node.pid) for node in cluster.nodes)}" for side, cluster in self._clusters.items())
+        progress(f"  started processes: {'; '.join(pids)}")
+
+    def _measure_steady(self, workload: Steady, result: RowResult) -> None:
+        method = self._plan.method
+        for cluster in self._clusters.values():
+            workload.prepare(cluster)
+        for side in self._clusters:
+            self._warm_up(workload, side, result)
+        for pair in range(method.pairs):
+            for side in order(pair, list(self._clusters)):
+                self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds)))
+            if workload.has_limit and "ours" in self._clusters:
+                turn = self._slice(self._clusters["ours"], min(LIMIT_SECONDS, method.seconds))
+                result.limits.append(workload.limit(turn, result.samples["ours"][-1]))
+
+    def _warm_up(self, workload: Steady, side: Side, result: RowResult) -> None:
+        method, costs = self._plan.method, result.warmups.setdefault(side, [])
+
+        def run(seconds: float) -> float:
+            began = time.monotonic()
+            costs.append(cpu_per_unit(workload.run(self._slice(self._clusters[side], seconds))))
+            progress(f"  {side:5} warm-up: {number(costs[-1])} us of CPU for each unit")
+            return min(seconds, time.monotonic() - began)
+
+        slice_seconds = method.seconds if workload.accumulates else min(method.seconds, method.warmup)
+        if side == "ours" and workload.accumulates and "kafka" in result.warmups:
+            for _ in result.warmups["kafka"]:
+                run(slice_seconds)
+        elif side == "ours" and self._plan.has_jvm and method.warmup > 0:
+            run(min(NATIVE_WARMUP_SECONDS, method.warmup))
+        else:
+            seconds = 0.0
+            while not method.is_warm(seconds, costs):
+                seconds += run(slice_seconds)
+            if method.warmup >= PUBLISHED.warmup and is_falling(costs):
+                result.notes.append(f"The CPU of {side} for each unit was still falling after {seconds:.0f} s of warm-up.")
+
+    def _slice(self, cluster: Cluster, seconds: float) -> Slice:
+        return Slice(cluster, seconds, self._plan.sizes, self._plan.java_tools)
+
+    def _record(self, result: RowResult, side: Side, sample: Sample) -> None:
+        result.samples.setdefault(side, []).append(sample)
+        if sample.get("recordsPerSecond", 0) < RATE_KEPT * sample.get("wantedRecordsPerSecond", 0):
+            result.notes.append(f"A slice of {side} reached only {sample['recordsPerSecond']:,.0f} records/s.")
+        progress(f"  {side:5} " + "; ".join(f"{number(sample.get(metric.field))} {metric.unit}" for metric in result.metrics))
+        self._on_sample(result, side, sample)

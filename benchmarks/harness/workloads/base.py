@@ -1,0 +1,57 @@
+"""The two kinds of workload."""
+import abc
+import pathlib
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ..model import Sample, Sizes
+from ..nodes import Cluster
+
+# Each slice has a new client, which connects and compiles its code in this time before the measurement.
+LEAD_IN_SECONDS = 0.5
+GENERATOR = "our load generator"
+
+
+@dataclass(frozen=True)
+class Slice:
+    """What a workload needs to take one sample."""
+
+    cluster: Cluster
+    seconds: float
+    sizes: Sizes
+    java_tools: pathlib.Path | None
+
+    def load(self, verb: str, *options: object) -> Sample:
+        """Runs the load generator for the length of this slice."""
+        return self.cluster.load(verb, "--seconds", self.seconds, "--warmup", LEAD_IN_SECONDS, *options, timeout=4 * self.seconds + 120)
+
+
+class Steady(abc.ABC):
+    """A load on brokers that stay up. It is repeated to warm them, and then measured in slices."""
+
+    client = GENERATOR
+    has_limit = False
+    needs_java_tools = False
+    # Set where each slice leaves something behind, so that both sides must have had the same number of them.
+    accumulates = False
+    overhead_seconds = 1.5
+
+    def prepare(self, cluster: Cluster) -> None:
+        """Creates what all slices use."""
+
+    @abc.abstractmethod
+    def run(self, turn: Slice) -> Sample:
+        """Takes one sample, and raises BenchmarkError unless the broker did all the work that was counted."""
+
+    def limit(self, turn: Slice, ours: Sample) -> float:
+        """The CPU milliseconds a second that a bare loop needs for the sizes and the rate of our sample."""
+        raise TypeError(f"{type(self).__name__} has no limit")
+
+
+@dataclass(frozen=True)
+class FromStart:
+    """A measurement that begins with the start of fresh nodes, so it has no warm-up. Each sample gets nodes of its own."""
+
+    run: Callable[[Slice], Sample]
+    pair_seconds: float
+    client: str = GENERATOR

@@ -1,0 +1,81 @@
+"""Consumers that read one filled partition again and again."""
+import concurrent.futures
+import pathlib
+import time
+from dataclasses import dataclass
+
+from .. import segments
+from ..memory import evict_from_cache, load_into_cache
+from ..model import BenchmarkError, Sample
+from ..nodes import Cluster
+from . import limit
+from .base import Slice, Steady
+
+TOPIC = "fetched"
+TOPIC_BYTES = 1_000_000_000
+MEBIBYTE = 1 << 20
+
+
+def _segments(cluster: Cluster) -> list[pathlib.Path]:
+    return segments.files(cluster.first.data / f"{TOPIC}-0")
+
+
+class _OnFilledPartition(Steady):
+    def prepare(self, cluster: Cluster) -> None:
+        """The batches are so small that the limit of a fetch decides the size of its response."""
+        if not _segments(cluster):
+            cluster.create_topic(TOPIC)
+            cluster.load("produce", "--topic", TOPIC, "--batch-records", 15, "--depth", 5, "--bytes", TOPIC_BYTES,
+                         "--warmup", 0, "--seconds", 120)
+
+
+@dataclass(frozen=True)
+class LibrdkafkaCatchUp(_OnFilledPartition):
+    consumers: int
+
+    client = "librdkafka"
+    has_limit = True
+
+    def run(self, turn: Slice) -> Sample:
+        load_into_cache(_segments(turn.cluster))
+        return turn.load("catch-up", "--topic", TOPIC, "--consumers", self.consumers)
+
+    def limit(self, turn: Slice, ours: Sample) -> float:
+        return limit.serving(turn, ours, _segments(turn.cluster)[0], MEBIBYTE, self.consumers)
+
+
+@dataclass(frozen=True)
+class RawFetch(_OnFilledPartition):
+    response_bytes: int
+    consumers: int
+    has_limit = True
+
+    def run(self, turn: Slice) -> Sample:
+        load_into_cache(_segments(turn.cluster))
+        sample = turn.load("fetch", "--topic", TOPIC, "--max-bytes", self.response_bytes, "--connections", self.consumers)
+        if sample["bytes"] < sample["requests"] * self.response_bytes / 2 or not sample["records"]:
+            raise BenchmarkError(f"{sample['requests']:.0f} fetches returned only {sample['bytes']:.0f} bytes")
+        return sample
+
+    def limit(self, turn: Slice, ours: Sample) -> float:
+        return limit.serving(turn, ours, _segments(turn.cluster)[0], round(ours["bytes"] / ours["requests"]), self.consumers)
+
+
+class ColdFetch(_OnFilledPartition):
+    """What other connections notice of a consumer: first it reads from memory, then for as long again from the disk."""
+
+    overhead_seconds = 14
+
+    def run(self, turn: Slice) -> Sample:
+        load_into_cache(_segments(turn.cluster))
+        warm = self._ping_beside_fetch(turn, [])
+        return {"warmP99Us": warm["p99Us"], **self._ping_beside_fetch(turn, _segments(turn.cluster))}
+
+    @staticmethod
+    def _ping_beside_fetch(turn: Slice, evicted: list[pathlib.Path]) -> Sample:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            fetch, ping = pool.submit(turn.load, "fetch", "--topic", TOPIC), pool.submit(turn.load, "ping", "--connections", 4)
+            while not ping.done():
+                evict_from_cache(evicted)
+                time.sleep(0.25)
+            return {**ping.result(), "megabytesPerSecond": fetch.result()["megabytesPerSecond"]}
