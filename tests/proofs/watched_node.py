@@ -45,14 +45,15 @@ def text(value):
 
 
 class Node:
-    def __init__(self, node_id, voters, *properties, home=None):
+    def __init__(self, node_id, voters, *properties, home=None, more_listeners=()):
         self.id, self.process = node_id, None
         self.program = pathlib.Path(home or os.environ["BROKER_HOME"]) / "kafka-broker"
         self.port, self.http = FIRST_PORT + 10 * node_id, FIRST_PORT + 10 * node_id + 2
         self.address, self.file = f"127.0.0.1:{self.port}", WORK / f"{node_id}.properties"
         self.file.write_text("\n".join([
             "process.roles=broker,controller", f"node.id={node_id}", f"log.dirs={WORK}/{node_id}", "controller.listener.names=CONTROLLER",
-            f"listeners=PLAINTEXT://{self.address},CONTROLLER://127.0.0.1:{self.port + 1}", f"http.listener=127.0.0.1:{self.http}",
+            "listeners=" + ",".join([f"PLAINTEXT://{self.address}", f"CONTROLLER://127.0.0.1:{self.port + 1}", *more_listeners]),
+            f"http.listener=127.0.0.1:{self.http}",
             "controller.quorum.voters=" + ",".join(f"{one}@127.0.0.1:{FIRST_PORT + 10 * one + 1}" for one in voters),
             f"default.replication.factor={len(voters)}", f"offsets.topic.replication.factor={len(voters)}", *properties]))
         run(self.program, "storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", self.file)
