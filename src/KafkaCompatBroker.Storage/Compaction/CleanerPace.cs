@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Policies;
+
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
@@ -5,47 +7,31 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// </summary>
 internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
 {
-    private const double WindowSeconds = 0.3;
+    // A small batch is paid for sooner than a thread can sleep, so the threads may be this far ahead.
+    private const long AheadMs = 100;
 
-    private readonly Lock _lock = new();
+    private readonly BytePace _pace = new();
     private double _bytesPerSecondMax = double.MaxValue;
-    private long _windowStart;
-    private double _windowBytes;
 
-    /// <summary>A new value acts at once.</summary>
+    /// <summary>A new value acts within a second.</summary>
     public double BytesPerSecondMax
     {
         get => Volatile.Read(ref _bytesPerSecondMax);
         set => Volatile.Write(ref _bytesPerSecondMax, value);
     }
 
+    private long NowMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
+
     /// <summary>Counts bytes, and waits when they came too fast.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
     public void Throttle(int bytes)
     {
         stopping.ThrowIfCancellationRequested();
-        double limit = BytesPerSecondMax;
-        if (limit < long.MaxValue && WaitFor(bytes, limit) is { Ticks: > 0 } wait && stopping.WaitHandle.WaitOne(wait))
+        if (BytesPerSecondMax >= long.MaxValue) return;
+        double position = _pace.Charge(bytes, BytesPerSecondMax, NowMs);
+        while (_pace.WaitMs(BytesPerSecondMax, NowMs, position) is > AheadMs and var waitMs)
         {
-            throw new OperationCanceledException(stopping);
-        }
-    }
-
-    private TimeSpan WaitFor(int bytes, double limit)
-    {
-        lock (_lock)
-        {
-            double elapsed = time.GetElapsedTime(_windowStart).TotalSeconds;
-            _windowBytes += bytes;
-            if (elapsed < WindowSeconds)
-            {
-                return TimeSpan.Zero;
-            }
-
-            double ahead = (_windowBytes / limit) - elapsed;
-            _windowStart = time.GetTimestamp();
-            _windowBytes = 0;
-            return ahead > 0 && elapsed < WindowSeconds * 100 ? TimeSpan.FromSeconds(ahead) : TimeSpan.Zero;
+            if (stopping.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(waitMs))) throw new OperationCanceledException(stopping);
         }
     }
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 using KafkaCompatBroker.Tiering.Metadata;
@@ -34,6 +35,8 @@ public sealed class RemoteReads
 
     /// <summary>remote.fetch.max.wait.ms</summary>
     public int FetchWaitMsMax => _context.Host.Values.Int("remote.fetch.max.wait.ms");
+
+    private long BytesPerSecondMax => _context.Host.Values.Long("remote.log.manager.fetch.max.bytes.per.second");
 
     /// <summary>Reads at least one batch from an offset below the local start offset. After a cancellation the result is empty.</summary>
     /// <param name="log">The replica.</param>
@@ -90,7 +93,11 @@ public sealed class RemoteReads
     private async Task<RemoteRead> ReadWithinQuotaAsync(
         PartitionLog log, (long From, long To) offsets, int bytesMax, bool isCommitted, CancellationToken cancellation)
     {
-        for (long waitMs; (waitMs = QuotaWaitMs()) > 0;) await _context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
+        while (_pace.WaitMs(BytesPerSecondMax, _context.MonotonicMs) is > 0 and var waitMs)
+        {
+            await _context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
+        }
+
         RemoteRead read;
         for (long offset = offsets.From; ; offset = read.NextOffset)
         {
@@ -102,8 +109,7 @@ public sealed class RemoteReads
             if (!read.Records.IsEmpty || read.NextOffset <= offset || read.NextOffset >= log.Tier.LocalStartOffset) break;
         }
 
-        long rate = _context.Host.Values.Long("remote.log.manager.fetch.max.bytes.per.second");
-        lock (_pace) _pace.Charge(read.Records.Length, rate, _context.MonotonicMs);
+        _pace.Charge(read.Records.Length, BytesPerSecondMax, _context.MonotonicMs);
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, bytes: read.Records.Length);
         if (isCommitted && read.HasTransactions)
         {
@@ -111,11 +117,6 @@ public sealed class RemoteReads
         }
 
         return read;
-    }
-
-    private long QuotaWaitMs()
-    {
-        lock (_pace) return _pace.WaitMs(_context.MonotonicMs);
     }
 
     private async Task<RemoteRead> ReadAsync(PartitionLog log, RemotePart part, long offset, int bytesMax, CancellationToken cancellation)

@@ -3,6 +3,7 @@ using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Tiering.Metadata;
 
@@ -15,6 +16,8 @@ internal sealed class SegmentCopier(TieringContext context)
 
     private readonly AsyncGate _copies = new(() => context.Host.Values.Int("remote.log.manager.copier.thread.pool.size"));
     private readonly BytePace _pace = new();
+
+    private long BytesPerSecondMax => context.Host.Values.Long("remote.log.manager.copy.max.bytes.per.second");
 
     /// <summary>Copies one segment. When it returns, the metadata lists the segment as copied.</summary>
     public async Task CopyAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
@@ -111,17 +114,16 @@ internal sealed class SegmentCopier(TieringContext context)
 
     private async Task TakeQuotaAsync(int bytes, CancellationTokenSource deadline, CancellationToken cancellation)
     {
-        long rate = context.Host.Values.Long("remote.log.manager.copy.max.bytes.per.second");
+        double position = _pace.Charge(bytes, BytesPerSecondMax, context.MonotonicMs);
         long waitMs;
-        lock (_pace)
+        do
         {
-            waitMs = _pace.WaitMs(context.MonotonicMs);
-            _pace.Charge(bytes, rate, context.MonotonicMs);
+            // Each piece and each wait is progress, so a large or throttled segment does not time out.
+            waitMs = _pace.WaitMs(BytesPerSecondMax, context.MonotonicMs, position);
+            deadline.CancelAfter(context.Options.StoreTimeout + TimeSpan.FromMilliseconds(waitMs));
+            await context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
         }
-
-        // Each piece is progress, so a large or throttled segment does not time out.
-        deadline.CancelAfter(context.Options.StoreTimeout + TimeSpan.FromMilliseconds(Math.Min(waitMs, int.MaxValue)));
-        await context.DelayAsync(Math.Min(waitMs, int.MaxValue), cancellation).ConfigureAwait(false);
+        while (waitMs > 0);
     }
 
     private sealed class LocalContent(SegmentCopier copier, Leadership leader, CopyableSegment files, CancellationTokenSource deadline)

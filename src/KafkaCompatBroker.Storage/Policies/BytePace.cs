@@ -1,0 +1,47 @@
+namespace KafkaCompatBroker.Storage.Policies;
+
+/// <summary>
+/// Spaces transfers so that together they stay within a rate. It counts bytes rather than time, so a changed rate also applies to the
+/// transfers that already wait. Thread-safe.
+/// </summary>
+public sealed class BytePace
+{
+    private const long WaitMsMax = 1_000;
+
+    private readonly Lock _lock = new();
+    private double _chargedBytes;
+    private double _paidBytes;
+    private long _paidAtMs;
+
+    /// <summary>Counts a transfer, and returns its position in the queue: the number of bytes that were charged before it.</summary>
+    public double Charge(long bytes, double bytesPerSecond, long nowMs)
+    {
+        lock (_lock)
+        {
+            Pay(bytesPerSecond, nowMs);
+            _chargedBytes += bytes;
+            return _chargedBytes - bytes;
+        }
+    }
+
+    /// <summary>
+    /// How long to wait for the bytes before a position, or for all bytes. It is at most a second, because the rate may change: call it
+    /// again until it returns 0.
+    /// </summary>
+    public long WaitMs(double bytesPerSecond, long nowMs, double position = double.MaxValue)
+    {
+        lock (_lock)
+        {
+            Pay(bytesPerSecond, nowMs);
+            double owedBytes = Math.Min(position, _chargedBytes) - _paidBytes;
+            return owedBytes <= 0 ? 0 : (long)Math.Min(owedBytes * 1000 / bytesPerSecond, WaitMsMax);
+        }
+    }
+
+    private void Pay(double bytesPerSecond, long nowMs)
+    {
+        if (nowMs <= _paidAtMs) return;
+        _paidBytes = Math.Min(_chargedBytes, _paidBytes + ((nowMs - _paidAtMs) / 1000.0 * bytesPerSecond));
+        _paidAtMs = nowMs;
+    }
+}
