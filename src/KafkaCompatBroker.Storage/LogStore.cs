@@ -464,7 +464,7 @@ public sealed class LogStore : IDisposable
             LoadedLog loaded = isThere
                 ? LogRecovery.Load(directory.Environment, path, topicPartition.Partition, config, default, NowMs)
                 : LogRecovery.Create(directory.Environment, path, topicPartition.Partition, config, NowMs);
-            return new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded);
+            return new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded) { WasCreated = !isThere };
         }
         catch (StorageException cause)
         {

@@ -40,6 +40,9 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Zero while the partition directory has no topic id.</summary>
     public Uuid TopicId { get; private set; }
 
+    /// <summary>Whether this process made its directory: the replica is new, or its files were lost.</summary>
+    public bool WasCreated { get; internal init; }
+
     /// <summary>The directory of the partition; changes when it is renamed for deletion.</summary>
     public string DirectoryPath => _log.Directory;
 

@@ -16,9 +16,13 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
 
     /// <summary>Calls the store, and gives up after <see cref="TieringOptions.StoreTimeout"/> even if the call does not end.</summary>
     /// <exception cref="TimeoutException">The store did not respond.</exception>
-    internal async Task<T> CallStoreAsync<T>(Func<CancellationTokenSource, Task<T>> call, CancellationToken cancellation)
+    internal Task<T> CallStoreAsync<T>(Func<CancellationTokenSource, Task<T>> call, CancellationToken cancellation) =>
+        CallStoreAsync(call, Options.StoreTimeout, cancellation);
+
+    /// <summary>The same with another timeout.</summary>
+    internal async Task<T> CallStoreAsync<T>(Func<CancellationTokenSource, Task<T>> call, TimeSpan timeout, CancellationToken cancellation)
     {
-        using CancellationTokenSource deadline = new(Options.StoreTimeout, Time);
+        using CancellationTokenSource deadline = new(timeout, Time);
         using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
         try
         {
@@ -26,11 +30,11 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new TimeoutException($"{Store.Location} did not respond within {Options.StoreTimeout.TotalSeconds} s.");
+            throw new TimeoutException($"{Store.Location} did not respond within {timeout.TotalSeconds} s.");
         }
     }
 
-    /// <inheritdoc cref="CallStoreAsync{T}"/>
+    /// <summary>The same for a call without a result.</summary>
     internal Task CallStoreAsync(Func<CancellationTokenSource, Task> call, CancellationToken cancellation) => CallStoreAsync(
         async deadline =>
         {

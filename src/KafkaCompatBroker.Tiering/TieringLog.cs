@@ -30,4 +30,8 @@ internal static partial class TieringLog
 
     [LoggerMessage(2907, LogLevel.Warning, "The record at offset {Offset} of __remote_log_metadata-{Partition} is skipped: {Reason}")]
     public static partial void RecordSkipped(ILogger logger, long offset, int partition, string reason);
+
+    [LoggerMessage(2908, LogLevel.Information, "{Partition} is empty and starts at offset 0. The store could not be searched for "
+        + "segments of it: {Reason}")]
+    public static partial void StartedUnchecked(ILogger logger, TopicPartition partition, string reason);
 }

@@ -65,7 +65,11 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     }
 
     public IAsyncEnumerable<StoredSegment> ListAsync(CancellationToken cancellation) =>
-        SegmentObjects.ListAsync(store, prefix, ParseDirectory, Suffixes, cancellation);
+        SegmentObjects.ListAsync(store, prefix, directory: "", ParseDirectory, Suffixes, cancellation);
+
+    public IAsyncEnumerable<StoredSegment> ListAsync(string topic, TopicIdPartition partition, CancellationToken cancellation) =>
+        SegmentObjects.ListAsync(
+            store, prefix, DirectoryOf(topic, partition.TopicId, partition.Partition), ParseDirectory, Suffixes, cancellation);
 
     public async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation)
     {
@@ -96,9 +100,11 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
         && SegmentObjects.ParsePartition(index) is { } partition
             ? (topic, topicId, partition) : null;
 
-    private string KeyOf(RemoteSegmentKey segment, string suffix) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{prefix}{segment.Topic}-{segment.TopicId}/{segment.Partition}/{SegmentObjects.StemOf(segment)}{suffix}");
+    private static string DirectoryOf(string topic, Uuid topicId, int partition) =>
+        string.Create(CultureInfo.InvariantCulture, $"{topic}-{topicId}/{partition}/");
+
+    private string KeyOf(RemoteSegmentKey segment, string suffix) =>
+        prefix + DirectoryOf(segment.Topic, segment.TopicId, segment.Partition) + SegmentObjects.StemOf(segment) + suffix;
 
     private async ValueTask<AivenManifest> ManifestAsync(RemoteSegmentKey segment, CancellationToken cancellation)
     {

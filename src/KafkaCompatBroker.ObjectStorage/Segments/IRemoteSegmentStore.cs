@@ -1,5 +1,6 @@
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -29,6 +30,9 @@ public interface IRemoteSegmentStore : IDisposable
 
     /// <summary>Lists every segment of which the store has an object. Objects with other names are left out.</summary>
     IAsyncEnumerable<StoredSegment> ListAsync(CancellationToken cancellation);
+
+    /// <summary>Lists the segments of one partition in the same way.</summary>
+    IAsyncEnumerable<StoredSegment> ListAsync(string topic, TopicIdPartition partition, CancellationToken cancellation);
 
     /// <summary>Reconstructs from its objects the record with which the copy of a complete segment started.</summary>
     Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation);

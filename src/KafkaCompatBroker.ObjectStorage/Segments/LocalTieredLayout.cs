@@ -15,6 +15,7 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
 
     // In the order of SegmentIndexKind. Only the last may be missing.
     private static readonly string[] IndexSuffixes = [".index", ".timeindex", ".snapshot", ".leader_epoch_checkpoint", ".txnindex"];
+    private static readonly string[] RequiredSuffixes = [SegmentObjects.LogSuffix, .. IndexSuffixes[..^1]];
 
     public string Location => store.Location;
 
@@ -47,16 +48,22 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
     }
 
     public IAsyncEnumerable<StoredSegment> ListAsync(CancellationToken cancellation) =>
-        SegmentObjects.ListAsync(store, Prefix, ParseDirectory, [SegmentObjects.LogSuffix, .. IndexSuffixes[..^1]], cancellation);
+        SegmentObjects.ListAsync(store, Prefix, directory: "", ParseDirectory, RequiredSuffixes, cancellation);
+
+    public IAsyncEnumerable<StoredSegment> ListAsync(string topic, TopicIdPartition partition, CancellationToken cancellation) =>
+        SegmentObjects.ListAsync(
+            store, Prefix, DirectoryOf(topic, partition.TopicId, partition.Partition), ParseDirectory, RequiredSuffixes, cancellation);
 
     public Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation) =>
         SegmentInspection.DescribeAsync(this, segment, cancellation);
 
     public void Dispose() => store.Dispose();
 
-    private static string KeyOf(RemoteSegmentKey segment, string suffix) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{Prefix}{segment.Topic}-{segment.Partition}-{segment.TopicId}/{SegmentObjects.StemOf(segment)}{suffix}");
+    private static string DirectoryOf(string topic, Uuid topicId, int partition) =>
+        string.Create(CultureInfo.InvariantCulture, $"{topic}-{partition}-{topicId}/");
+
+    private static string KeyOf(RemoteSegmentKey segment, string suffix) =>
+        Prefix + DirectoryOf(segment.Topic, segment.TopicId, segment.Partition) + SegmentObjects.StemOf(segment) + suffix;
 
     private static (string Topic, Uuid TopicId, int Partition)? ParseDirectory(string directory) =>
         SegmentObjects.SplitId(directory) is var (name, topicId) && name.LastIndexOf('-') is > 0 and var dash

@@ -40,14 +40,15 @@ internal static class SegmentObjects
     }
 
     /// <summary>Joins the adjacent objects of each segment.</summary>
+    /// <param name="directory">The directory after the prefix, with its slash; empty for all directories.</param>
     /// <param name="required">The suffixes that a complete segment has.</param>
     public static async IAsyncEnumerable<StoredSegment> ListAsync(
-        IObjectStore store, string prefix, DirectoryParser parse, string[] required,
+        IObjectStore store, string prefix, string directory, DirectoryParser parse, string[] required,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
         StoredSegment? current = null;
         int requiredFound = 0;
-        await foreach (StoredObject stored in store.ListAsync(prefix, cancellation).ConfigureAwait(false))
+        await foreach (StoredObject stored in store.ListAsync(prefix + directory, cancellation).ConfigureAwait(false))
         {
             if (Parse(stored.Key[prefix.Length..], parse) is not var (key, suffix)) continue;
             if (current is not { } segment || segment.Key != key)

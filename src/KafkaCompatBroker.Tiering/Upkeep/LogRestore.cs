@@ -48,10 +48,14 @@ public sealed class LogRestore
         RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
             .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
             .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset)));
+        long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
+        if (last is null && deletedEnd == 0)
+        {
+            last = await new UnlistedSegments(_context, leader, feed).FindLastAsync(cancellation).ConfigureAwait(false);
+        }
 
         // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
         LogHead? head = last is null ? null : await ReadHeadAsync(log, last, logStartOffset: 0, cancellation).ConfigureAwait(false);
-        long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
         int aborted = 0;
         bool hasResumed = await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
         if (hasResumed && head is not null) TieringLog.ResumedAfterRemote(_context.Logger, log.TopicPartition, head.NextOffset, aborted);
@@ -143,7 +147,8 @@ public sealed class LogRestore
         byte[] epochs = await ReadAsync(SegmentIndexKind.LeaderEpochs).ConfigureAwait(false);
         byte[] snapshot = await ReadAsync(SegmentIndexKind.ProducerSnapshot).ConfigureAwait(false);
         return LogHead.TryParse(logStartOffset, segment.NextOffset, epochs, snapshot) is { } head
-            && segment.Epochs.All(entry => head.Epochs.LastOrDefault(own => own.StartOffset <= entry.StartOffset).Epoch == entry.Epoch)
+            && segment.Epochs.ToArray()
+                .All(entry => head.Epochs.LastOrDefault(own => own.StartOffset <= entry.StartOffset).Epoch == entry.Epoch)
             && head.Epochs[^1].Epoch == segment.LastEpoch
                 ? head
                 : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The epochs or the producer snapshot of {key} are malformed.");

@@ -55,11 +55,12 @@ internal sealed class RemoteExpiry(TieringContext context)
     private async Task<RemoteSegmentKey?> FindUnlistedAsync(
         PartitionLog log, MetadataFeed feed, long endOffset, CancellationTokenSource deadline)
     {
-        await foreach (StoredSegment stored in context.Store.ListAsync(deadline.Token).ConfigureAwait(false))
+        await foreach (StoredSegment stored in context.Store.ListAsync(log.TopicPartition.Topic, log.Id(), deadline.Token)
+            .ConfigureAwait(false))
         {
             deadline.CancelAfter(context.Options.StoreTimeout);
             RemoteSegmentKey key = stored.Key;
-            if (key.TopicId == log.TopicId && key.Partition == log.TopicPartition.Partition && key.StartOffset < endOffset
+            if (key.StartOffset < endOffset
                 && feed.Query(log.Id(), segments => key.StartOffset >= segments.DeletedEndOffset && segments.Find(key.SegmentId) is null))
             {
                 return key;
