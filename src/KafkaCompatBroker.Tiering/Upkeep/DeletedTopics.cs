@@ -8,9 +8,9 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>
-/// Deletes the remote segments of deleted topics. The last leader of a partition does it at once. The leader of its metadata partition
-/// does it later, in case that broker was down, and finishes deletions that a restart has interrupted. A topic counts as deleted only if
-/// this broker saw the deletion: one that is merely missing from its image may be newer than the image.
+/// Deletes the remote segments of deleted topics. The last leader of a partition does it at once. In case that broker was down, the
+/// replicas of its metadata partition later delete what nobody has begun with, and their leader finishes interrupted deletions. A topic
+/// counts as deleted only if this broker saw the deletion: one that is merely missing from its image may be newer than the image.
 /// </summary>
 internal sealed class DeletedTopics(UpkeepServices services)
 {
@@ -24,11 +24,12 @@ internal sealed class DeletedTopics(UpkeepServices services)
         for (int index = 0; index < topic.Partitions.Length; index++)
         {
             TopicIdPartition id = new(topic.Id, index);
+            PartitionImage records = metadata.Partitions[RemoteLogRecords.PartitionOf(id, metadata.Partitions.Length)];
             if (topic.Partitions[index].Leader == Context.Host.BrokerId)
             {
                 _pending[id] = (topic.Name, 0);
             }
-            else if (metadata.Partitions[RemoteLogRecords.PartitionOf(id, metadata.Partitions.Length)].Leader == Context.Host.BrokerId)
+            else if (records.Replicas.Contains(Context.Host.BrokerId))
             {
                 _pending[id] = (topic.Name, Context.MonotonicMs + Math.Min(Context.Options.IntervalMs, int.MaxValue));
             }
@@ -42,20 +43,21 @@ internal sealed class DeletedTopics(UpkeepServices services)
         foreach ((TopicIdPartition id, (string topic, long dueMs)) in _pending.OrderBy(
             static entry => (entry.Key.TopicId, entry.Key.Partition)))
         {
-            if (dueMs <= Context.MonotonicMs) attempts.Add(DeleteAsync(id, topic, cancellation));
+            if (dueMs <= Context.MonotonicMs) attempts.Add(DeleteAsync(id, topic, isLastLeader: dueMs == 0, cancellation));
         }
 
         attempts.AddRange(services.Metadata.Led().Select(feed => FinishInterruptedAsync(feed, cancellation)));
         await Task.WhenAll(attempts).ConfigureAwait(false);
     }
 
-    private async Task DeleteAsync(TopicIdPartition id, string topic, CancellationToken cancellation)
+    private async Task DeleteAsync(TopicIdPartition id, string topic, bool isLastLeader, CancellationToken cancellation)
     {
         if (services.Metadata.Find(id) is { } feed)
         {
             await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
-            await services.Deleter.DeleteAsync(feed, topic, id, feed.Query(id, static segments => segments.All.ToArray()), cancellation)
-                .ConfigureAwait(false);
+            RemoteSegment[] left = feed.Query(
+                id, segments => segments.All.Where(segment => isLastLeader || segment.State < RemoteSegmentState.DeleteStarted).ToArray());
+            await services.Deleter.DeleteAsync(feed, topic, id, left, cancellation).ConfigureAwait(false);
         }
 
         _pending.TryRemove(id, out _);
