@@ -18,7 +18,7 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
     public long CommonEnd(RemoteSegment segment)
     {
         long segmentEnd = segment.NextOffset;
-        for (int at = segment.Epochs.Count - 1; at >= 0; at--)
+        for (int at = segment.Epochs.Length - 1; at >= 0; at--)
         {
             EpochEntry entry = segment.Epochs[at];
             if (IndexOf(entry.Epoch) is >= 0 and var own)

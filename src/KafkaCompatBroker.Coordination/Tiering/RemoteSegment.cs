@@ -6,6 +6,10 @@ namespace KafkaCompatBroker.Coordination.Tiering;
 /// <summary>A segment in the remote store. Only its state changes. A broker may hold very many, so it has no names.</summary>
 public sealed class RemoteSegment
 {
+    // Nearly every segment has one epoch. Keeping that one here saves an array for each.
+    private readonly EpochEntry _onlyEpoch;
+    private readonly EpochEntry[]? _epochs = [];
+
     public required Uuid Id { get; init; }
 
     public long StartOffset { get; init; }
@@ -26,13 +30,18 @@ public sealed class RemoteSegment
     public bool MayHaveAbortedTransactions { get; init; }
 
     /// <summary>Oldest first. The first one begins after <see cref="StartOffset"/> if the log started inside the segment.</summary>
-    public IReadOnlyList<EpochEntry> Epochs { get; init; } = [];
+    public ReadOnlySpan<EpochEntry> Epochs
+    {
+        get => _epochs ?? new ReadOnlySpan<EpochEntry>(in _onlyEpoch);
+        init => (_onlyEpoch, _epochs) = value is [var only] ? (only, null) : (default(EpochEntry), value.ToArray());
+    }
 
-    public RemoteSegmentState State { get; internal set; }
+    /// <summary>Once the segment is in <see cref="RemoteSegments"/>, only that class may change it.</summary>
+    public RemoteSegmentState State { get; set; }
 
     public bool IsCopied => State == RemoteSegmentState.CopyFinished;
 
-    public int LastEpoch => Epochs.Count > 0 ? Epochs[^1].Epoch : -1;
+    public int LastEpoch => Epochs.Length > 0 ? Epochs[^1].Epoch : -1;
 
     public static RemoteSegment Of(RemoteLogSegmentMetadataRecord record) => new()
     {
@@ -64,7 +73,7 @@ public sealed class RemoteSegment
         EventTimestampMs = StartedMs,
         SegmentLeaderEpochs =
         [
-            .. Epochs.Select(static entry =>
+            .. Epochs.ToArray().Select(static entry =>
                 new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry { LeaderEpoch = entry.Epoch, Offset = entry.StartOffset }),
         ],
         SegmentSizeInBytes = SizeBytes,
@@ -75,7 +84,7 @@ public sealed class RemoteSegment
     /// <summary>The leader epoch of an offset in the segment; -1 if it is not known.</summary>
     public int EpochOf(long offset)
     {
-        for (int at = Epochs.Count - 1; at >= 0; at--)
+        for (int at = Epochs.Length - 1; at >= 0; at--)
         {
             if (Epochs[at].StartOffset <= offset) return Epochs[at].Epoch;
         }

@@ -30,6 +30,13 @@ public sealed class RemoteSegments(string topic)
 
     public RemoteSegment? Find(Uuid id) => _byId.TryGetValue(new RemoteSegment { Id = id }, out RemoteSegment? found) ? found : null;
 
+    /// <summary>Makes room for a known number of segments, so that adding them leaves no outgrown arrays behind.</summary>
+    public void Reserve(int count)
+    {
+        _byStart.EnsureCapacity(count);
+        _byId.EnsureCapacity(count);
+    }
+
     public void Add(RemoteSegment segment)
     {
         if (segment.State == RemoteSegmentState.DeleteFinished || !_byId.Add(segment)) return;

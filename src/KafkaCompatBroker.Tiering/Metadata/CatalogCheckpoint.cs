@@ -12,7 +12,9 @@ namespace KafkaCompatBroker.Tiering.Metadata;
 /// </summary>
 internal static class CatalogCheckpoint
 {
-    private const int Version = 0;
+    private const int Version = 1;
+
+    private static readonly RemoteSegment BeforeFirst = new() { Id = Uuid.Zero };
 
     public static string FileName(int partition) => $"remote-log-metadata-{partition}.checkpoint";
 
@@ -32,11 +34,11 @@ internal static class CatalogCheckpoint
             writer.Write(segments.Topic);
             writer.Write(segments.DeletedEndOffset);
             writer.Write(segments.All.Count);
+            RemoteSegment previous = BeforeFirst;
             foreach (RemoteSegment segment in segments.All)
             {
-                byte[] record = RemoteLogRecords.Write(segment.ToRecord(topic: "", default));
-                writer.Write(record.Length);
-                writer.Write(record);
+                Write(writer, segment, previous);
+                previous = segment;
             }
         }
 
@@ -60,13 +62,56 @@ internal static class CatalogCheckpoint
         {
             RemoteSegments segments = catalog.GetOrAdd(new(ReadId(reader), reader.ReadInt32()), reader.ReadString());
             segments.DeletedEndOffset = reader.ReadInt64();
-            for (int left = reader.ReadInt32(); left > 0; left--)
-            {
-                segments.Add(RemoteSegment.Of((RemoteLogSegmentMetadataRecord)RemoteLogRecords.Read(reader.ReadBytes(reader.ReadInt32()))));
-            }
+            int count = reader.ReadInt32();
+            segments.Reserve(count);
+            for (RemoteSegment previous = BeforeFirst; count > 0; count--) segments.Add(previous = ReadSegment(reader, previous));
         }
 
         return catalog;
+    }
+
+    // Offsets and times are stored as differences, which are short. The whole file is in memory while it is read or written.
+    private static void Write(BinaryWriter writer, RemoteSegment segment, RemoteSegment previous)
+    {
+        writer.Write7BitEncodedInt64(segment.StartOffset - previous.StartOffset);
+        writer.Write7BitEncodedInt(segment.Epochs.Length);
+        foreach (EpochEntry entry in segment.Epochs)
+        {
+            writer.Write7BitEncodedInt(entry.Epoch);
+            writer.Write7BitEncodedInt64(entry.StartOffset - segment.StartOffset);
+        }
+
+        Write(writer, segment.Id);
+        writer.Write7BitEncodedInt64(segment.NextOffset - segment.StartOffset);
+        writer.Write7BitEncodedInt64(segment.MaxTimestampMs - previous.MaxTimestampMs);
+        writer.Write7BitEncodedInt64(segment.StartedMs - previous.StartedMs);
+        writer.Write(segment.SizeBytes);
+        writer.Write7BitEncodedInt(segment.BrokerId);
+        writer.Write(segment.MayHaveAbortedTransactions);
+        writer.Write((sbyte)segment.State);
+    }
+
+    // It allocates only the segment. Garbage would stay in the process long after the start, and be several times the segments.
+    private static RemoteSegment ReadSegment(BinaryReader reader, RemoteSegment previous)
+    {
+        const int StackEpochsMax = 8;
+        long startOffset = previous.StartOffset + reader.Read7BitEncodedInt64();
+        int count = reader.Read7BitEncodedInt();
+        Span<EpochEntry> epochs = count <= StackEpochsMax ? stackalloc EpochEntry[count] : new EpochEntry[count];
+        foreach (ref EpochEntry entry in epochs) entry = new(reader.Read7BitEncodedInt(), startOffset + reader.Read7BitEncodedInt64());
+        return new RemoteSegment
+        {
+            StartOffset = startOffset,
+            Epochs = epochs,
+            Id = ReadId(reader),
+            NextOffset = startOffset + reader.Read7BitEncodedInt64(),
+            MaxTimestampMs = previous.MaxTimestampMs + reader.Read7BitEncodedInt64(),
+            StartedMs = previous.StartedMs + reader.Read7BitEncodedInt64(),
+            SizeBytes = reader.ReadInt32(),
+            BrokerId = reader.Read7BitEncodedInt(),
+            MayHaveAbortedTransactions = reader.ReadBoolean(),
+            State = (RemoteSegmentState)reader.ReadSByte(),
+        };
     }
 
     private static void Write(BinaryWriter writer, Uuid id)
