@@ -60,6 +60,24 @@ public sealed class ClusterTests : IDisposable
     }
 
     [Fact]
+    public async Task The_objects_of_a_topic_are_deleted_although_its_leader_and_the_leader_of_its_metadata_are_down()
+    {
+        // The killed broker stays the leader of both until the deletion has happened.
+        await using TestCluster cluster = await TestCluster.StartAsync(3, _store.PropertiesWith(
+            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"), ("broker.session.timeout.ms", "3000"),
+            ("broker.heartbeat.interval.ms", "200")));
+        (TestPartition leader, TestPartition other) = (new(cluster.Brokers[0]), new(cluster.Brokers[1]));
+        await (leader with { Topic = RemoteLogRecords.Topic })
+            .CreateAsync([1, 2, 3], ("remote.storage.enable", "false"), ("min.insync.replicas", "2"));
+        await leader.FillAsync([1]);
+        await leader.Broker.Server.KillAsync();
+
+        await other.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [leader.Topic] }, 5);
+
+        await UntilAsync(() => _store.Objects().Length == 0);
+    }
+
+    [Fact]
     public async Task A_running_broker_with_tiered_storage_switched_off_keeps_a_tiered_replica_offline()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, _store.Properties);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Tests;
@@ -87,15 +88,62 @@ public sealed class DecisionTests
     [Fact]
     public void A_checkpoint_is_used_only_if_it_is_whole_and_of_the_same_topic()
     {
-        RemoteSegment segment = Add(0, 10);
+        Add(0, 10);
+        Add(10, 20, isCopied: false);
+        Segments.Add(new RemoteSegment
+        {
+            Id = Uuid.One,
+            StartOffset = 15,
+            NextOffset = long.MaxValue,
+            MaxTimestampMs = -1,
+            StartedMs = 1L << 41,
+            SizeBytes = int.MaxValue,
+            BrokerId = -1,
+            MayHaveAbortedTransactions = true,
+            Epochs = [.. Enumerable.Range(0, 20).Select(static epoch => new EpochEntry(epoch, 16 + epoch))],
+        });
         byte[] bytes = CatalogCheckpoint.ToBytes(_catalog, Uuid.One);
 
         RemoteCatalog read = CatalogCheckpoint.Parse(bytes, Uuid.One)!;
 
         Assert.Equal((9, 4), (read.NextOffset, read.LastEpoch));
-        Assert.Equivalent(segment, read.Partitions[Partition].Covering(9).Single());
+        Assert.Equal(Records(Segments), Records(read.Partitions[Partition]));
+        Assert.Equal(100, read.Partitions[Partition].CopiedBytes);
         Assert.Null(CatalogCheckpoint.Parse(bytes, Uuid.Zero));
         Assert.Null(CatalogCheckpoint.Parse(bytes[..^1], Uuid.One));
+
+        static IEnumerable<byte[]> Records(RemoteSegments segments) =>
+            segments.All.Select(static segment => RemoteLogRecords.Write(segment.ToRecord("topic", Partition)));
+    }
+
+    [Fact]
+    public void Loading_a_checkpoint_takes_less_than_200_bytes_for_each_segment()
+    {
+        const int Count = 10_000;
+        for (long index = 0; index < Count; index++) Add(index * 1_000_000, (index + 1) * 1_000_000);
+        byte[] bytes = CatalogCheckpoint.ToBytes(_catalog, Uuid.One);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        RemoteCatalog read = CatalogCheckpoint.Parse(bytes, Uuid.One)!;
+
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before + bytes.Length) / Count, 1, 200);
+        Assert.Equal(Count, read.Partitions[Partition].CopiedCount);
+    }
+
+    [Fact]
+    public void Transfers_wait_in_turn_and_a_changed_rate_applies_to_those_that_wait()
+    {
+        BytePace pace = new();
+        double[] positions = [.. Enumerable.Range(0, 3).Select(_ => pace.Charge(300, bytesPerSecond: 1000, nowMs: 5000))];
+
+        Assert.Equal([0, 300, 600], positions.Select(position => pace.WaitMs(1000, 5000, position)));
+        Assert.Equal(400, pace.WaitMs(1000, nowMs: 5500));
+        Assert.Equal(1000, pace.WaitMs(bytesPerSecond: 1, 5500));
+        Assert.Equal(4, pace.WaitMs(bytesPerSecond: 100_000, 5500));
+
+        // Idle time earns no credit.
+        pace.Charge(300, 1000, nowMs: 60_000);
+        Assert.Equal(300, pace.WaitMs(1000, 60_000));
     }
 
     private static ReplicaExtent Replica(long localStart) => new(0, localStart, new([new(0, 0)], 100));

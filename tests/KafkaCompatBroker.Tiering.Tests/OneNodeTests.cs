@@ -1,10 +1,12 @@
 using System.Text;
+using KafkaCompatBroker.Broker.Tests.Shares;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
+using AcknowledgeType = KafkaCompatBroker.Coordination.SharedPartitions.Delivery.AcknowledgeType;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 
@@ -36,7 +38,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Old_segments_move_to_the_store_and_stay_readable()
     {
-        await FillAsync();
+        await _partition.FillAsync();
 
         Assert.Equal(3, _store.Objects("*.log").Length);
         Assert.Single(Directory.GetFiles(LocalDirectory(), "*.log"));
@@ -54,7 +56,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [InlineData(false)]
     public async Task A_restart_keeps_the_remote_part_and_copying_continues(bool isClean)
     {
-        await FillAsync();
+        await _partition.FillAsync();
 
         await (isClean ? _broker.Server.StopAsync() : _broker.Server.KillAsync());
         await _broker.RunAsync();
@@ -69,7 +71,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task DeleteRecords_and_then_the_total_retention_delete_remote_segments()
     {
-        await FillAsync();
+        await _partition.FillAsync();
 
         await _partition.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
             new() { TimeoutMs = 60_000, Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = 6 }] }] }, 2);
@@ -91,7 +93,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Deleting_the_topic_deletes_its_objects()
     {
-        await FillAsync();
+        await _partition.FillAsync();
 
         await _partition.CallAsync<DeleteTopicsRequest,
             DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [_partition.Topic] }, 5);
@@ -102,7 +104,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Switching_a_topic_off_deletes_its_objects_and_switching_it_on_copies_again()
     {
-        await FillAsync();
+        await _partition.FillAsync();
 
         await _partition.AlterAsync(("remote.storage.enable", "false"), ("remote.log.delete.on.disable", "true"));
         await _partition.UntilOffsetAsync(OffsetListing.Earliest, 12);
@@ -121,7 +123,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [InlineData("other segment")]
     public async Task A_wrong_object_gives_an_error_until_it_is_put_right(string fault)
     {
-        await FillAsync();
+        await _partition.FillAsync();
         string[] logs = _store.Objects("*.log");
         byte[] good = File.ReadAllBytes(logs[1]);
         byte[] bad = fault == "short" ? good[..1000] : File.ReadAllBytes(logs[fault == "other segment" ? 2 : 1]);
@@ -159,7 +161,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_leader_whose_log_is_lost_continues_after_its_remote_segments()
     {
-        await FillAsync();
+        await _partition.FillAsync();
         await _broker.Server.StopAsync();
         Directory.Delete(LocalDirectory(), recursive: true);
 
@@ -197,7 +199,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_move_to_another_directory_takes_the_remote_part_along()
     {
-        await FillAsync();
+        await _partition.FillAsync();
         string target =
             Path.Combine(_broker.Directory, Path.GetFileName(Path.GetDirectoryName(LocalDirectory())) == "data" ? "other" : "data");
 
@@ -210,54 +212,43 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_share_group_receives_remote_records()
+    public async Task A_share_group_receives_remote_records_and_copies_rejected_ones_to_its_dead_letter_topic()
     {
-        await FillAsync();
-        IncrementalAlterConfigsRequest.AlterConfigsResource group =
-            new()
-            {
-                ResourceType = 32,
-                ResourceName = "queue",
-                Configs = [new() { Name = "share.auto.offset.reset", Value = "by_duration:P1D" }]
-            };
-        await _partition.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(new() { Resources = [group] }, 1);
-        await _partition.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "queue" }, 2);
+        await _partition.FillAsync();
+        TestPartition deadLetters = _partition with { Topic = "dlq.tiered" };
+        await deadLetters.CreateAsync(null, ("remote.storage.enable", "false"), ("errors.deadletterqueue.group.enable", "true"));
+        await _partition.AlterGroupAsync(
+            "g", ("share.auto.offset.reset", "by_duration:P1D"), ("errors.deadletterqueue.topic.name", deadLetters.Topic),
+            ("errors.deadletterqueue.copy.record.enable", "true"));
+        await _partition.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 2);
         ShareGroupHeartbeatResponse joined = await UntilAsync(
             () => _partition.CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-                new() { GroupId = "queue", MemberId = "member", SubscribedTopicNames = [_partition.Topic] }, 1),
+                new() { GroupId = "g", MemberId = "member", SubscribedTopicNames = [_partition.Topic] }, 1),
             response => response.Assignment is { TopicPartitions.Length: > 0 });
-
-        using TestClient member = await _broker.ConnectAsync();
-        ShareFetchRequest fetch = new()
-        {
-            GroupId = "queue",
-            MemberId = "member",
-            MaxWaitMs = 100,
-            MaxRecords = 100,
-            BatchSize = 100,
-            Topics = [new() { TopicId = joined.Assignment!.TopicPartitions[0].TopicId, Partitions = [new() { PartitionIndex = 0 }] }],
-        };
-        List<long> acquired = [];
+        using ShareMember member = new(await _broker.ConnectAsync(), "member", joined.Assignment!.TopicPartitions[0].TopicId);
+        List<int> acquired = [];
         await UntilAsync(async () =>
         {
-            ShareFetchResponse response = await member.CallAsync<ShareFetchRequest, ShareFetchResponse>(fetch, 1);
-            fetch.ShareSessionEpoch++;
-            foreach (var range in response.Responses.SelectMany(topic => topic.Partitions)
-                .SelectMany(partition => partition.AcquiredRecords))
+            foreach (string range in (await member.FetchAsync(waitMs: 100)).Split(' ', StringSplitOptions.RemoveEmptyEntries))
             {
-                for (long offset = range.FirstOffset; offset <= range.LastOffset; offset++) acquired.Add(offset);
+                int[] offsets = Array.ConvertAll(range.Split('-', 'x'), int.Parse);
+                acquired.AddRange(Enumerable.Range(offsets[0], offsets[1] - offsets[0] + 1));
             }
 
             return acquired.Count >= 13;
         });
+        Assert.Equal(Enumerable.Range(0, 13), acquired);
 
-        Assert.Equal(Enumerable.Range(0, 13).Select(offset => (long)offset), acquired);
+        // The rejected records are in two remote segments and in the local one.
+        await member.AcknowledgeAsync((3, 4, AcknowledgeType.Reject), (12, 12, AcknowledgeType.Reject));
+
+        Assert.Equal([ValueAt(3), ValueAt(4), ValueAt(12)], (await deadLetters.ConsumeAsync(0, 3)).Select(Encoding.ASCII.GetString));
     }
 
     [Fact]
     public async Task A_broker_with_tiered_storage_switched_off_refuses_a_log_that_it_has_tiered()
     {
-        await FillAsync();
+        await _partition.FillAsync();
         await _broker.Server.KillAsync();
 
         await using TestBroker plain = TestBroker.Prepare(
@@ -267,11 +258,4 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     }
 
     private string LocalDirectory() => Directory.GetDirectories(_broker.Directory, "tiered-0", SearchOption.AllDirectories).Single();
-
-    private async Task FillAsync()
-    {
-        await _partition.CreateAsync();
-        await _partition.ProduceAsync(0, 13);
-        await _partition.UntilOffsetAsync(EarliestLocal, 12);
-    }
 }

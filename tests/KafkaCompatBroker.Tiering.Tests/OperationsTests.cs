@@ -1,13 +1,13 @@
 using System.Collections;
 using System.Net.Http.Headers;
 using System.Text;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
-using KafkaCompatBroker.Tools.Tiering;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 
@@ -17,6 +17,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     private const string Series = "kafka_server_brokertopicmetrics_";
 
     private readonly TestStore _store = new();
+    private readonly LineLog _log = new();
     private readonly string _http = $"127.0.0.1:{Ports.Next()}";
     private TestBroker _broker = null!;
     private TestPartition _partition = null!;
@@ -25,7 +26,11 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
 
     public async Task DisposeAsync() => await _broker.DisposeAsync();
 
-    public void Dispose() => _store.Dispose();
+    public void Dispose()
+    {
+        _store.Dispose();
+        _log.Dispose();
+    }
 
     [Fact]
     public async Task Metrics_have_Kafkas_names_and_show_a_store_that_fails()
@@ -43,6 +48,54 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         File.WriteAllText(Path.Combine(_store.Path, ".unfinished"), "");
         await _partition.ProduceAsync(13, 21);
         await UntilMetricsAsync($"{Series}remotecopylagsegments{{topic=\"tiered\"}} 2", "kafka_tier_failing_partitions 1");
+    }
+
+    [Fact]
+    public async Task An_outage_of_the_store_is_logged_once_for_all_partitions_and_retries_and_so_is_its_end()
+    {
+        await StartAsync();
+        string blocker = Path.Combine(_store.Path, ".unfinished");
+        Directory.Delete(blocker);
+        File.WriteAllText(blocker, "");
+        TestPartition other = _partition with { Topic = "other" };
+        await other.CreateAsync();
+        await other.ProduceAsync(0, 5);
+        await _partition.ProduceAsync(13, 17);
+        await UntilMetricsAsync("kafka_tier_failing_partitions 2");
+        using HttpClient client = new();
+        await UntilAsync(async () => (await client.GetStringAsync($"http://{_http}/metrics")).Split('\n')
+            .Any(line => line.Split(' ') is [Series + "remotecopyerrors_total", { Length: > 1 }]));
+
+        File.Delete(blocker);
+
+        await _log.FindAsync("able to copy segments again");
+        await other.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
+        Assert.Contains(_store.Path, Assert.Single(_log.Lines, line => line.Contains("failed to copy", StringComparison.Ordinal)));
+        Assert.Single(_log.Lines, line => line.Contains("able to copy", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_dump_log_tool_decodes_the_remote_log_metadata()
+    {
+        await StartAsync();
+        FileInfo second = new(_store.Objects("*.log")[1]);
+        string[] files = [.. Directory.GetDirectories(_broker.Directory, $"{RemoteLogRecords.Topic}-*", SearchOption.AllDirectories)
+            .SelectMany(static directory => Directory.GetFiles(directory, "*.log"))];
+        using MemoryStream output = new();
+
+        int? exitCode = Toolbox.Run(
+            "dump-log", ["--remote-log-metadata-decoder", "--files", string.Join(',', files)],
+            () => new ToolContext(Stream.Null, output, output, new Hashtable()));
+
+        Assert.Equal(0, exitCode);
+        string id = $":tiered-0, id={second.Name[21..^4]}}}";
+        Assert.Collection(
+            Encoding.UTF8.GetString(output.ToArray()).Split('\n').Where(line => line.Contains(id, StringComparison.Ordinal)),
+            started => Assert.Matches(
+                $"payload: RemoteLogSegmentMetadata{{.*, startOffset=4, endOffset=7, brokerId=1, maxTimestampMs={TestPartition.StartMs + 7}"
+                + $", .*segmentLeaderEpochs={{0=4}}, segmentSizeInBytes={second.Length}, .*state=COPY_SEGMENT_STARTED, txnIdxEmpty=true}}",
+                started),
+            finished => Assert.Matches("payload: RemoteLogSegmentMetadataUpdate{.*state=COPY_SEGMENT_FINISHED, ", finished));
     }
 
     [Theory]
@@ -109,13 +162,9 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
 
     private async Task StartAsync(params (string Name, string Value)[] overrides)
     {
-        Dictionary<string, string> properties = new(_store.Properties) { ["http.listener"] = _http };
-        foreach ((string name, string value) in overrides) properties[name] = value;
-        _broker = await TestBroker.StartAsync(properties);
+        _broker = await TestBroker.StartAsync(_store.PropertiesWith([("http.listener", _http), .. overrides]), _log);
         _partition = new TestPartition(_broker);
-        await _partition.CreateAsync();
-        await _partition.ProduceAsync(0, 13);
-        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
+        await _partition.FillAsync();
     }
 
     private async Task UntilMetricsAsync(params string[] lines)
@@ -141,13 +190,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
 
     private string Rebuild(params string[] options)
     {
-        using MemoryStream output = new();
-        using (ToolContext context = new(Stream.Null, output, output, new Hashtable()))
-        {
-            new TierCommand(_ => new LocalTieredLayout(new DirectoryStore(_store.Path, createsRoot: false)))
-                .Run(["rebuild", "--bootstrap-server", $"127.0.0.1:{_broker.Port}", .. options], context);
-        }
-
-        return Encoding.UTF8.GetString(output.ToArray());
+        using LocalTieredLayout store = new(new DirectoryStore(_store.Path, createsRoot: false));
+        return _partition.Rebuild(store, options);
     }
 }

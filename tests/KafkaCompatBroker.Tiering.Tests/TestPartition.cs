@@ -1,9 +1,13 @@
+using System.Collections;
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.Tools;
+using KafkaCompatBroker.Tools.Tiering;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 
@@ -52,23 +56,30 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
         Assert.True(response.Topics[0].ErrorCode == ErrorCode.None, response.Topics[0].ErrorMessage);
     }
 
-    public async Task AlterAsync(params (string Name, string Value)[] configs)
+    /// <summary>Creates the topic, with offsets 0 to 11 in three remote segments and offset 12 in a local one.</summary>
+    public async Task FillAsync(int[]? replicas = null)
     {
-        IncrementalAlterConfigsRequest request = new()
+        await CreateAsync(replicas);
+        await ProduceAsync(0, 13);
+        await UntilOffsetAsync(EarliestLocal, 12);
+    }
+
+    public Task AlterAsync(params (string Name, string Value)[] configs) => AlterAsync(type: 2, Topic, configs);
+
+    public Task AlterBrokersAsync(params (string Name, string Value)[] configs) => AlterAsync(type: 4, name: "", configs);
+
+    public Task AlterGroupAsync(string group, params (string Name, string Value)[] configs) => AlterAsync(type: 32, group, configs);
+
+    /// <summary>Runs kafka-broker tier rebuild and returns what it printed.</summary>
+    public string Rebuild(IRemoteSegmentStore store, params string[] options)
+    {
+        using MemoryStream output = new();
+        using (ToolContext context = new(Stream.Null, output, output, new Hashtable()))
         {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = 2,
-                    ResourceName = Topic,
-                    Configs = [.. configs.Select(
-                        config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value })],
-                },
-            ],
-        };
-        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1);
-        Assert.True(response.Responses[0].ErrorCode == ErrorCode.None, response.Responses[0].ErrorMessage);
+            new TierCommand(_ => store).Run(["rebuild", "--bootstrap-server", $"127.0.0.1:{Broker.Port}", .. options], context);
+        }
+
+        return Encoding.UTF8.GetString(output.ToArray());
     }
 
     /// <summary>Writes one record a batch, with its offset as the sequence and a timestamp that grows with it.</summary>
@@ -153,6 +164,25 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
     {
         using TestClient client = await Broker.ConnectAsync();
         return await client.CallAsync<TRequest, TResponse>(request, version);
+    }
+
+    private async Task AlterAsync(sbyte type, string name, (string Name, string Value)[] configs)
+    {
+        IncrementalAlterConfigsRequest request = new()
+        {
+            Resources =
+            [
+                new()
+                {
+                    ResourceType = type,
+                    ResourceName = name,
+                    Configs = [.. configs.Select(
+                        config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value })],
+                },
+            ],
+        };
+        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1);
+        Assert.True(response.Responses[0].ErrorCode == ErrorCode.None, response.Responses[0].ErrorMessage);
     }
 
     private static long Take(FetchResponse.PartitionData data, long from, List<byte[]> values)

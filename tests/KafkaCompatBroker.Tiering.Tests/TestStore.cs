@@ -20,6 +20,13 @@ internal sealed class TestStore : IDisposable
         ["transaction.partition.verification.enable"] = "false",
     };
 
+    public Dictionary<string, string> PropertiesWith(params (string Name, string Value)[] overrides)
+    {
+        Dictionary<string, string> properties = Properties;
+        foreach ((string name, string value) in overrides) properties[name] = value;
+        return properties;
+    }
+
     public string[] Objects(string pattern = "*") =>
         System.IO.Path.Combine(Path, "kafka-tiered-storage") is var root && Directory.Exists(root)
         ? [.. Directory.GetFiles(root, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)] : [];
