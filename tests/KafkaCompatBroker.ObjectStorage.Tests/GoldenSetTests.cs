@@ -4,6 +4,7 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.ObjectStorage.Tests;
 
@@ -12,14 +13,14 @@ public sealed class GoldenSetTests : IDisposable
 {
     private const int MetadataPartitions = 5;
 
-    private static readonly string? Archive = FindArchive();
+    private static readonly string Archive = Path.Join(Folders.Golden, "tiered", "set.tar.gz");
 
     private readonly string _root = Directory.CreateTempSubdirectory("golden-").FullName;
 
     public GoldenSetTests()
     {
         // The runtime's reader does not take the sparse files in it.
-        using Process tar = Process.Start("tar", ["-xzf", Archive!, "-C", _root]);
+        using Process tar = Process.Start("tar", ["-xzf", Archive, "-C", _root]);
         tar.WaitForExit();
         Assert.Equal(0, tar.ExitCode);
     }
@@ -65,17 +66,6 @@ public sealed class GoldenSetTests : IDisposable
         Assert.Equal(Files("remote"), Files("copy"));
     }
 
-    private static string? FindArchive()
-    {
-        List<string?> homes = [Environment.GetEnvironmentVariable("GOLDEN_HOME")];
-        for (DirectoryInfo? above = new(AppContext.BaseDirectory); above is not null; above = above.Parent)
-        {
-            homes.Add(Path.Join(above.FullName, "shared", "golden"));
-        }
-
-        return homes.OfType<string>().Select(home => Path.Join(home, "tiered", "set.tar.gz")).FirstOrDefault(File.Exists);
-    }
-
     private IEnumerable<string> Files(string directory) =>
         Directory.GetFiles(Path.Join(_root, directory), "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(path =>
             $"{Path.GetRelativePath(Path.Join(_root, directory), path)} {Convert.ToBase64String(File.ReadAllBytes(path))}");
@@ -102,6 +92,6 @@ public sealed class GoldenSetTests : IDisposable
 
     private sealed class GoldenFactAttribute : FactAttribute
     {
-        public GoldenFactAttribute() => Skip = Archive is null ? "the golden data directories are not here (GOLDEN_HOME)" : null;
+        public GoldenFactAttribute() => Skip = Folders.NoGolden;
     }
 }

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 
-/// <summary>Metadata logs that Apache Kafka 4.3.1 left behind (GOLDEN_HOME, or ../shared/golden beside the repository).</summary>
+/// <summary>Metadata logs that Apache Kafka 4.3.1 left behind.</summary>
 public sealed class GoldenMetadataLogTests : IDisposable
 {
     private readonly ScratchDirectory _root = new();
@@ -19,7 +19,7 @@ public sealed class GoldenMetadataLogTests : IDisposable
     {
         var properties = Unpack(variant);
         using var manifest = JsonDocument.Parse(
-            File.ReadAllText(Path.Combine(GoldenTheoryAttribute.Home!, "data-dir", variant, "manifest.json")));
+            File.ReadAllText(Path.Combine(Folders.Golden!, "data-dir", variant, "manifest.json")));
         for (var start = 0; start < 2; start++)
         {
             using var node = await MetadataNode.LeadAsync(properties);
@@ -34,7 +34,7 @@ public sealed class GoldenMetadataLogTests : IDisposable
 
     private Dictionary<string, string> Unpack(string variant)
     {
-        var source = Path.Combine(GoldenTheoryAttribute.Home!, "data-dir", variant);
+        var source = Path.Combine(Folders.Golden!, "data-dir", variant);
         using (var tar = Process.Start("tar", ["-xzf", Path.Combine(source, "data.tar.gz"), "-C", _root.Path]))
         {
             tar.WaitForExit();
@@ -50,21 +50,5 @@ public sealed class GoldenMetadataLogTests : IDisposable
 /// <summary>Needs the data directories that a real Apache Kafka left behind; skipped without them.</summary>
 internal sealed class GoldenTheoryAttribute : TheoryAttribute
 {
-    public GoldenTheoryAttribute() => Skip = Home is null ? "the golden data directories are not here (GOLDEN_HOME)" : null;
-
-    public static string? Home { get; } = new[] { Environment.GetEnvironmentVariable("GOLDEN_HOME"), BesideRepository() }
-        .FirstOrDefault(directory => directory is not null && Directory.Exists(Path.Combine(directory, "data-dir")));
-
-    private static string? BesideRepository()
-    {
-        for (var directory = new DirectoryInfo(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
-        {
-            if (File.Exists(Path.Combine(directory.FullName, "KafkaCompatBroker.sln")))
-            {
-                return Path.GetFullPath(Path.Combine(directory.FullName, "..", "shared", "golden"));
-            }
-        }
-
-        return null;
-    }
+    public GoldenTheoryAttribute() => Skip = Folders.NoGolden;
 }

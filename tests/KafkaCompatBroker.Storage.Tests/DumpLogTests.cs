@@ -2,6 +2,7 @@ using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -110,7 +111,7 @@ public class DumpLogTests
 
     private static string Run(params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(KafkaToolFactAttribute.KafkaHome!, "bin", "kafka-dump-log.sh"), arguments)
+        var start = new ProcessStartInfo(Folders.Script(Folders.Kafka!, "kafka-dump-log"), arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -124,33 +125,9 @@ public class DumpLogTests
     }
 }
 
-/// <summary>A test that needs Apache Kafka's tools: KAFKA_HOME, or shared/kafka beside the repository, and java.</summary>
+/// <summary>A test that needs Apache Kafka's tools.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class KafkaToolFactAttribute : FactAttribute
 {
-    public KafkaToolFactAttribute()
-    {
-        if (KafkaHome is null)
-        {
-            Skip = "KAFKA_HOME is not set and ../shared/kafka is not there, or java is missing";
-        }
-    }
-
-    public static string? KafkaHome { get; } = Find();
-
-    private static string? Find()
-    {
-        string? home = Environment.GetEnvironmentVariable("KAFKA_HOME");
-        for (var here = new DirectoryInfo(AppContext.BaseDirectory); home is null && here is not null; here = here.Parent)
-        {
-            if (File.Exists(Path.Combine(here.FullName, "KafkaCompatBroker.sln")))
-            {
-                home = Path.Combine(here.FullName, "..", "shared", "kafka");
-            }
-        }
-
-        bool hasJava = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .Any(path => File.Exists(Path.Combine(path, "java")));
-        return hasJava && home is not null && File.Exists(Path.Combine(home, "bin", "kafka-dump-log.sh")) ? home : null;
-    }
+    public KafkaToolFactAttribute() => Skip = Folders.NoKafka;
 }

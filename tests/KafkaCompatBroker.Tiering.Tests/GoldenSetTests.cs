@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Tiering.Tests;
 /// <summary>On a node and a remote directory that Apache Kafka 4.4 has written.</summary>
 public sealed class GoldenSetTests
 {
-    private static readonly string SetDirectory = Path.Combine(Environment.GetEnvironmentVariable("GOLDEN_HOME") ?? "", "tiered");
+    private static readonly string SetDirectory = Path.Join(Folders.Golden, "tiered");
 
     [GoldenSetFact]
     public async Task Every_offset_and_record_is_as_Kafka_reported_it()
@@ -66,6 +66,6 @@ public sealed class GoldenSetTests
 
     private sealed class GoldenSetFactAttribute : FactAttribute
     {
-        public GoldenSetFactAttribute() => Skip = Directory.Exists(SetDirectory) ? null : "the golden tiered set is not here (GOLDEN_HOME)";
+        public GoldenSetFactAttribute() => Skip = Folders.NoGolden;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class BackgroundTool : IAsyncDisposable
 
     public static BackgroundTool Start(string program, params string[] arguments)
     {
-        ProcessStartInfo start = new(Path.Combine(Requirements.KafkaHome!, "bin", program), arguments)
+        ProcessStartInfo start = new(Folders.Script(Requirements.KafkaHome!, program), arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -19,6 +19,10 @@ internal sealed class BackgroundTool : IAsyncDisposable
         };
         start.Environment["KAFKA_HEAP_OPTS"] = "-Xmx256M";
         start.Environment["KAFKA_OPTS"] = Jvm.Options;
+        start.Environment["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("error");
+        // Apache's scripts leave the file connectors off the class path.
+        start.Environment["CLASSPATH"] =
+            string.Join(':', Directory.GetFiles(Path.Combine(Requirements.KafkaHome!, "libs"), "connect-file-*.jar"));
         var process = Process.Start(start)!;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();

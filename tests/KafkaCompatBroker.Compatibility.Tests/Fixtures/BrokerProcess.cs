@@ -45,6 +45,13 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
         // Nodes of many tests run at once, and the HTTP endpoint has a fixed default port.
         start.Environment.TryAdd("KAFKA_HTTP_LISTENER", "");
         start.Environment["KAFKA_OPTS"] = $"-Dkafka.log.level=info {Jvm.Options}";
+        if (Requirements.KafkaHome is { } kafka && program.StartsWith(Path.Join(kafka, "bin"), StringComparison.Ordinal))
+        {
+            start.Environment["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("info");
+            // Apache's script would add a log of the garbage collector in its own folder.
+            start.Environment["EXTRA_ARGS"] = "";
+        }
+
         var broker = new BrokerProcess(new Process { StartInfo = start, EnableRaisingEvents = true }, awaited);
         broker.Watch();
         var ended = broker._process.WaitForExitAsync();

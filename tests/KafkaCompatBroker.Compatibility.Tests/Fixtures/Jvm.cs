@@ -14,6 +14,13 @@ internal static class Jvm
     /// <summary>The value of KAFKA_OPTS. A JVM ignores an archive that does not match it.</summary>
     public static string Options => File.Exists(Archive) ? $"{ShortLived} -XX:SharedArchiveFile={Archive}" : ShortLived;
 
+    /// <summary>
+    /// The value of KAFKA_LOG4J_OPTS. With the settings of Apache's download, tools print warnings between their results, and servers
+    /// write logs into the download's folder.
+    /// </summary>
+    public static string LogOption(string level) =>
+        $"-Dlog4j2.configurationFile={Path.Combine(Folders.Repository, "tests", "kafka-log4j2.properties")} -Dkafka.log.level={level}";
+
     /// <summary>Runs a tool with the given options; the first to come here writes the archive.</summary>
     public static async Task<CommandResult> ArchivingAsync(Func<string, Task<CommandResult>> run)
     {

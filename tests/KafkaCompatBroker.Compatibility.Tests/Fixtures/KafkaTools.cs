@@ -23,12 +23,13 @@ internal static class KafkaTools
             arguments = [.. arguments, "--request-timeout-ms", "30000", "--message-send-max-retries", "1000"];
         }
 
-        var script = Path.Combine(Requirements.KafkaHome!, "bin", tool + ".sh");
+        var script = Folders.Script(Requirements.KafkaHome!, tool);
         return (await (tool == "kafka-console-producer" ? Jvm.ArchivingAsync(Run) : Run(Jvm.Options))).Succeeded();
 
         Task<CommandResult> Run(string options)
         {
             Dictionary<string, string> environment = new() { ["KAFKA_HEAP_OPTS"] = "-Xmx256M", ["KAFKA_OPTS"] = options };
+            environment["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("error");
             // The shell refuses metadata with a feature level that its own release does not know.
             if (tool == "kafka-metadata-shell") environment["KAFKA_RELEASE"] = "4.4";
             return CommandResult.RunAsync(script, arguments, input, environment);

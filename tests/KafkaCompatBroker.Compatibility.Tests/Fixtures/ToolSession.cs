@@ -38,13 +38,13 @@ internal sealed class ToolSession : IAsyncDisposable
     {
         var source = Path.Combine(
             Requirements.RepositoryRoot, "tests", "KafkaCompatBroker.Compatibility.Tests", "Fixtures", "ToolSession.java");
-        _process = Process.Start(new ProcessStartInfo(Path.Combine(Requirements.KafkaHome!, "bin", "kafka-run-class"), [source, .. options])
+        _process = Process.Start(new ProcessStartInfo(Folders.Script(Requirements.KafkaHome!, "kafka-run-class"), [source, .. options])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             WorkingDirectory = Path.GetTempPath(),
-            Environment = { ["KAFKA_RELEASE"] = release, ["KAFKA_OPTS"] = Jvm.Options },
+            Environment = { ["KAFKA_RELEASE"] = release, ["KAFKA_OPTS"] = Jvm.Options, ["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("error") },
         })!;
         _process.BeginErrorReadLine();
     }

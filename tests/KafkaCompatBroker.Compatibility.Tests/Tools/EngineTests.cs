@@ -24,7 +24,7 @@ public sealed class EngineTests(RunningBroker broker) : IClassFixture<RunningBro
             "sink.properties",
             $"name={topic}-sink\nconnector.class=FileStreamSink\ntasks.max=1\nfile={scratch["out.txt"]}\ntopics={topic}\n");
 
-        await using (BackgroundTool.Start("connect-standalone.sh", worker, reader, writer))
+        await using (BackgroundTool.Start("connect-standalone", worker, reader, writer))
         {
             await UntilAsync(() => LinesOf(scratch["out.txt"]).Length == lines.Length, () =>
                 $"{LinesOf(scratch["out.txt"]).Length} lines");

@@ -24,7 +24,7 @@ public sealed class ExactlyOnceConnectTests(RunningBroker broker) : IClassFixtur
             Storage("config", topic), Storage("offset", topic), "offset.storage.partitions=1", Storage("status", topic),
             "status.storage.partitions=1"));
 
-        await using (BackgroundTool.Start("connect-distributed.sh", worker))
+        await using (BackgroundTool.Start("connect-distributed", worker))
         {
             using var http = new HttpClient();
             await CreateConnectorAsync(http, rest, topic, source);

@@ -61,7 +61,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
     private Process Start(string topic, params string[] arguments)
     {
         ProcessStartInfo start = new(
-            Path.Combine(Requirements.KafkaHome!, "bin", "kafka-console-share-consumer.sh"),
+            Folders.Script(Requirements.KafkaHome!, "kafka-console-share-consumer"),
             [
                 "--bootstrap-server", broker.Bootstrap, "--topic", topic, "--group", topic,
                 "--formatter-property", "print.delivery=true", .. arguments,
