@@ -5,9 +5,10 @@ writing to it, and the kernel charges that to the broker. It would drown the dif
 and spare the next.
 """
 import contextlib
-import mmap
+import io
 import os
 import pathlib
+import tempfile
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -19,20 +20,25 @@ STEP_BYTES = 2 << 20
 
 @contextlib.contextmanager
 def supplying_pages(directories: Sequence[pathlib.Path], bytes_per_second: float, seconds: float) -> Iterator[None]:
-    """Touches memory beforehand, and frees it just ahead of the growth of the log files in the directories."""
+    """Fills the page cache beforehand, and frees those pages just ahead of the growth of the log files in the directories.
+
+    The reserve is a sparse file, so its pages are never written to the disk. Anonymous memory would not do: the kernel keeps freed pages
+    of that size in lists of each core, from which a file's larger folios are not taken.
+    """
     lead = int(bytes_per_second * 4 * STEP_SECONDS) + STEP_BYTES
     total = int(bytes_per_second * seconds) + lead
     ended = threading.Event()
 
-    def release(reserve: mmap.mmap) -> None:
-        freed = 0
+    def release(reserve: io.FileIO) -> None:
+        kept = total
         while not ended.wait(STEP_SECONDS):
-            wanted = min(total, segments.size(directories) + lead) // STEP_BYTES * STEP_BYTES
-            if wanted > freed:
-                reserve.madvise(mmap.MADV_DONTNEED, freed, wanted - freed)
-                freed = wanted
+            wanted = max(0, total - segments.size(directories) - lead) // STEP_BYTES * STEP_BYTES
+            if wanted < kept:
+                kept = reserve.truncate(wanted)
 
-    with mmap.mmap(-1, total, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS | mmap.MAP_POPULATE) as reserve:
+    with tempfile.TemporaryFile(buffering=0, dir=directories[0].parent) as reserve:
+        reserve.truncate(total)
+        _read_through(reserve)
         releasing = threading.Thread(target=release, args=(reserve,))
         releasing.start()
         try:
@@ -44,15 +50,19 @@ def supplying_pages(directories: Sequence[pathlib.Path], bytes_per_second: float
 
 def load_into_cache(paths: Iterable[pathlib.Path]) -> None:
     """Leaves the files clean and cached; the kernel may have evicted them while the other side ran."""
-    buffer = bytearray(1 << 20)
     for path in paths:
         with open(path, "rb", buffering=0) as file:
             os.fdatasync(file)
-            while file.readinto(buffer):
-                pass
+            _read_through(file)
 
 
 def evict_from_cache(paths: Iterable[pathlib.Path]) -> None:
     for path in paths:
         with open(path, "rb") as file:
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+def _read_through(file: io.FileIO) -> None:
+    buffer = bytearray(1 << 19)
+    while file.readinto(buffer):
+        pass

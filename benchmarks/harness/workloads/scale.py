@@ -1,4 +1,5 @@
 """Starts, restarts, idle nodes, and very many topics or partitions."""
+import math
 import os
 import pathlib
 import time
@@ -6,6 +7,7 @@ from collections.abc import Callable
 
 from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
+from ..wire import Client
 from .base import Slice, Steady
 from .generated import ShareGroup
 
@@ -23,15 +25,16 @@ class TopicMemory(Steady):
     TOPICS_PER_SECOND = 200
 
     def run(self, turn: Slice) -> Sample:
-        cluster, count = turn.cluster, int(self.TOPICS_PER_SECOND * turn.seconds)
+        cluster, count = turn.cluster, math.ceil(self.TOPICS_PER_SECOND * turn.seconds)
         began, cpu_ms, before, prefix = time.monotonic(), cluster.cpu_ms(), _memory(cluster), cluster.new_name()
         cluster.load("topics", "--topic", prefix, "--topics", count, "--per-request", 100, "--seconds", 600)
         _wait_for_broker(cluster)
-        created = sum(name.startswith(f"{prefix}-") for name in os.listdir(cluster.first.data))
         time.sleep(max(0.0, began + turn.seconds - time.monotonic()))
         after = _memory(cluster)
-        with_metadata = cluster.load("led", "--topics", count, "--seconds", 60)
-        return {"records": count, "directories": created, "topics": with_metadata["records"], "brokerCpuMs": cluster.cpu_ms() - cpu_ms,
+        with Client(cluster.first.port) as client:
+            if any(client.end_offset(f"{prefix}-{number:07}", 0) != 0 for number in {0, count // 2, count - 1}):
+                raise BenchmarkError(f"the broker does not serve all topics of {prefix}")
+        return {"records": count, "brokerCpuMs": cluster.cpu_ms() - cpu_ms,
                 "kibPerTopic": (after["dataKib"] - before["dataKib"]) / count, "residentMib": after["residentKib"] / 1024}
 
 
