@@ -13,13 +13,12 @@ import os
 import pathlib
 import platform
 import resource
-import signal
 import subprocess
-import sys
 import time
 from collections.abc import Sequence
 
 from . import network, programs, results, rows
+from .commands import run_command
 from .method import PUBLISHED, Method
 from .model import BenchmarkError, Sample, Side, Sizes
 from .nodes import Site
@@ -38,18 +37,7 @@ PORTS_PER_SIDE = 20
 def main(arguments: Sequence[str]) -> int:
     """Returns 0 if every row is complete, 1 if one failed or the run was interrupted, and 2 if it could not begin."""
     options = _parser().parse_args(arguments)
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    try:
-        if options.list:
-            return _list(_method(options))
-        if options.redraw:
-            return _redraw(options.redraw)
-        return _compare(options)
-    except (BenchmarkError, OSError) as cause:
-        progress(f"compare: {cause}")
-        return 2
-    except KeyboardInterrupt:
-        return 1
+    return run_command(_list if options.list else _redraw if options.redraw else _compare, options)
 
 
 def _parser() -> argparse.ArgumentParser:
@@ -103,9 +91,9 @@ def _method(options: argparse.Namespace) -> Method:
     return Method(base.warmup if options.warmup is None else options.warmup, options.seconds or base.seconds, pairs)
 
 
-def _list(method: Method) -> int:
+def _list(options: argparse.Namespace) -> int:
     site = Site(pathlib.Path(os.devnull), 0)
-    plan = Plan({"kafka": site, "ours": site}, method, Sizes(), None)
+    plan = Plan({"kafka": site, "ours": site}, _method(options), Sizes(), None)
     for row in rows.ROWS.values():
         print(f"{row.name:24} {plan.expected_seconds(row, row) / 60:4.1f} min  {row.title}; {row.workload.client}")
     for name in rows.GROUPS:
@@ -115,7 +103,8 @@ def _list(method: Method) -> int:
     return 0
 
 
-def _redraw(directory: pathlib.Path) -> int:
+def _redraw(options: argparse.Namespace) -> int:
+    directory = options.redraw
     if not (stored := results.load(directory)):
         raise BenchmarkError(f"{directory} holds no results")
     write_reports(directory, stored)
@@ -131,7 +120,8 @@ def _compare(options: argparse.Namespace) -> int:
     stored = results.load(output)
     skipped = {row.name for row in stored if options.resume and row.is_complete} | ({"start"} if options.no_start else set())
     plan = _plan(options)
-    if plan.java_tools is None and (java := [row.name for row in selected if isinstance(row.workload, Steady) and row.workload.needs_java_tools]):
+    java = [row.name for row in selected if isinstance(row.workload, Steady) and row.workload.needs_java_tools]
+    if java and plan.java_tools is None:
         progress(f"leaving out {', '.join(java)}: Java's perf tools need --kafka")
         skipped.update(java)
     if not options.no_build:
@@ -139,7 +129,7 @@ def _compare(options: argparse.Namespace) -> int:
     output.mkdir(parents=True, exist_ok=True)
     # Kafka needs an open file for each partition.
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    conditions = _conditions(plan, network.equalize_congestion_control(), output)
+    conditions = _conditions(plan, network.equalize_congestion_control())
     progress(conditions.description)
     if conditions.deviations:
         progress(f"{text.NOT_PUBLISHED}: {', '.join(conditions.deviations)}")
@@ -171,14 +161,14 @@ def _folder(home: pathlib.Path) -> pathlib.Path:
     return home.resolve()
 
 
-def _conditions(plan: Plan, congestion_control: str, output: pathlib.Path) -> Conditions:
+def _conditions(plan: Plan, congestion_control: str) -> Conditions:
     is_equal = congestion_control == network.OURS or not plan.has_jvm
     is_against_ours = "kafka" in plan.sites and not plan.has_jvm
     deviations = plan.method.deviations() + [reason for applies, reason in [
         (is_against_ours, "against another build of ours"), (len(plan.sites) == 1, "one side only"),
         (not is_equal, "different congestion controls")] if applies]
     baseline = "Other build" if is_against_ours else "Kafka"
-    versions = [f"{baseline if side == 'kafka' else 'Ours'}: {programs.version(site.home, output / 'logs')}." for side, site in plan.sites.items()]
+    versions = [f"{baseline if side == 'kafka' else 'Ours'}: {programs.version(site.home)}." for side, site in plan.sites.items()]
     congestion = f"{network.OURS} on both sides" if is_equal else f"{congestion_control} for Kafka, {network.OURS} for ours"
     memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     return Conditions(plan.method, baseline, " ".join([
@@ -207,6 +197,8 @@ class _Store:
             self._stored.append(result)
         elif result.is_complete or not self._stored[names.index(result.name)].is_complete:
             self._stored[names.index(result.name)] = result
+        places = {name: place for place, name in enumerate(rows.ROWS)}
+        self._stored.sort(key=lambda row: places.get(row.name, len(places)))
         results.save(self._directory, self._stored)
         write_reports(self._directory, self._stored)
 

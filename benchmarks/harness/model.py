@@ -2,6 +2,8 @@
 from dataclasses import dataclass
 from typing import Literal
 
+GENERATOR = "our load generator"
+
 Side = Literal["kafka", "ours"]
 Sample = dict[str, float]
 """The figures of one slice, by the load generator's field names."""

@@ -4,6 +4,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterable
 
 from .model import BenchmarkError, Sample
@@ -23,7 +24,7 @@ def generate(verb: str, *options: object, timeout: float = TIMEOUT_SECONDS) -> S
     """Runs the load generator. A run with any error is no measurement."""
     command = ["dotnet", str(GENERATOR), verb, *map(str, options)]
     # Otherwise the bare loop would begin as unoptimized code, and the client would recompile itself during a slice.
-    environment = dict(os.environ, DOTNET_TieredCompilation="0", DOTNET_ReadyToRun="1")
+    environment = dict(os.environ, DOTNET_TieredCompilation="0")
     try:
         done = subprocess.run(command, capture_output=True, text=True, timeout=timeout, env=environment, check=False)
     except subprocess.TimeoutExpired as cause:
@@ -62,13 +63,20 @@ def is_our_folder(home: pathlib.Path) -> bool:
     return (home / "kafka-broker").exists()
 
 
-def version(home: pathlib.Path, logs: pathlib.Path) -> str:
+def version(home: pathlib.Path) -> str:
     """The version that a folder's own code reports."""
-    command = [home / "kafka-broker", "--version"] if is_our_folder(home) else [home / "bin" / "kafka-topics.sh", "--version"]
-    done = subprocess.run(command, capture_output=True, text=True, env=dict(os.environ, LOG_DIR=str(logs)), check=False)
+    if is_our_folder(home):
+        return _output(home / "kafka-broker", "--version")[-1].split(",")[0]
+    java = pathlib.Path(os.environ["JAVA_HOME"], "bin", "java") if os.environ.get("JAVA_HOME") else "java"
+    return f"{_output(home / 'bin' / 'kafka-topics.sh', '--version')[-1]} on {_output(java, '--version')[0]}"
+
+
+def _output(*command: str | pathlib.Path) -> list[str]:
+    with tempfile.TemporaryDirectory() as logs:
+        done = subprocess.run(command, capture_output=True, text=True, env=dict(os.environ, LOG_DIR=logs), check=False)
     if done.returncode != 0 or not done.stdout.strip():
         raise BenchmarkError(f"{command[0]} does not run: {done.stderr.strip()[-500:]}")
-    return done.stdout.strip().splitlines()[-1]
+    return done.stdout.strip().splitlines()
 
 
 def _sources() -> Iterable[pathlib.Path]:

@@ -29,7 +29,7 @@ def header(rows: Sequence[RowResult]) -> list[str]:
 
 def cells(row: RowResult) -> list[list[str]]:
     """One line for each metric; only the first names the row."""
-    lines = []
+    lines: list[list[str]] = []
     for metric in row.metrics:
         ratio = row.ratio(metric)
         names = ["", ""] if lines else [row.name, f"{row.title}; {row.client}"]

@@ -4,12 +4,11 @@ import pathlib
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ..model import Sample, Sizes
+from ..model import GENERATOR, Sample, Sizes
 from ..nodes import Cluster
 
 # Each slice has a new client, which connects and compiles its code in this time before the measurement.
 LEAD_IN_SECONDS = 0.5
-GENERATOR = "our load generator"
 
 
 @dataclass(frozen=True)
@@ -37,7 +36,8 @@ class Steady(abc.ABC):
     overhead_seconds = 1.5
 
     def prepare(self, cluster: Cluster) -> None:
-        """Creates what all slices use."""
+        """Creates what all slices use; most workloads need nothing."""
+        return
 
     @abc.abstractmethod
     def run(self, turn: Slice) -> Sample:

@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ..memory import supplying_pages
-from ..model import BenchmarkError, Sample
+from ..model import GENERATOR, BenchmarkError, Sample
 from ..nodes import SCRAM_USER, Cluster
 from ..wire import Client
-from .base import GENERATOR, LEAD_IN_SECONDS, Slice, Steady
+from .base import LEAD_IN_SECONDS, Slice, Steady
 from .fetches import TOPIC as FETCHED_TOPIC
 from .fetches import RawFetch
 

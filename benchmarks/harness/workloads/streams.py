@@ -74,7 +74,8 @@ class JavaStream(Steady):
             partitions = _partitions(turn, topic)
             running.enter_context(supplying_pages(partitions, self.rate * (self.RECORD_BYTES + FRAMING_BYTES), records / self.rate))
             common = ["--bootstrap-server", turn.cluster.first.address, "--topic", topic, "--num-records", records]
-            producer = running.enter_context(_Tool.start(turn, "producer", *common, "--record-size", self.RECORD_BYTES, "--throughput", self.rate))
+            producer = running.enter_context(
+                _Tool.start(turn, "producer", *common, "--record-size", self.RECORD_BYTES, "--throughput", self.rate))
             consumers = [running.enter_context(_Tool.start(turn, "consumer", *common, "--group", f"{topic}-{index}", "--timeout", 60_000))
                          for index in range(self.consumers)]
             readings = self._watch(turn, partitions[0], [producer, *consumers])
@@ -116,8 +117,8 @@ class _Tool:
     @contextlib.contextmanager
     def start(turn: Slice, role: str, *options: object) -> Iterator["_Tool"]:
         name, environment = f"kafka-{role}-perf-test.sh", dict(os.environ, LOG_DIR=str(turn.cluster.work / "tool-logs"))
-        with (tempfile.TemporaryFile() as output,
-              subprocess.Popen([f"{turn.java_tools}/bin/{name}", *map(str, options)], stdout=output, stderr=output, env=environment) as process):
+        command = [f"{turn.java_tools}/bin/{name}", *map(str, options)]
+        with tempfile.TemporaryFile() as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
             try:
                 yield _Tool(name, process, output)
             finally:

@@ -1,0 +1,220 @@
+"""Three combined nodes of Apache Kafka and of this broker in turn: how long producers wait when a node is killed or stopped.
+
+    benchmarks/failover --kafka KAFKA_HOME --broker BROKER_HOME [--sides kafka,ours,ours,kafka] [--kills 10] [--stops 10] [--port 22900]
+
+KAFKA_HOME and BROKER_HOME may come from the environment. Kafka's Java producer and kcat (librdkafka) write all the time, with acks=all and
+their own retries, to three partitions of three replicas, one led by each node. The nodes, the active controller among them, are ended in
+turn and come back. A gap is the longest time that any partition then goes without an acknowledged record. Properties are the defaults.
+Beside them a client without a back-off times how soon a group and a transactional id of a killed node are served by another.
+"""
+import argparse
+import concurrent.futures
+import contextlib
+import functools
+import itertools
+import json
+import math
+import os
+import pathlib
+import random
+import re
+import signal
+import statistics
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Iterator, Sequence
+from typing import TypeVar
+
+from .commands import add_folder_options, run_command
+from .model import BenchmarkError, Setup
+from .nodes import Cluster, Node, Site, formatted_cluster, wait_until
+from .programs import progress
+from .wire import Client
+
+NODES = 3
+TOPIC = "steady"
+RECORDS_PER_SECOND = 200
+TIMEOUT_SECONDS = 120
+# By FindCoordinator's key type. Each of the requests gets its response when its record is replicated.
+COORDINATORS: dict[int, tuple[str, Callable[[Client, str], bool]]] = {
+    0: ("group", lambda client, group: client.try_commit_offset(group, TOPIC)),
+    1: ("transaction", Client.try_init_producer),
+}
+Note = Callable[[str, float], None]
+T = TypeVar("T")
+
+
+class Producer:
+    """A client that prints a line for each acknowledged record."""
+
+    def __init__(self, process: "subprocess.Popen[bytes]", acknowledged: bytes) -> None:
+        self._process = process
+        self._times: list[list[float]] = [[] for _ in range(NODES)]
+        threading.Thread(target=self._listen, args=(re.compile(acknowledged),), daemon=True).start()
+
+    def feed(self) -> None:
+        """kcat reads by the KiB. The CRC-32 of these keys leads to one partition each."""
+        with contextlib.suppress(OSError, ValueError):
+            while self._process.stdin:
+                os.write(self._process.stdin.fileno(), b"".join(key + b":" + b"x" * 1021 + b"\n" for key in (b"a", b"b", b"g")))
+                time.sleep(NODES / RECORDS_PER_SECOND)
+
+    def wait_until_flowing(self) -> None:
+        since = time.monotonic() + 0.1
+        wait_until(f"{self._process.args!r} gets acknowledgements", lambda: all(times and times[-1] > since for times in self._times))
+
+    def gap(self, since: float) -> float:
+        self.wait_until_flowing()
+        return max(later - max(earlier, since) for times in self._times for earlier, later in zip(times, times[1:]) if later > since)
+
+    def _listen(self, acknowledged: re.Pattern[bytes]) -> None:
+        for line in self._process.stdout or ():
+            if found := acknowledged.search(line):
+                self._times[int(found[1])].append(time.monotonic())
+
+
+@contextlib.contextmanager
+def _producers(kafka: pathlib.Path, cluster: Cluster) -> Iterator[dict[str, Producer]]:
+    brokers, retrying = ",".join(node.address for node in cluster.nodes), cluster.work / "producer.properties"
+    retrying.write_text("retries=2147483647\n")
+    with contextlib.ExitStack() as running:
+        def start(acknowledged: bytes, *command: object) -> Producer:
+            process = subprocess.Popen([*map(str, command)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                       env=dict(os.environ, LOG_DIR=str(cluster.work / "tool-logs")))
+            running.callback(process.kill)
+            return Producer(process, acknowledged)
+
+        java = start(rb'send_success.*"partition":(\d)', kafka / "bin" / "kafka-verifiable-producer.sh", "--bootstrap-server", brokers,
+                     "--topic", TOPIC, "--repeating-keys", 5, "--throughput", RECORDS_PER_SECOND, "--command-config", retrying)
+        # With its own longest back-off of 10 s, not Java's of 1 s, most of the run would be the wait for a node that is back.
+        kcat = start(rb"delivered to partition (\d)", "kcat", "-P", "-E", "-vvv", "-K:", "-b", brokers, "-t", TOPIC,
+                     "-X", "reconnect.backoff.max.ms=1000")
+        threading.Thread(target=kcat.feed, daemon=True).start()
+        yield {"Java": java, "librdkafka": kcat}
+
+
+def _retry(what: str, nodes: Sequence[Node], attempt: Callable[[Client, int], T | None], interval: float = 0.01) -> T:
+    """Sends numbered attempts to the nodes in turn, until one has a result."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    for number in itertools.takewhile(lambda _: time.monotonic() < deadline, itertools.count()):
+        with contextlib.suppress(OSError), Client(nodes[number % len(nodes)].port) as client:
+            if result := attempt(client, number):
+                return result
+        time.sleep(interval)
+    raise BenchmarkError(f"timed out waiting until {what}: {nodes[0].log_tail()}")
+
+
+def _running(cluster: Cluster, node_id: int) -> Node | None:
+    return next((node for node in cluster.nodes if node.id == node_id and node.is_running), None)
+
+
+def _create_topic(prefix: str, nodes: Sequence[Node]) -> None:
+    _retry(f"{prefix} is created", nodes, lambda client, number: client.create_topic(f"{prefix}-{number}") == 0, interval=0.005)
+
+
+def _key_coordinated_by(node: Node, key_type: int) -> str:
+    def attempt(client: Client, number: int) -> str | None:
+        if client.coordinator(key_type, f"key-{number}") == node.id:
+            return f"key-{number}"
+        client.elect_preferred_leaders()
+        return None
+
+    return _retry(f"node {node.id} coordinates a key", [node], attempt)
+
+
+def _time_of_next_write(cluster: Cluster, survivor: Node, key_type: int, key: str) -> float:
+    def attempt(client: Client, _: int) -> bool:
+        if not (node := _running(cluster, client.coordinator(key_type, key))):
+            return False
+        with Client(node.port) as coordinator:
+            return COORDINATORS[key_type][1](coordinator, key)
+
+    _retry(f"{key} has a coordinator", [survivor], attempt)
+    return time.monotonic()
+
+
+def _heal(cluster: Cluster) -> None:
+    def attempt(client: Client, _: int) -> bool:
+        client.elect_preferred_leaders()
+        return len(client.leaders_with_full_isr(TOPIC)) == NODES
+
+    _retry("all replicas are in sync and each node leads a partition", [cluster.first], attempt, interval=0.1)
+
+
+def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: signal.Signals, note: Note) -> None:
+    _heal(cluster)
+    keys, survivor = {key_type: _key_coordinated_by(node, key_type) for key_type in COORDINATORS}, cluster.nodes[node.id % NODES]
+    for producer in producers.values():
+        producer.wait_until_flowing()
+    time.sleep(random.uniform(0.1, 0.3))
+    controller = _retry("there is an active controller", cluster.nodes, lambda client, _: _running(cluster, client.active_controller()))
+    began = time.monotonic()
+    node.send_signal(by)
+    node.wait_for_exit()
+    if by == signal.SIGKILL:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            writes = {key_type: pool.submit(_time_of_next_write, cluster, survivor, key_type, key) for key_type, key in keys.items()}
+            if controller is node:
+                _create_topic(f"after-{began}", [survivor])
+                note("SIGKILL of the active controller to the next CreateTopics", time.monotonic() - began)
+            for key_type, written in writes.items():
+                note(f"SIGKILL of a {COORDINATORS[key_type][0]} coordinator to its next write", written.result() - began)
+    for name, producer in producers.items():
+        note(f"{by.name}, gap of the {name} producer", producer.gap(began))
+    node.spawn()
+
+
+def _measure(home: pathlib.Path, options: argparse.Namespace, note: Note) -> None:
+    with formatted_cluster(Site(home, options.port), Setup(NODES, ("min.insync.replicas=2",))) as cluster:
+        for node in cluster.nodes:
+            node.spawn()
+        _create_topic("first", cluster.nodes)
+        note("start to the first CreateTopics", time.monotonic() - cluster.first.spawned_at)
+        for node in cluster.nodes:
+            _create_topic(f"ready-{node.id}", [node])
+        _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) == 0)
+        with _producers(options.kafka, cluster) as producers:
+            for number, by in enumerate([signal.SIGKILL] * options.kills + [signal.SIGTERM] * options.stops):
+                _lose(cluster, producers, cluster.nodes[number % NODES], by, note)
+            _heal(cluster)
+            began = time.monotonic()
+            for node in cluster.nodes:
+                node.send_signal(signal.SIGTERM)
+            for node in cluster.nodes:
+                node.wait_for_exit()
+            note("SIGTERM of all three until they have ended", time.monotonic() - began)
+
+
+def _compare(options: argparse.Namespace) -> int:
+    results: dict[str, dict[str, list[float]]] = {}
+
+    def note(side: str, name: str, seconds: float) -> None:
+        results.setdefault(name, {"kafka": [], "ours": []})[side].append(seconds * 1000)
+        progress(f"{side}: {name}: {seconds * 1000:.0f} ms")
+
+    if unknown := set(options.sides.split(",")) - {"kafka", "ours"}:
+        raise BenchmarkError(f"--sides takes kafka and ours, not {', '.join(unknown)}")
+    for side in options.sides.split(",") * options.rounds:
+        _measure(options.kafka if side == "kafka" else options.broker, options, functools.partial(note, side))
+    print("| three nodes | metric | Kafka | ours | ours / Kafka |\n|---|---|---|---|---|")
+    summaries: dict[str, Callable[[list[float]], float]] = {"ms median": statistics.median, "ms worst": max}
+    for name, sides in results.items():
+        for metric, summary in summaries.items():
+            kafka, ours = (summary(sides[side] or [math.nan]) for side in ("kafka", "ours"))
+            print(f"| {name} | {metric} | {kafka:,.0f} | {ours:,.0f} | {ours / kafka:.2f} |".replace("nan", "-"))
+    if options.results:
+        options.results.write_text(json.dumps(results))
+    return 0
+
+
+def main(arguments: Sequence[str]) -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    add_folder_options(parser)
+    parser.add_argument("--sides", default="kafka,ours,ours,kafka", help="the starts of one round")
+    parser.add_argument("--rounds", type=int, default=1)
+    parser.add_argument("--kills", type=int, default=10)
+    parser.add_argument("--stops", type=int, default=10)
+    parser.add_argument("--port", type=int, default=22900)
+    parser.add_argument("--results", type=pathlib.Path, help="every raw result, as JSON")
+    return run_command(_compare, parser.parse_args(arguments))

@@ -1,0 +1,42 @@
+import unittest
+
+from ..method import PUBLISHED, Method, Spread, cpu_per_unit, order, ratio
+
+
+class WarmUpTests(unittest.TestCase):
+    def test_a_level_cost_does_not_end_it_before_30_seconds(self) -> None:
+        self.assertFalse(PUBLISHED.is_warm(20, [5, 5]))
+        self.assertTrue(PUBLISHED.is_warm(30, [5, 5, 5]))
+
+    def test_it_goes_on_while_the_cost_falls(self) -> None:
+        self.assertFalse(PUBLISHED.is_warm(30, [20, 10, 9]))
+        self.assertTrue(PUBLISHED.is_warm(40, [20, 10, 9, 8.8]))
+
+    def test_one_long_slice_shows_no_trend(self) -> None:
+        self.assertFalse(PUBLISHED.is_warm(30, [5]))
+
+    def test_it_ends_at_last_although_the_cost_falls(self) -> None:
+        self.assertTrue(PUBLISHED.is_warm(90, [2, 1]))
+
+    def test_a_short_one_ends_by_time_alone(self) -> None:
+        self.assertTrue(Method(warmup=2).is_warm(2, [9, 1]))
+
+    def test_anything_less_than_the_published_method_is_a_deviation(self) -> None:
+        self.assertEqual([], Method(warmup=60, seconds=10, pairs=4).deviations())
+        self.assertEqual(["warm-up of 29 s", "slices of 9 s", "2 pair(s)"], Method(29, 9, 2).deviations())
+
+    def test_the_unit_is_a_record_or_else_a_request(self) -> None:
+        self.assertEqual(2, cpu_per_unit({"brokerCpuMs": 1, "records": 500, "requests": 5}))
+        self.assertEqual(200, cpu_per_unit({"brokerCpuMs": 1, "records": 0, "requests": 5}))
+
+
+class RatioTests(unittest.TestCase):
+    def test_it_is_the_median_of_the_pairs_not_the_ratio_of_the_medians(self) -> None:
+        self.assertEqual(Spread(median=0.25, low=0.1, high=0.5), ratio([1, 2, 10], [2, 20, 40]))
+
+    def test_a_slice_without_a_positive_partner_is_left_out(self) -> None:
+        self.assertEqual(Spread(0.5, 0.5, 0.5), ratio([1, 1, 1, 7], [0, -3, 2]))
+        self.assertIsNone(ratio([1], []))
+
+    def test_the_sides_take_turns_at_going_first(self) -> None:
+        self.assertEqual(["kafka", "ours", "kafka"], [order(pair, ["kafka", "ours"])[0] for pair in range(3)])
