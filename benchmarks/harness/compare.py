@@ -23,7 +23,7 @@ from .method import PUBLISHED, Method
 from .model import BenchmarkError, Sample, Side, Sizes
 from .nodes import Site
 from .programs import progress
-from .report import text
+from .report import manual, text
 from .report.files import write_reports
 from .results import Conditions, RowResult
 from .rows import Row
@@ -53,6 +53,7 @@ def _parser() -> argparse.ArgumentParser:
     add("--output", type=pathlib.Path, help="directory of the results; rows that it holds are kept unless they are run again")
     add("--resume", action="store_true", help="skip the rows that are complete in --output")
     add("--redraw", type=pathlib.Path, metavar="DIR", help="measure nothing; write the table, page and chart of a directory again")
+    add("--update-readme", action="store_true", help="with --redraw: put the table and the chart into benchmarks/README.md")
     add("--results", type=pathlib.Path, metavar="FILE", help="also append every sample to this file, as a line of JSON")
     add("--warmup", type=_not_negative, help=f"least seconds of Kafka's warm-up ({PUBLISHED.warmup})")
     add("--seconds", type=_positive, help=f"length of a slice ({PUBLISHED.seconds})")
@@ -95,7 +96,7 @@ def _list(options: argparse.Namespace) -> int:
     site = Site(pathlib.Path(os.devnull), 0)
     plan = Plan({"kafka": site, "ours": site}, _method(options), Sizes(), None)
     for row in rows.ROWS.values():
-        print(f"{row.name:24} {plan.expected_seconds(row, row) / 60:4.1f} min  {row.title}; {row.workload.client}")
+        print(f"{row.name:24} {plan.expected_seconds(row, previous=row) / 60:4.1f} min  {row.title}; {row.workload.client}")
     for name in rows.GROUPS:
         group = rows.select([name])
         members = "" if name == "all" else " ".join(row.name for row in group)
@@ -108,6 +109,9 @@ def _redraw(options: argparse.Namespace) -> int:
     if not (stored := results.load(directory)):
         raise BenchmarkError(f"{directory} holds no results")
     write_reports(directory, stored)
+    if options.update_readme:
+        manual.update(programs.REPOSITORY / "benchmarks" / "README.md", stored)
+        progress(f"benchmarks/README.md now has {len(manual.publishable(stored))} of these {len(stored)} rows")
     print(text.markdown(stored))
     return 0
 
@@ -116,6 +120,8 @@ def _compare(options: argparse.Namespace) -> int:
     selected = rows.select([name for name in options.rows.split(",") if name] or ["headline"])
     if options.resume and not options.output:
         raise BenchmarkError("--resume needs --output")
+    if options.update_readme:
+        raise BenchmarkError("--update-readme needs --redraw")
     output = options.output or programs.REPOSITORY / "artifacts" / "benchmarks" / f"{datetime.datetime.now():%Y-%m-%d-%H%M%S}"
     stored = results.load(output)
     skipped = {row.name for row in stored if options.resume and row.is_complete} | ({"start"} if options.no_start else set())

@@ -38,6 +38,9 @@ class RowResult:
     is_complete: bool = False
     seconds: float = 0
 
+    def name_of(self, side: Side) -> str:
+        return self.conditions.baseline if side == "kafka" else "Ours"
+
     def values(self, side: Side, name: str) -> list[float]:
         return [sample[name] for sample in self.samples.get(side, []) if name in sample]
 

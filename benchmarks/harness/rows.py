@@ -82,8 +82,9 @@ DURABLE_ROWS = [
     Row("durable-replicated", "flush.messages=1, 64 producers, three replicas", Produce(DURABLE, is_durable=True), PIPELINED, THREE),
 ]
 FETCH = [
-    *(Row(f"fetch-{name}{suffix}", f"catch-up, {size // 1024} KiB responses, {consumers} consumer(s)", RawFetch(size, consumers), BYTES)
-      for name, size in (("1m", 1 << 20), ("64k", 1 << 16)) for suffix, consumers in (("", 1), ("-4", 4))),
+    *(Row(f"fetch-{name}{suffix}", f"catch-up, {size // 1024:,} KiB responses, {readers}", RawFetch(size, consumers), BYTES)
+      for name, size in (("1m", 1 << 20), ("64k", 1 << 16))
+      for suffix, consumers, readers in (("", 1, "one consumer"), ("-4", 4, "four consumers"))),
     Row("fetch-cold", "ApiVersions on 4 connections beside a consumer", ColdFetch(),
         (Metric("warmP99Us", "p99 while it reads from memory, us"), Metric("p99Us", "p99 while it reads from the disk, us"), THROUGHPUT)),
     Row("tail-1k", "end to end, 1,000 records/s", Requests("tail", "--rate 1000"), (P50, P99, CPU_RECORD)),
@@ -122,22 +123,22 @@ QUEUES = [
         (Metric("kibPerMillionRecords", "memory, KiB/million records"), Metric("residentKib", "resident, KiB")), ONE_UNTOUCHED),
 ]
 SCALE = [
-    Row("start", "a start, then idle", FromStart(scale.start, 42), (
+    Row("start", "a start, then idle", FromStart(scale.start, 40), (
         Metric("readyMs", "first response, ms"), Metric("residentMib", "resident, MiB"), Metric("anonymousMib", "anonymous, MiB"),
-        Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "memory, KiB/idle connection")), ONE_UNTOUCHED),
+        Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "per idle connection, KiB")), ONE_UNTOUCHED),
     Row("cluster-start", "a start of three nodes", FromStart(scale.cluster_start, 25),
         (Metric("servingMs", "until each lists all three, ms"),), THREE_UNTOUCHED),
-    Row("topic-memory", "2,000 more topics in each slice", scale.TopicMemory(),
-        (Metric("kibPerTopic", "memory, KiB/topic"), Metric("residentMib", "resident, MiB")), ONE_UNTOUCHED),
-    Row("many-topics", "--topics topics of one partition", FromStart(scale.many_topics, 240), (
+    Row("topic-memory", "memory while 200 topics a second are added", scale.TopicMemory(),
+        (Metric("kibPerTopic", "per topic, KiB"), Metric("residentMib", "resident, MiB")), ONE_UNTOUCHED),
+    Row("many-topics", "many topics of one partition (--topics)", FromStart(scale.many_topics, 240), (
         Metric("singlePerSecond", "created/s, one a request", "more"), Metric("singleP99Us", "p99, one a request, us"),
         Metric("batchedPerSecond", "created/s, 100 a request", "more"), Metric("usablePerSecond", "created and served/s", "more"),
         Metric("kibPerPartition", "memory, KiB/partition"), Metric("metadataMs", "Metadata for all, ms"),
         Metric("loadedMs", "restart until all have leaders, ms"), Metric("killedMs", "the same after kill -9, ms"),
         Metric("deletedPerSecond", "deleted/s", "more")), ONE_UNTOUCHED),
-    Row("many-partitions", "--partitions partitions on one node", FromStart(scale.many_partitions, 400),
+    Row("many-partitions", "many partitions on one node (--partitions)", FromStart(scale.many_partitions, 400),
         (*CROWDED, Metric("stoppedMs", "stop, ms"), Metric("loadedMs", "restart until all have leaders, ms")), ONE_UNTOUCHED),
-    Row("many-replicas", "half of --partitions partitions with three replicas", FromStart(scale.many_replicas, 600),
+    Row("many-replicas", "half as many partitions, with three replicas", FromStart(scale.many_replicas, 600),
         (*CROWDED, Metric("failoverMs", "kill -9 until all have leaders, ms"), Metric("loadedMs", "restart until all are in sync, ms")),
         THREE_UNTOUCHED),
 ]

@@ -34,10 +34,11 @@ class Plan:
         workload, method, sides = row.workload, self.method, len(self.sites)
         if isinstance(workload, FromStart):
             return workload.pair_seconds * method.pairs * sides / 2
-        starting = KAFKA_START_SECONDS * row.setup.nodes if self.has_jvm and (previous is None or previous.setup != row.setup) else 0
+        starts_jvm = self.has_jvm and (previous is None or previous.setup != row.setup)
         turn = method.seconds + workload.overhead_seconds
-        # A JVM usually needs one slice more than the least.
-        warmup = (method.warmup / method.seconds + (method.warmup >= PUBLISHED.warmup)) * turn
+        # A JVM that has just started usually needs two slices more than the least.
+        warmup = (method.warmup / method.seconds + 2 * (starts_jvm and method.warmup >= PUBLISHED.warmup)) * turn
+        starting = KAFKA_START_SECONDS * row.setup.nodes * starts_jvm
         own_warmup = warmup if workload.accumulates or not self.has_jvm else NATIVE_WARMUP_SECONDS + workload.overhead_seconds
         limits = method.pairs * (min(LIMIT_SECONDS, method.seconds) + 0.7) * workload.has_limit
         return starting + warmup + own_warmup * (sides - 1) + method.pairs * sides * turn + limits
@@ -101,7 +102,7 @@ class Runner:
         def run(seconds: float) -> float:
             began = time.monotonic()
             costs.append(cpu_per_unit(workload.run(self._slice(self._clusters[side], seconds))))
-            progress(f"  {side:5} warm-up: {number(costs[-1])} us of CPU for each unit")
+            progress(f"  {result.name_of(side):11} warm-up, us of CPU per unit: {number(costs[-1])}")
             return min(seconds, time.monotonic() - began)
 
         slice_seconds = method.seconds if workload.accumulates else min(method.seconds, method.warmup)
@@ -115,7 +116,7 @@ class Runner:
             while not method.is_warm(seconds, costs):
                 seconds += run(slice_seconds)
             if method.warmup >= PUBLISHED.warmup and is_falling(costs):
-                result.notes.append(f"The CPU of {side} for each unit was still falling after {seconds:.0f} s of warm-up.")
+                result.notes.append(f"{result.name_of(side)}: CPU per unit was still falling after {seconds:.0f} s of warm-up.")
 
     def _slice(self, cluster: Cluster, seconds: float) -> Slice:
         return Slice(cluster, seconds, self._plan.sizes, self._plan.java_tools)
@@ -123,6 +124,7 @@ class Runner:
     def _record(self, result: RowResult, side: Side, sample: Sample) -> None:
         result.samples.setdefault(side, []).append(sample)
         if sample.get("recordsPerSecond", 0) < RATE_KEPT * sample.get("wantedRecordsPerSecond", 0):
-            result.notes.append(f"A slice of {side} reached only {sample['recordsPerSecond']:,.0f} records/s.")
-        progress(f"  {side:5} " + "; ".join(f"{number(sample.get(metric.field))} {metric.unit}" for metric in result.metrics))
+            result.notes.append(f"{result.name_of(side)} reached only {sample['recordsPerSecond']:,.0f} records/s in one slice.")
+        figures = "; ".join(f"{metric.unit}: {number(sample.get(metric.field))}" for metric in result.metrics)
+        progress(f"  {result.name_of(side):11} {figures}")
         self._on_sample(result, side, sample)

@@ -3,7 +3,7 @@ import math
 from collections.abc import Sequence
 
 from ..method import Spread
-from ..model import Metric, Side
+from ..model import GENERATOR, Metric, Side
 from ..results import RowResult
 from . import svg, text
 
@@ -13,10 +13,15 @@ RATIO_AXIS_MAX = 2.0
 PERCENTILES = {"p10Us": 10, "p25Us": 25, "p50Us": 50, "p75Us": 75, "p90Us": 90, "p95Us": 95, "p98Us": 98, "p99Us": 99, "p999Us": 99.9}
 
 
+def headline(rows: Sequence[RowResult]) -> str:
+    """The chart for the manual shows only real clients, unless no row has one."""
+    return ratios([row for row in rows if row.client != GENERATOR] or rows)
+
+
 def ratios(rows: Sequence[RowResult]) -> str:
     """A bar for each metric of which less is better, as a share of the other side's figure."""
     bars = [(row, metric, ratio) for row in rows for metric in row.metrics if metric.better == "less" and (ratio := row.ratio(metric))]
-    width, left, right, top = 900, 500, 850, 76
+    width, left, right, top = 960, 560, 910, 76
     axis_max = min(RATIO_AXIS_MAX, max([1.0, *(math.ceil(ratio.high * 4) / 4 for _, _, ratio in bars)]))
     bottom, baseline = top + LINE_HEIGHT * len(bars), text.baseline(rows)
 
@@ -33,7 +38,8 @@ def ratios(rows: Sequence[RowResult]) -> str:
     for place, (row, metric, ratio) in enumerate(bars):
         y = top + LINE_HEIGHT * (place + 0.5)
         if place == 0 or bars[place - 1][0] is not row:
-            elements.append(svg.label(12, y, f"{row.title} ({row.client})"))
+            elements += [svg.line([(12, y - LINE_HEIGHT / 2), (right, y - LINE_HEIGHT / 2)], svg.GRID),
+                         svg.label(12, y, f"{row.title} ({row.client})")]
         elements += [svg.label(left - 8, y, metric.unit.split(", ")[0], "end"),
                      *_bar(x(0), x(ratio.median), x(ratio.low), x(ratio.high), y, svg.OURS),
                      svg.label(x(ratio.high) + 6, y, text.ratio_text(ratio.median), is_bold=True)]
@@ -88,7 +94,7 @@ def latency(row: RowResult) -> str:
 
 
 def _sides(row: RowResult) -> list[tuple[Side, str, str]]:
-    return [("kafka", row.conditions.baseline, svg.KAFKA), ("ours", "Ours", svg.OURS)]
+    return [("kafka", row.name_of("kafka"), svg.KAFKA), ("ours", row.name_of("ours"), svg.OURS)]
 
 
 def _percentiles(row: RowResult, side: Side) -> list[tuple[float, float]]:

@@ -7,13 +7,13 @@ from ..results import RowResult
 from . import charts, text
 
 STYLE = """
-body { font: 15px/1.5 system-ui, sans-serif; color: #1f2328; background: #fff; max-width: 1000px; margin: 2em auto; padding: 0 1em; }
+body { font: 15px/1.5 system-ui, sans-serif; color: #1f2328; background: #fff; max-width: 1160px; margin: 2em auto; padding: 0 1em; }
 svg { max-width: 100%; height: auto; }
 h3 { margin: 1.6em 0 .2em; }
 .table { overflow-x: auto; }
 table { border-collapse: collapse; font-size: 13px; width: 100%; }
 th, td { padding: 3px 8px; text-align: left; vertical-align: top; white-space: nowrap; }
-td:nth-child(2), td:nth-child(3) { white-space: normal; }
+td:nth-child(2) { white-space: normal; }
 th:nth-child(n+4), td:nth-child(n+4) { text-align: right; font-variant-numeric: tabular-nums; }
 tbody { border-top: 1px solid #dfe3e8; }
 .warning { background: #fdecea; border-left: 4px solid #c62828; padding: .5em 1em; }
@@ -47,8 +47,7 @@ def _table(rows: Sequence[RowResult]) -> str:
 
 
 def _section(row: RowResult) -> str:
-    warmups = "; ".join(f"{row.conditions.baseline if side == 'kafka' else 'ours'} {' → '.join(map(text.number, costs))}"
-                        for side, costs in row.warmups.items() if costs)
+    warmups = "; ".join(f"{row.name_of(side)} {' → '.join(map(text.number, costs))}" for side, costs in row.warmups.items() if costs)
     detail = f"Client: {row.client}. " + (f"Microseconds of CPU for each unit in the warm-up: {warmups}." if warmups else "No warm-up.")
     drawings = "".join([*(charts.figures(row, metric) for metric in row.metrics), charts.latency(row)])
     return f'<h3>{escape(f"{row.name}: {row.title}")}</h3><p class="detail">{escape(detail)}</p><div class="charts">{drawings}</div>'

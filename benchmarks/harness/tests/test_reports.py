@@ -6,7 +6,7 @@ from xml.etree import ElementTree
 from .. import results
 from ..method import PUBLISHED
 from ..model import BenchmarkError, Metric, Sample
-from ..report import charts, page, text
+from ..report import charts, manual, page, text
 from ..results import Conditions, RowResult
 
 CPU = Metric("brokerCpuMsPerGb", "CPU, ms/GB")
@@ -56,6 +56,18 @@ class PageTests(unittest.TestCase):
         rendered = page.render([row(), failed])
         for expected in "Incomplete: failed.", "Failed: no broker", "0.30 to 0.50":
             self.assertIn(expected, rendered)
+
+
+class ManualTests(unittest.TestCase):
+    PAGE = f"before\n{manual.BEGIN}\nold\n{manual.END}\nafter"
+
+    def test_only_rows_of_the_published_method_replace_the_old_results(self) -> None:
+        updated = manual.with_results(self.PAGE, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
+        self.assertRegex(updated, r"(?s)^before\n.*`kept`.*\nafter$")
+        self.assertNotRegex(updated, "old|hurried")
+
+    def test_the_old_results_stay_when_no_row_qualifies(self) -> None:
+        self.assertRaises(BenchmarkError, manual.with_results, self.PAGE, [row(deviations=("one side only",))])
 
 
 class StorageTests(unittest.TestCase):
