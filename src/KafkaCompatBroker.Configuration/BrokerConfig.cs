@@ -169,6 +169,7 @@ public sealed record BrokerConfig
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
         IsDiskFull = IsDiskFull,
         ReserveBytes = Failures.ReserveBytes,
+        MapsSegments = Failures.MapsSegments,
         RecoveryThreads = Values.Int("num.recovery.threads.per.data.dir"),
         OffsetCheckpointMs = Values.Int("log.flush.offset.checkpoint.interval.ms"),
         LogStartCheckpointMs = Values.Int("log.flush.start.offset.checkpoint.interval.ms"),

@@ -2,15 +2,17 @@ using System.Globalization;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>Properties about full or stalled disks and dead brokers that Apache Kafka does not have.</summary>
+/// <summary>Properties about full, stalled or failing disks and dead brokers that Apache Kafka does not have.</summary>
 /// <param name="ReserveBytes">log.dir.reserve.bytes; null for the default, which depends on the volume.</param>
 /// <param name="FencesEarly">broker.early.fencing.enable</param>
 /// <param name="StallTimeoutMs">log.dir.stall.timeout.ms; 0 when a directory never counts as stalled.</param>
-public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int StallTimeoutMs)
+/// <param name="MapsSegments">log.segment.read.mode is auto: segments are read through memory mappings where that is safe.</param>
+public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int StallTimeoutMs, bool MapsSegments)
 {
     private const string ReserveProperty = "log.dir.reserve.bytes";
     private const string EarlyFencingProperty = "broker.early.fencing.enable";
     private const string StallTimeoutProperty = "log.dir.stall.timeout.ms";
+    private const string ReadModeProperty = "log.segment.read.mode";
 
     // Longer than a busy disk needs for a write, and shorter than the session timeout after which a dead broker is replaced.
     private const int StallTimeoutMsDefault = 5_000;
@@ -19,7 +21,8 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
     private const long ReserveBytesMax = long.MaxValue / 2;
 
     /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty;
+    public static bool Owns(string property) =>
+        property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty or ReadModeProperty;
 
     /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">A property is invalid.</exception>
@@ -45,6 +48,12 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
             throw new BrokerConfigException($"{StallTimeoutProperty}={text}: expected milliseconds, or 0 to wait for a disk for ever.");
         }
 
-        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs);
+        bool mapsSegments = !properties.Remove(ReadModeProperty, out text) || text.Trim().ToUpperInvariant() switch
+        {
+            "AUTO" => true,
+            "CALLS" => false,
+            _ => throw new BrokerConfigException($"{ReadModeProperty}={text}: expected auto or calls."),
+        };
+        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs, mapsSegments);
     }
 }

@@ -9,7 +9,12 @@ namespace KafkaCompatBroker.Network;
 /// A range of a file, exposed as memory that is read only on access. A response sends it with sendfile or reads it piece by piece, so that
 /// a slow peer holds little memory. The file must stay open until it is sent.
 /// </summary>
-public sealed class FileBytes(SafeFileHandle file, long position, int length) : MemoryManager<byte>
+/// <param name="file">The file.</param>
+/// <param name="position">Where the range begins.</param>
+/// <param name="length">How many bytes it has.</param>
+/// <param name="map">Maps a position and length of the file without blocking, or returns null.</param>
+public sealed class FileBytes(SafeFileHandle file, long position, int length, Func<int, int, IMemoryOwner<byte>?>? map = null)
+    : MemoryManager<byte>
 {
     private byte[]? _read;
 
@@ -51,6 +56,12 @@ public sealed class FileBytes(SafeFileHandle file, long position, int length) : 
         position = isOfFile ? bytes!.Start + start : 0;
         return isOfFile;
     }
+
+    /// <summary>
+    /// Some of the file in place; null when it has to be <see cref="Read"/>. The memory is a mapping, so only the code that reads it may
+    /// dispose it, and access to it can throw an <see cref="IOException"/>.
+    /// </summary>
+    internal IMemoryOwner<byte>? TryMap(long from, int count) => from <= int.MaxValue ? map?.Invoke((int)from, count) : null;
 
     /// <summary>Reads some of the file.</summary>
     /// <exception cref="IOException">The file cannot be read, or is shorter than the range.</exception>

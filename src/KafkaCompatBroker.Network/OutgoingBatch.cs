@@ -5,8 +5,8 @@ namespace KafkaCompatBroker.Network;
 
 /// <summary>
 /// The responses that one connection is sending, laid out as pieces for gathering sends. Small pieces are copied into one staging buffer,
-/// large ones are sent in place, and file-backed ones (records) are read now unless the transport sends files. Used by one thread at a
-/// time, and held only while sending.
+/// large ones are sent in place, and file-backed ones (records) are mapped or read now unless the transport sends files. Used by one thread
+/// at a time, and held only while sending.
 /// </summary>
 internal sealed class OutgoingBatch
 {
@@ -28,6 +28,7 @@ internal sealed class OutgoingBatch
     // Bytes read from files. Small enough to still be in the CPU cache when they are sent.
     private byte[] _read = [];
     private int _readUsed;
+    private readonly List<IMemoryOwner<byte>> _mapped = [];
     private int _pieceCount;
     private int _pieceSent;
     private long _laidOutBytes;
@@ -138,7 +139,7 @@ internal sealed class OutgoingBatch
             if (FileBytes.TryGet(rest, out FileBytes? file, out long position))
             {
                 if (sendsFiles && piece.Length >= SentFromFileBytesMin) taken = rest.Length;
-                else rest = Read(file, position, ref taken);
+                else rest = Map(file, position, taken) ?? Read(file, position, ref taken);
             }
 
             _pieces[_pieceCount++] = rest[..taken];
@@ -151,7 +152,14 @@ internal sealed class OutgoingBatch
         _layoutPiece++;
     }
 
-    private ReadOnlyMemory<byte> Read(FileBytes file, long position, ref int count)
+    private Memory<byte>? Map(FileBytes file, long position, int count)
+    {
+        if (file.TryMap(position, count) is not { } mapped) return null;
+        _mapped.Add(mapped);
+        return mapped.Memory;
+    }
+
+    private Memory<byte> Read(FileBytes file, long position, ref int count)
     {
         if (_read.Length == 0) _read = ArrayPool<byte>.Shared.Rent(ReadBytesMax);
         count = Math.Min(count, ReadBytesMax - _readUsed);
@@ -176,6 +184,8 @@ internal sealed class OutgoingBatch
 
     private void ReleaseSent()
     {
+        foreach (IMemoryOwner<byte> mapped in _mapped) mapped.Dispose();
+        _mapped.Clear();
         while (_head is { } frame && frame != _laidOut)
         {
             _head = frame.Next;

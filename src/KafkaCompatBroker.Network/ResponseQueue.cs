@@ -165,9 +165,23 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
         while (true)
         {
             if ((_isClosed || _batch is null || _batch.IsSent) && !TryFillBatch()) return;
-            TransferStatus status = transport.Send(_batch!.Pieces, out int bytes);
-            if (status == TransferStatus.WouldBlock && !transport.SendWaiting(_batch.WaitingPiece, out bytes, out status)) return;
+            TransferStatus status = Send(out int bytes);
+            if (status == TransferStatus.WouldBlock && !transport.SendWaiting(_batch!.WaitingPiece, out bytes, out status)) return;
             Account(bytes, status);
+        }
+    }
+
+    private TransferStatus Send(out int bytes)
+    {
+        try
+        {
+            return transport.Send(_batch!.Pieces, out bytes);
+        }
+        catch (IOException)
+        {
+            // A piece in a mapping is read again when its pages were evicted, and that can fail.
+            bytes = 0;
+            return TransferStatus.Unreadable;
         }
     }
 

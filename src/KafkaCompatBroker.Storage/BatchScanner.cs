@@ -17,12 +17,14 @@ internal delegate void BatchVisitor(in RecordBatchView batch, int position);
 /// <param name="length">How many bytes of the file belong to the segment.</param>
 /// <param name="nextOffset">The lowest offset that the first batch may have.</param>
 /// <param name="endOffset">No batch of the segment reaches this offset.</param>
-internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset) : IDisposable
+/// <param name="mappable">The same file, for reading it in place where it is cached; null to use only <paramref name="read"/>.</param>
+internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset, ISegmentFile? mappable = null)
+    : IDisposable
 {
     // How far behind the first intact batch the true end of a damaged batch is looked for: more than the batches of any usual topic.
     private const int BatchBytesSearched = 16 * 1024 * 1024;
 
-    private readonly ScanBuffer _bytes = new(read, length);
+    private readonly ScanBuffer _bytes = new(read, length, mappable);
     private int _epoch = -1;
     private int _doubtfulEnd;
 
@@ -41,7 +43,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// </summary>
     public static int Scan(ISegmentFile file, int position, long nextOffset, long endOffset, BatchVisitor visit)
     {
-        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset) { Position = position };
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset, file) { Position = position };
         _ = scanner.TryScanToEnd(visit);
         return scanner.Position;
     }

@@ -29,7 +29,7 @@ internal sealed class LogReader(SegmentList segments)
             bool isFound = false;
             for (int at = Math.Max(0, SegmentList.Floor(all, offset)); at < all.Length && all[at].BaseOffset < endOffset && !isFound; at++)
             {
-                if (onlyCached && !all[at].AreIndexesLoaded)
+                if (onlyCached && all[at].ReadyIndexSearch is null)
                 {
                     return LogSlice.Cold;
                 }

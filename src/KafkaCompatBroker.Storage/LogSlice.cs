@@ -1,3 +1,4 @@
+using System.Buffers;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
@@ -26,15 +27,18 @@ public enum ReadStatus
 }
 
 /// <summary>
-/// Batches of one segment, as they are in the file: copied to <see cref="Memory"/> or, when many are to be sent, left where they are in
+/// Batches of one segment, as they are in the file: in <see cref="Memory"/> or, when many are to be sent, left where they are in
 /// <see cref="File"/>. <see cref="Lease"/> must be disposed once the bytes are not used any more; an empty slice carries one that needs
-/// nothing.
+/// nothing. The memory of a read that may not wait for the device can be <see cref="MappedBytes"/>; that of any other is a copy.
 /// </summary>
 public readonly record struct LogSlice(
     ReadStatus Status, ReadOnlyMemory<byte> Memory, SegmentLease Lease, long SegmentBaseOffset, int Position)
 {
     /// <summary>The file that has the bytes from <see cref="Position"/> on; null when they are in <see cref="Memory"/>.</summary>
     public SafeFileHandle? File { get; init; }
+
+    /// <summary>Maps a range of <see cref="File"/> by its position and length; see <see cref="ISegmentFile.TryMap"/>.</summary>
+    public Func<int, int, IMemoryOwner<byte>?>? Mapper => Segment is { } segment ? segment.TryMap : null;
 
     /// <summary>How many bytes there are, wherever.</summary>
     public int Length { get; init; } = Memory.Length;
@@ -68,8 +72,7 @@ public readonly record struct LogSlice(
         {
             // A damaged entry that is too low would hide aborted transactions from the consumer.
             using var walk = new BatchWalk(segment, end.SizeBytes) { OnlyCached = onlyCached };
-            return segment.AreIndexesLoaded
-                && segment.Indexes.Offsets.AtOrAbovePosition(Position + Length) is { } entry
+            return segment.ReadyIndexSearch?.AtOrAbovePosition(Position + Length) is { } entry
                 && (!segment.IndexesWritten || SegmentIndexes.Confirms(walk, entry))
                     ? entry.LastOffset : end.NextOffset;
         }

@@ -81,8 +81,7 @@ public sealed class LogStore : IDisposable
         Func<string, IStorageLane>? makeLane = null)
     {
         OpenSegments open = OpenSegments.OfProcess();
-        makeFileStore ??= path =>
-            WindowsFileStore.WhereNeeded(new LocalFileStore(path) { OpenSegments = open, IsDiskFull = options.IsDiskFull });
+        makeFileStore ??= path => options.OpenFileStore(path, open);
         makeLane ??= path => new StorageLane(path, logger);
         var directories = new List<LogDirectory>();
         try

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Files;
+
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>How a broker keeps its logs; names of Kafka's properties where they have one.</summary>
@@ -11,6 +13,9 @@ public sealed record LogStoreOptions
 
     /// <summary>log.dir.reserve.bytes; null for 256 MiB or 2 % of the volume, whichever is less.</summary>
     public long? ReserveBytes { get; init; }
+
+    /// <summary>log.segment.read.mode: whether segments are read through memory mappings where that is safe.</summary>
+    public bool MapsSegments { get; init; } = true;
 
     /// <summary>num.recovery.threads.per.data.dir</summary>
     public int RecoveryThreads { get; init; } = 2;
@@ -38,4 +43,12 @@ public sealed record LogStoreOptions
 
     /// <summary>A segment that is unused for this long releases its descriptor and indexes.</summary>
     public long IdleMs { get; init; } = 60_000;
+
+    internal IFileStore OpenFileStore(string directory, OpenSegments open) => WindowsFileStore.WhereNeeded(
+        new LocalFileStore(directory)
+        {
+            OpenSegments = open,
+            IsDiskFull = IsDiskFull,
+            Mappings = MapsSegments ? MappingBudget.OfProcess : null,
+        });
 }

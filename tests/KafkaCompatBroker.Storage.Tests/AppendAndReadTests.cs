@@ -184,12 +184,12 @@ public class AppendAndReadTests
         FaultyFileStore? disk = null;
         using TestLog test = TestLog.Open(home.Path, config, path => disk = new FaultyFileStore(path));
         Assert.InRange(test.Log.SegmentCount, 4, 60);
-        disk!.ReadWhole.Clear();
+        disk!.Opened.Clear();
         Assert.Equal(31, test.Log.FindByTimestamp(1_301)!.Value.Offset);
-        Assert.Single(disk.ReadWhole, path => path.EndsWith(".timeindex", StringComparison.Ordinal));
-        disk.ReadWhole.Clear();
+        Assert.Single(disk.Opened, path => path.EndsWith(".timeindex", StringComparison.Ordinal));
+        disk.Opened.Clear();
         Assert.Equal(new TimestampedOffset(1_590, 59, 0), test.Log.MaxTimestamp());
-        Assert.InRange(disk.ReadWhole.Count(path => path.EndsWith(".timeindex", StringComparison.Ordinal)), 0, 1);
+        Assert.InRange(disk.Opened.Count(path => path.EndsWith(".timeindex", StringComparison.Ordinal)), 0, 1);
     }
 
     [Fact]

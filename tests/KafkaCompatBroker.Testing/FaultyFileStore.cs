@@ -42,6 +42,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Side files that were read from one end to the other.</summary>
     public IList<string> ReadWhole { get; } = [];
 
+    /// <summary>Segments and indexes that were opened to be read in place.</summary>
+    public IList<string> Opened { get; } = [];
+
     /// <summary>Side files whose current contents a power cut could lose.</summary>
     public ISet<string> Unflushed { get; } = new HashSet<string>();
 
@@ -140,7 +143,11 @@ public sealed class FaultyFileStore(string root) : IFileStore
         return _inner.TrySyncAfter(work);
     }
 
-    public ISegmentFile OpenSegment(string path) => new FaultySegmentFile(this, _inner.OpenSegment(path));
+    public ISegmentFile OpenSegment(string path)
+    {
+        lock (Opened) Opened.Add(path);
+        return new FaultySegmentFile(this, _inner.OpenSegment(path));
+    }
 
     private void ThrowIfFull(string path)
     {
@@ -194,6 +201,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
         public bool TryReadCached(int position, Span<byte> destination) =>
             !store.FailsRead && store.DuringDeviceRead is null && inner.TryReadCached(position, destination);
+
+        public MappedBytes? TryMap(int position, int length, MappedContent content) =>
+            !store.FailsRead && store.DuringDeviceRead is null ? inner.TryMap(position, length, content) : null;
 
         public bool IsCached(int position, int length) =>
             !store.FailsRead && store.DuringDeviceRead is null && inner.IsCached(position, length);

@@ -173,6 +173,9 @@ public sealed class WindowsRulesFileStore(IFileStore inner) : IFileStore
 
         public bool TryReadCached(int position, Span<byte> destination) => file.TryReadCached(position, destination);
 
+        public MappedBytes? TryMap(int position, int length, MappedContent content) =>
+            throw new NotSupportedException("Windows neither truncates nor deletes a mapped file.");
+
         public bool IsCached(int position, int length) => file.IsCached(position, length);
 
         public bool TryHold(out SafeFileHandle handle, out SegmentLease lease)

@@ -29,7 +29,7 @@ internal static class PartitionReader
         if (slice.Length == 0) return;
 
         read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Requested.FetchOffset, parameters.NowMs);
-        read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length).Bytes : slice.Memory;
+        read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length, slice.Mapper).Bytes : slice.Memory;
         read.Lease = slice.Lease;
         if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = AbortedIn(read, slice, parameters);
     }

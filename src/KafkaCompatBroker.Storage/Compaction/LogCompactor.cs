@@ -75,10 +75,10 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
         {
             Segment segment = segments[at];
             long upper = at + 1 < segments.Length ? segments[at + 1].BaseOffset : segment.End.NextOffset;
-            SegmentIndexes? indexes = withIndexes ? segment.Indexes : null;
+            IIndexSearch? indexes = withIndexes ? segment.IndexSearch : null;
             facts[at] = new CompactionFacts(
-                segment.BaseOffset, upper, segment.SizeBytes, (indexes?.Offsets.Count ?? 0) * OffsetIndex.EntryBytes,
-                (indexes?.Time.Count ?? 0) * TimeIndex.EntryBytes);
+                segment.BaseOffset, upper, segment.SizeBytes, (indexes?.OffsetEntryCount ?? 0) * OffsetIndex.EntryBytes,
+                (indexes?.TimeEntryCount ?? 0) * TimeIndex.EntryBytes);
         }
 
         return facts;
@@ -228,11 +228,13 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
 
         // A bad sector is damage for a repair, and no reason to take the whole directory offline.
         using var scanner = new BatchScanner(
-            new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset);
+            new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset, segment.File);
         _ = scanner.TryScanToEnd((in RecordBatchView batch, int position) =>
         {
-            pace.Throttle(batch.SizeInBytes);
+            // The batch may be in a mapping, so it is not touched after the wait.
+            int batchBytes = batch.SizeInBytes;
             visit(batch, position);
+            pace.Throttle(batchBytes);
         });
         if (scanner.Position < Math.Min(size, segment.SizeBytes))
         {

@@ -18,12 +18,13 @@ internal static class ReadCheck
         if (!isDoubted && segment.Verified.Covers(start, stop)) return true;
 
         // From the index entry on: a batch whose base offset was damaged downwards may have been skipped on the way to the start.
-        int from = segment.Indexes.Offsets.Lookup(offset).Position;
+        int from = walk.IndexEntryFor(offset).Position;
         from = from > start || segment.Damage.Skip(from) > from || segment.Damage.NextFrom(from) < start ? start : from;
         if (!walk.At(from).MoveNext()) return false;
 
         long firstOffset = from == 0 ? segment.BaseOffset : walk.Current.BaseOffset;
-        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset) { Position = from };
+        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset, segment.File);
+        scanner.Position = from;
         if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;
 
         segment.Verified.Add(from, scanner.Position);

@@ -3,9 +3,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
 
+/// <summary>What a read through a mapping is for.</summary>
+public enum MappedContent
+{
+    /// <summary>Records, which are mapped only when there are many.</summary>
+    Records,
+
+    /// <summary>A block of an index, of which a search touches a few bytes.</summary>
+    Index,
+}
+
 /// <summary>
-/// The bytes of one segment; the file ends where they end. Writes and truncation come from one thread at a time (the log's lock); reads are
-/// concurrent and ask only for bytes that were published after <see cref="Write"/>.
+/// The bytes of one segment or index; the file ends where they end. Writes and truncation come from one thread at a time (the log's lock);
+/// reads are concurrent and ask only for bytes that were published after <see cref="Write"/>.
 /// </summary>
 public interface ISegmentFile : IDisposable
 {
@@ -22,6 +32,12 @@ public interface ISegmentFile : IDisposable
 
     /// <summary>Fills the destination without waiting for the device or opening the file; false when that is not possible.</summary>
     bool TryReadCached(int position, Span<byte> destination);
+
+    /// <summary>
+    /// The bytes in place, without waiting for the device or opening the file. Null when the caller has to read them by a call, which also
+    /// reports any error.
+    /// </summary>
+    MappedBytes? TryMap(int position, int length, MappedContent content);
 
     /// <summary>Whether the file is open and the bytes can be read without waiting for the device; false when that is not known.</summary>
     bool IsCached(int position, int length);

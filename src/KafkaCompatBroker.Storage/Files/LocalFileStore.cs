@@ -10,6 +10,9 @@ public sealed class LocalFileStore(string root) : IFileStore
     /// <summary>Shared by all log directories of a process, since the limit is.</summary>
     internal OpenSegments OpenSegments { get; init; } = OpenSegments.OfProcess();
 
+    /// <summary>Bounds the mappings through which segments are read where that is safe; null to read them by calls only.</summary>
+    public MappingBudget? Mappings { get; init; } = MappingBudget.OfProcess;
+
     /// <inheritdoc cref="LogStoreOptions.IsDiskFull"/>
     internal Func<bool>? IsDiskFull { get; init; }
 
@@ -171,7 +174,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     });
 
     public ISegmentFile OpenSegment(string path) =>
-        Run($"open {path}", () => new SegmentFile(path, OpenSegments) { IsDiskFull = IsDiskFull });
+        Run($"open {path}", () => new SegmentFile(path, OpenSegments, Mappings) { IsDiskFull = IsDiskFull });
 
     // Apache Kafka makes its snapshots read-only, and Windows neither deletes nor replaces such a file.
     private static void MakeWritable(string path)

@@ -113,6 +113,19 @@ internal static unsafe partial class NativeFile
         Check(result, "ftruncate", path);
     }
 
+    /// <summary>Fills the destination; returns fewer bytes at the end of the file.</summary>
+    public static int Read(SafeFileHandle file, Span<byte> destination, long position)
+    {
+        int done = 0;
+        int count;
+        while (done < destination.Length && (count = RandomAccess.Read(file, destination[done..], position + done)) > 0)
+        {
+            done += count;
+        }
+
+        return done;
+    }
+
     /// <summary>Writes two pieces, one behind the other.</summary>
     /// <exception cref="DiskFullException">There is no room; a part may have been written.</exception>
     public static void Write(SafeFileHandle file, ReadOnlySpan<byte> head, ReadOnlySpan<byte> rest, long position, string path)

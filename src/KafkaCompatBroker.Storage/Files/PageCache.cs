@@ -12,8 +12,6 @@ internal static unsafe partial class PageCache
     private const int NoWaitFlag = 8;
     private const int TryAgainError = 11;
     private const int InterruptedError = 4;
-    private const int ReadProtection = 1;
-    private const int SharedMapping = 1;
 
     /// <summary>Whether the system has reads that fail instead of waiting. Older versions of musl lack the call.</summary>
     public static bool HasNoWaitReads { get; } =
@@ -53,23 +51,13 @@ internal static unsafe partial class PageCache
     {
         if (!OperatingSystem.IsLinux() || length <= 0) return length <= 0;
 
-        int pageBytes = Environment.SystemPageSize;
-        long start = position - (position % pageBytes);
+        long start = position - (position % Environment.SystemPageSize);
         nint mappedBytes = (nint)(position + length - start);
-        nint address = Map(0, mappedBytes, ReadProtection, SharedMapping, file, start);
-        if (address == -1) return false;
+        nint address = NativeMapping.MapFile(file, start, mappedBytes);
+        if (address == 0) return false;
 
-        const int PagesAtOnce = 1024;
-        byte* pages = stackalloc byte[PagesAtOnce];
-        bool isResident = true;
-        for (nint done = 0; isResident && done < mappedBytes; done += PagesAtOnce * pageBytes)
-        {
-            nint bytes = Math.Min(mappedBytes - done, PagesAtOnce * pageBytes);
-            isResident = ResidentPages(address + done, bytes, pages) == 0;
-            for (int page = 0; isResident && (nint)page * pageBytes < bytes; page++) isResident = (pages[page] & 1) != 0;
-        }
-
-        _ = Unmap(address, mappedBytes);
+        bool isResident = NativeMapping.AreResident(address, mappedBytes);
+        NativeMapping.Unmap(address, mappedBytes);
         return isResident;
     }
 
@@ -85,13 +73,4 @@ internal static unsafe partial class PageCache
 
     [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
     private static partial nint ReadPieces(SafeFileHandle file, nint* pieces, int count, long position, int flags);
-
-    [LibraryImport("libc", EntryPoint = "mmap")]
-    private static partial nint Map(nint address, nint length, int protection, int flags, SafeFileHandle file, long position);
-
-    [LibraryImport("libc", EntryPoint = "mincore")]
-    private static partial int ResidentPages(nint address, nint length, byte* pages);
-
-    [LibraryImport("libc", EntryPoint = "munmap")]
-    private static partial int Unmap(nint address, nint length);
 }

@@ -4,28 +4,32 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
-/// A segment file that is written and read with system calls, never through a mapping. A bad sector or a vanished volume then fails one
-/// call, where touching a mapped page would end the process. The descriptor is opened on first use and closed when idle or when the process
-/// has too many; every user holds a lease.
+/// A segment file that is written by system calls, and read by calls or, with a <see cref="MappingBudget"/>, through read-only mappings.
+/// Only calls wait for the device, so a bad sector or a vanished volume fails one call. The descriptor is opened on first use and closed
+/// when idle or when the process has too many; every user holds a lease.
 /// </summary>
 internal sealed class SegmentFile : ISegmentFile
 {
     private readonly Lock _gate = new();
     private readonly OpenSegments _openSegments;
     private readonly CachedBytes _cached = new();
+    private readonly MappingBudget? _budget;
+    private volatile FileMappings? _mappings;
     private Descriptor? _descriptor;
     private LinkedListNode<SegmentFile>? _listed;
     private bool _isUsed;
     private bool _closed;
     private int _length;
 
-    public SegmentFile(string path, OpenSegments openSegments)
+    public SegmentFile(string path, OpenSegments openSegments, MappingBudget? budget = null)
     {
         Path = path;
         _openSegments = openSegments;
         lock (_gate)
         {
-            _length = checked((int)RandomAccess.GetLength(Open(FileMode.OpenOrCreate).File));
+            SafeFileHandle file = Open(FileMode.OpenOrCreate).File;
+            _length = checked((int)RandomAccess.GetLength(file));
+            _budget = budget is not null && NativeMapping.IsSafeFor(file) ? budget : null;
         }
     }
 
@@ -61,17 +65,25 @@ internal sealed class SegmentFile : ISegmentFile
             return 0;
         }
 
-        using (held)
-        {
-            int done = 0;
-            int count;
-            while (done < destination.Length && (count = RandomAccess.Read(file, destination[done..], position + done)) > 0)
-            {
-                done += count;
-            }
+        using (held) return NativeFile.Read(file, destination, position);
+    }
 
-            return done;
+    public MappedBytes? TryMap(int position, int length, MappedContent content)
+    {
+        if (_budget is null || length <= 0 || (content == MappedContent.Records && length < _budget.RecordBytesMin)) return null;
+        if (HoldIfOpen() is not { } descriptor) return null;
+
+        Mapping? mapping = _mappings?.TryAcquire(position, length) ?? TryAddMapping(descriptor.File, _budget, position, length);
+
+        // The length is compared after the lease is acquired: a later truncation sees the lease, and an earlier one has set the length.
+        if (mapping is not null && length <= FileLength - position && mapping.TryPopulate(position, length))
+        {
+            return new MappedBytes(mapping, descriptor.File, descriptor.Lease, position, length);
         }
+
+        mapping?.Lease.Dispose();
+        descriptor.Lease.Dispose();
+        return null;
     }
 
     public bool TryReadCached(int position, Span<byte> destination)
@@ -107,8 +119,12 @@ internal sealed class SegmentFile : ISegmentFile
         if (length < _length)
         {
             using SegmentLease held = Hold(out SafeFileHandle file);
-            NativeFile.Resize(file, length, Path);
-            Volatile.Write(ref _length, length);
+            lock (_gate)
+            {
+                _mappings?.DetachFrom(file, length);
+                NativeFile.Resize(file, length, Path);
+                Volatile.Write(ref _length, length);
+            }
         }
     }
 
@@ -158,6 +174,21 @@ internal sealed class SegmentFile : ISegmentFile
             _closed = true;
             _descriptor?.Lease.Dispose();
             Forget();
+        }
+    }
+
+    // The gate keeps new mappings out during a truncation. A reader does not wait for it, because its holder may be waiting for the device.
+    private Mapping? TryAddMapping(SafeFileHandle file, MappingBudget budget, int position, int length)
+    {
+        if (!_gate.TryEnter()) return null;
+
+        try
+        {
+            return _closed || length > _length - position ? null : (_mappings ??= new(budget)).TryAdd(file, _length, position, length);
+        }
+        finally
+        {
+            _gate.Exit();
         }
     }
 
@@ -222,6 +253,7 @@ internal sealed class SegmentFile : ISegmentFile
 
     private void Forget()
     {
+        _mappings?.EvictAll();
         Volatile.Write(ref _descriptor, null);
         if (_listed is { } listed)
         {

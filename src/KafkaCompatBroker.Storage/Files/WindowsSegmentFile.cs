@@ -37,6 +37,9 @@ internal sealed class WindowsSegmentFile(ISegmentFile inner, Action<WindowsSegme
         return inner.TryReadCached(position, destination);
     }
 
+    /// <summary>Always null: Windows neither truncates nor deletes a mapped file.</summary>
+    public MappedBytes? TryMap(int position, int length, MappedContent content) => null;
+
     public bool IsCached(int position, int length)
     {
         using Call call = new(_calls);

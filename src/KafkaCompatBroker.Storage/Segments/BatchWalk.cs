@@ -18,6 +18,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     private const int SearchWindowBytes = 4096 + BatchHeader.BytesMax;
 
     private byte[] _buffer = [];
+    private MappedBytes? _mappedBatch;
     private int _from;
     private int _filled;
     private bool _hasCurrent;
@@ -94,13 +95,35 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return !OnlyCached;
     }
 
-    /// <summary>All of <see cref="Current"/>; false when the file was cut or closed meanwhile.</summary>
+    /// <summary>The index entry from which a search for an offset continues. The walk may become cold.</summary>
+    public IndexEntry IndexEntryFor(long offset)
+    {
+        if (!OnlyCached) return segment.IndexSearch.AtOrBelowOffset(offset);
+
+        IndexEntry? entry = segment.ReadyIndexSearch?.CachedAtOrBelowOffset(offset);
+        IsCold |= entry is null;
+        return entry ?? IndexEntry.Start;
+    }
+
+    /// <summary>All of <see cref="Current"/>, valid until the next call; false when the file was cut or closed meanwhile.</summary>
     public bool TryReadBatch(out RecordBatchView batch)
-        => RecordBatchView.TryRead(Window(Position, Current.SizeInBytes), out batch) == RecordBatchStatus.Ok;
+    {
+        _mappedBatch?.Dispose();
+        _mappedBatch = segment.TryMap(Position, Current.SizeInBytes);
+        if (_mappedBatch is null || !_mappedBatch.TryGetSpan(out ReadOnlySpan<byte> bytes)) bytes = Window(Position, Current.SizeInBytes);
+        return RecordBatchView.TryRead(bytes, out batch) == RecordBatchStatus.Ok;
+    }
 
     /// <summary>Hands bytes over to the caller and ends the walk; false when the file is too short or is gone.</summary>
     public bool TryTake(int position, int length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
     {
+        // A caller that may wait gets a copy, because it may also wait while it holds a span of the bytes.
+        if (OnlyCached && segment.TryMap(position, length) is { } mapped)
+        {
+            (bytes, lease) = (mapped.Memory, new SegmentLease(mapped.Dispose));
+            return true;
+        }
+
         bool isWhole = Window(position, length).Length == length;
         if (isWhole && length < _buffer.Length / 2) Shrink(position, length);
 
@@ -129,6 +152,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
     public void Dispose()
     {
+        _mappedBatch?.Dispose();
         Return();
         _buffer = [];
         _filled = 0;

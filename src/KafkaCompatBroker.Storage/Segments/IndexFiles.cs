@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Storage.Segments;
 /// The index files of one segment. While it grows they follow the indexes in memory, for tools and copies that look at the directory of a
 /// running broker; what counts at the next start is written when the segment is full or closed.
 /// </summary>
-internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
+internal sealed class IndexFiles(IFileStore store, Segment segment)
 {
     private static readonly Entries Nothing = new(-1, -1, -1);
 
@@ -15,8 +15,8 @@ internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
     /// <summary>Both are there from the first batch on.</summary>
     public void Create()
     {
-        store.WriteFrom(pathOf(SegmentName.OffsetIndexSuffix), 0, []);
-        store.WriteFrom(pathOf(SegmentName.TimeIndexSuffix), 0, []);
+        store.WriteFrom(segment.PathOf(SegmentName.OffsetIndexSuffix), 0, []);
+        store.WriteFrom(segment.PathOf(SegmentName.TimeIndexSuffix), 0, []);
     }
 
     /// <summary>Notes that the files match the indexes in memory.</summary>
@@ -40,11 +40,12 @@ internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
         return () =>
         {
             _held = Nothing;
-            store.WriteFrom(pathOf(SegmentName.OffsetIndexSuffix), (long)offsets * OffsetIndex.EntryBytes, newOffsets);
-            store.WriteFrom(pathOf(SegmentName.TimeIndexSuffix), (long)times * TimeIndex.EntryBytes, newTimes);
+            store.WriteFrom(segment.PathOf(SegmentName.OffsetIndexSuffix), (long)offsets * OffsetIndex.EntryBytes, newOffsets);
+            store.WriteFrom(segment.PathOf(SegmentName.TimeIndexSuffix), (long)times * TimeIndex.EntryBytes, newTimes);
             if (newAborted.Length > 0)
             {
-                store.WriteFrom(pathOf(SegmentName.TransactionIndexSuffix), (long)aborted * TransactionIndex.EntryBytes, newAborted);
+                store.WriteFrom(
+                    segment.PathOf(SegmentName.TransactionIndexSuffix), (long)aborted * TransactionIndex.EntryBytes, newAborted);
             }
 
             _held = now;
@@ -57,15 +58,15 @@ internal sealed class IndexFiles(IFileStore store, Func<string, string> pathOf)
         // The offset index is written last, so that its presence means that the others are complete.
         if (transactions.Count > 0)
         {
-            store.Write(pathOf(SegmentName.TransactionIndexSuffix), transactions.ToBytes(), durable);
+            store.Write(segment.PathOf(SegmentName.TransactionIndexSuffix), transactions.ToBytes(), durable);
         }
         else
         {
-            store.Delete(pathOf(SegmentName.TransactionIndexSuffix));
+            store.Delete(segment.PathOf(SegmentName.TransactionIndexSuffix));
         }
 
-        store.Write(pathOf(SegmentName.TimeIndexSuffix), indexes.Time.ToBytes(), durable);
-        store.Write(pathOf(SegmentName.OffsetIndexSuffix), indexes.Offsets.ToBytes(), durable);
+        store.Write(segment.PathOf(SegmentName.TimeIndexSuffix), indexes.Time.ToBytes(), durable);
+        store.Write(segment.PathOf(SegmentName.OffsetIndexSuffix), indexes.Offsets.ToBytes(), durable);
         Agree(indexes, transactions);
     }
 

@@ -1,18 +1,23 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>Copies bytes of a segment file; returns fewer when the file ends before.</summary>
 internal delegate int SegmentBytesReader(int position, Span<byte> destination);
 
-/// <summary>The first <paramref name="length"/> bytes of a segment file, seen through a buffer that moves from front to back.</summary>
-internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposable
+/// <summary>
+/// The first <paramref name="length"/> bytes of a segment file, seen through a window that moves from front to back. The window is a
+/// mapping where <paramref name="mappable"/> offers one, and otherwise a buffer that <paramref name="read"/> fills.
+/// </summary>
+internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFile? mappable = null) : IDisposable
 {
     private const int BufferBytes = 1024 * 1024;
 
     private byte[] _buffer = [];
+    private MappedBytes? _mapped;
     private int _from;
     private int _filled;
 
@@ -25,20 +30,24 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
     public ReadOnlySpan<byte> At(int position, int count)
     {
         count = Math.Min(count, length - position);
-        if (!Has(position, count))
-        {
-            int wanted = Math.Max(count, Math.Min(BufferBytes, Math.Min(length, ReadAheadEnd) - position));
-            if (wanted > _buffer.Length)
-            {
-                Dispose();
-                _buffer = ArrayPool<byte>.Shared.Rent(wanted);
-            }
+        if (TryGet(position, count, out ReadOnlySpan<byte> bytes)) return bytes;
 
-            (_from, _filled) = (position, 0);
-            _filled = read(position, _buffer.AsSpan(0, wanted));
+        int wanted = Math.Max(count, Math.Min(BufferBytes, Math.Min(length, ReadAheadEnd) - position));
+        ReleaseMapping();
+        _mapped = mappable?.TryMap(position, wanted, MappedContent.Records);
+        (_from, _filled) = (position, _mapped?.Length ?? 0);
+        if (_mapped is not null && TryGet(position, count, out bytes)) return bytes;
+
+        ReleaseMapping();
+        if (wanted > _buffer.Length)
+        {
+            Dispose();
+            _buffer = ArrayPool<byte>.Shared.Rent(wanted);
         }
 
-        return _buffer.AsSpan(position - _from, Math.Min(count, _filled - (position - _from)));
+        _from = position;
+        _filled = read(position, _buffer.AsSpan(0, wanted));
+        return _buffer.AsSpan(0, Math.Min(count, _filled));
     }
 
     /// <summary>The header at a position, without moving the buffer. False when no batch that ends within the file begins there.</summary>
@@ -46,7 +55,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
     {
         int count = Math.Min(BatchHeader.BytesMax, length - position);
         Span<byte> copy = stackalloc byte[BatchHeader.BytesMax];
-        ReadOnlySpan<byte> bytes = Has(position, count) ? _buffer.AsSpan(position - _from, count) : copy[..read(position, copy[..count])];
+        ReadOnlySpan<byte> bytes = TryGet(position, count, out ReadOnlySpan<byte> held) ? held : copy[..read(position, copy[..count])];
         bool isBatch = BatchHeader.TryParse(bytes, out header) && header.SizeInBytes <= length - position;
         bool hasEpoch = isBatch && bytes[RecordBatchLayout.Magic] == 2;
         leaderEpoch = hasEpoch ? BinaryPrimitives.ReadInt32BigEndian(bytes[RecordBatchLayout.PartitionLeaderEpoch..]) : -1;
@@ -113,6 +122,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
 
     public void Dispose()
     {
+        ReleaseMapping();
         if (_buffer.Length > 0)
         {
             ArrayPool<byte>.Shared.Return(_buffer);
@@ -121,5 +131,17 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length) : IDisposa
         (_buffer, _from, _filled) = ([], 0, 0);
     }
 
-    private bool Has(int position, int count) => position >= _from && count <= _filled - (position - _from);
+    private bool TryGet(int position, int count, out ReadOnlySpan<byte> bytes)
+    {
+        ReadOnlySpan<byte> window = _buffer;
+        bool isHeld = position >= _from && count <= _filled - (position - _from) && (_mapped is null || _mapped.TryGetSpan(out window));
+        bytes = isHeld ? window.Slice(position - _from, count) : default;
+        return isHeld;
+    }
+
+    private void ReleaseMapping()
+    {
+        _mapped?.Dispose();
+        (_mapped, _filled) = (null, 0);
+    }
 }

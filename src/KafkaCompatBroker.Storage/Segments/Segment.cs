@@ -18,28 +18,24 @@ internal sealed class Segment : IDisposable
 {
     private readonly IFileStore _store;
     private SegmentFileSet _files;
-    private readonly int _indexIntervalBytes;
     private readonly Lock _gate = new();
     private ISegmentFile? _file;
-    private SegmentIndexes? _indexes;
     private TransactionIndex _transactions = new();
     private volatile SegmentDamage _damage = SegmentDamage.None;
     private long _end;
-    private int _bytesSinceIndexEntry;
     private readonly SegmentTimes _times;
-    private readonly IndexFiles _indexFiles;
+    private readonly IndexResidence _indexes;
     private bool _touched;
     private bool _disposed;
 
     public Segment(IFileStore store, string directory, long baseOffset, LogConfig config, long nowMs, long jitterMs)
     {
         _store = store;
-        _indexIntervalBytes = config.IndexIntervalBytes;
         BaseOffset = baseOffset;
         CreatedMs = nowMs;
         JitterMs = jitterMs;
         _files = new SegmentFileSet(store, directory, baseOffset, life: "");
-        _indexFiles = new IndexFiles(store, PathOf);
+        _indexes = new IndexResidence(this, store, _gate, config.IndexIntervalBytes);
         _times = new SegmentTimes(this, store);
     }
 
@@ -88,9 +84,14 @@ internal sealed class Segment : IDisposable
     /// <summary>Whether it is permanently closed; reads then return nothing.</summary>
     public bool IsClosed => _disposed;
 
-    public bool AreIndexesLoaded => Volatile.Read(ref _indexes) is not null;
+    /// <inheritdoc cref="IndexResidence.Ready"/>
+    public IIndexSearch? ReadyIndexSearch => _indexes.Ready;
 
-    public SegmentIndexes Indexes => Volatile.Read(ref _indexes) ?? LoadIndexes();
+    /// <inheritdoc cref="IndexResidence.Searchable"/>
+    public IIndexSearch IndexSearch => _indexes.Searchable;
+
+    /// <inheritdoc cref="IndexResidence.InMemory"/>
+    public SegmentIndexes Indexes => _indexes.InMemory;
 
     /// <inheritdoc cref="SegmentTimes.Largest"/>
     public TimeEntry Largest => _times.Largest;
@@ -117,9 +118,9 @@ internal sealed class Segment : IDisposable
     /// <summary>A new segment: empty indexes, nothing to load.</summary>
     public void StartEmpty()
     {
-        _indexes = new SegmentIndexes(BaseOffset);
         _times.Restart(largest: null);
         Publish(BaseOffset, 0);
+        _indexes.Use(new SegmentIndexes(BaseOffset));
     }
 
     /// <summary>
@@ -132,9 +133,8 @@ internal sealed class Segment : IDisposable
         Verified.OnlyFrom(sizeBytes);
         if (indexes is not null)
         {
-            Volatile.Write(ref _indexes, indexes);
+            _indexes.Use(indexes);
             _times.Restart(indexes.Time.Last);
-            _bytesSinceIndexEntry = sizeBytes - indexes.Offsets.Last.Position;
         }
         else
         {
@@ -190,7 +190,7 @@ internal sealed class Segment : IDisposable
     public void ReplaceTransactions(TransactionIndex transactions)
     {
         Volatile.Write(ref _transactions, transactions);
-        _indexFiles.Disagree();
+        _indexes.Files.Disagree();
         IndexesChanged();
     }
 
@@ -207,7 +207,7 @@ internal sealed class Segment : IDisposable
             long nextOffset = position == 0 ? BaseOffset : SegmentSearch.NextOffsetAt(this, position);
             Indexes.Truncate(nextOffset, position);
             _transactions.Truncate(nextOffset);
-            _indexFiles.Disagree();
+            _indexes.Files.Disagree();
             Damage = Damage.Before(position);
             Publish(nextOffset, position);
             File.Truncate(position);
@@ -219,7 +219,7 @@ internal sealed class Segment : IDisposable
             CreatedMs = nowMs;
         }
 
-        _bytesSinceIndexEntry = position - indexes.Offsets.Last.Position;
+        _indexes.Use(indexes);
         _times.Restart(SegmentSearch.Largest(this, indexes));
         IndexesChanged();
         return End;
@@ -238,6 +238,9 @@ internal sealed class Segment : IDisposable
         _touched = true;
         return _file is { } file && file.TryReadCached(position, destination);
     }
+
+    /// <inheritdoc cref="ISegmentFile.TryMap"/>
+    public MappedBytes? TryMap(int position, int length) => _file?.TryMap(position, length, MappedContent.Records);
 
     /// <summary>Keeps the file open for a sender until the lease is disposed; false when it is gone.</summary>
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
@@ -266,36 +269,29 @@ internal sealed class Segment : IDisposable
 
         SegmentIndexes indexes = Indexes;
         indexes.Time.Append(Largest.TimestampMs, Largest.Offset);
-        _indexFiles.Write(indexes, _transactions, durable);
+        _indexes.Write(() => _indexes.Files.Write(indexes, _transactions, durable));
         (IndexesWritten, HasCompleteIndexFiles) = (true, true);
     }
 
     /// <summary>Whether the index files of a segment that grows lack entries.</summary>
-    public bool HasNewIndexEntries => !IndexesWritten && SizeBytes > 0 && _indexFiles.AreBehind(Indexes, _transactions);
+    public bool HasNewIndexEntries => !IndexesWritten && SizeBytes > 0 && _indexes.Files.AreBehind(Indexes, _transactions);
 
     /// <summary>What adds those entries, to be run without the log's lock.</summary>
-    public Action ExtendIndexFiles() => _indexFiles.Extend(Indexes, _transactions);
+    public Action ExtendIndexFiles()
+    {
+        Action extend = _indexes.Files.Extend(Indexes, _transactions);
+        return () => _indexes.Write(extend);
+    }
 
-    /// <summary>Releases the descriptor and the index arrays of an idle segment; they are reloaded on the next use.</summary>
+    /// <summary>Releases the index arrays of a full segment when its readers pause, and the files of an idle one.</summary>
     public void CloseIfIdle(long nowMs, long idleMs, bool isActive)
     {
-        if (_touched)
-        {
-            _touched = false;
-            LastUsedMs = nowMs;
-        }
-
+        if (!isActive && IndexesWritten && !_touched) _indexes.ReleaseMemory();
+        if (_touched) (_touched, LastUsedMs) = (false, nowMs);
         if (nowMs - LastUsedMs >= VerifiedBytes.ExpiryMs) Verified.OnlyFrom(SizeBytes);
-        if (nowMs - LastUsedMs < idleMs)
-        {
-            return;
-        }
+        if (nowMs - LastUsedMs < idleMs) return;
 
-        if (!isActive && IndexesWritten)
-        {
-            Volatile.Write(ref _indexes, null);
-        }
-
+        _indexes.CloseIdleFiles();
         _file?.CloseDescriptor();
     }
 
@@ -307,6 +303,7 @@ internal sealed class Segment : IDisposable
     {
         lock (_gate)
         {
+            _indexes.CloseFiles();
             if (_file is { } file)
             {
                 file.Move(_files.PathIn(life, SegmentName.LogSuffix), () => _files.Rename(life));
@@ -329,6 +326,7 @@ internal sealed class Segment : IDisposable
         lock (_gate)
         {
             _disposed = true;
+            _indexes.CloseFiles();
             _file?.Dispose();
         }
     }
@@ -354,54 +352,19 @@ internal sealed class Segment : IDisposable
     // A segment has its index files from its first batch on, as tools and copies expect.
     private ISegmentFile FileToExtend()
     {
-        if (SizeBytes == 0)
-        {
-            _indexFiles.Create();
-        }
-
+        if (SizeBytes == 0) _indexes.Write(_indexes.Files.Create);
         return File;
     }
 
     private void NoteBatch(int position, int sizeBytes, long lastOffset, long maxTimestampMs)
     {
         _times.Note(lastOffset, maxTimestampMs, isFirst: position == 0);
-        if (_bytesSinceIndexEntry > _indexIntervalBytes)
-        {
-            SegmentIndexes indexes = Indexes;
-            indexes.Offsets.Append(lastOffset, position);
-            indexes.Time.Append(Largest.TimestampMs, Largest.Offset);
-            _bytesSinceIndexEntry = 0;
-        }
-
-        _bytesSinceIndexEntry += sizeBytes;
+        _indexes.NoteBatch(position, sizeBytes, lastOffset);
     }
 
     private void IndexesChanged() => (IndexesWritten, HasCompleteIndexFiles) = (false, false);
 
     private void Publish(long nextOffset, int sizeBytes) => Volatile.Write(ref _end, ((nextOffset - BaseOffset) << 32) | (uint)sizeBytes);
-
-    private SegmentIndexes LoadIndexes()
-    {
-        lock (_gate)
-        {
-            if (_indexes is { } present)
-            {
-                return present;
-            }
-
-            SegmentEnd end = End;
-            SegmentIndexes? loaded = SegmentIndexes.TryLoad(_store, this, end);
-            if (loaded is not null)
-            {
-                _indexFiles.Agree(loaded, _transactions);
-            }
-
-            SegmentIndexes indexes = loaded ?? SegmentIndexes.Rebuild(this, _indexIntervalBytes);
-            _bytesSinceIndexEntry = end.SizeBytes - indexes.Offsets.Last.Position;
-            Volatile.Write(ref _indexes, indexes);
-            return indexes;
-        }
-    }
 
     /// <summary>Reads and checks every batch, and notes in <see cref="Damage"/> what is damaged.</summary>
     public void FindDamage(BatchVisitor? visit = null)
@@ -417,15 +380,6 @@ internal sealed class Segment : IDisposable
         }
     }
 
-    /// <summary>Makes the indexes anew because the files turned out damaged.</summary>
-    public SegmentIndexes RebuildIndexes()
-    {
-        lock (_gate)
-        {
-            SegmentIndexes rebuilt = SegmentIndexes.Rebuild(this, _indexIntervalBytes);
-            _indexFiles.Disagree();
-            Volatile.Write(ref _indexes, rebuilt);
-            return rebuilt;
-        }
-    }
+    /// <inheritdoc cref="IndexResidence.Rebuild"/>
+    public IIndexSearch RebuildIndexes() => _indexes.Rebuild();
 }

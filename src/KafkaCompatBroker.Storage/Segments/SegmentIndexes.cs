@@ -3,8 +3,8 @@ using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
-/// <summary>The offset and time index of a segment, in memory as long as they are in use.</summary>
-internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time)
+/// <summary>The offset and time index of a segment, in memory while it is written.</summary>
+internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IIndexSearch
 {
     public SegmentIndexes(long baseOffset)
         : this(new OffsetIndex(baseOffset), new TimeIndex(baseOffset))
@@ -14,6 +14,22 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time)
     public OffsetIndex Offsets { get; } = offsets;
 
     public TimeIndex Time { get; } = time;
+
+    public int OffsetEntryCount => Offsets.Count;
+
+    public int TimeEntryCount => Time.Count;
+
+    public TimeEntry? LastTime => Time.Last;
+
+    public IndexEntry AtOrBelowOffset(long offset) => Offsets.Lookup(offset);
+
+    public IndexEntry? CachedAtOrBelowOffset(long offset) => Offsets.Lookup(offset);
+
+    public IndexEntry AtOrBelowPosition(int position) => Offsets.AtOrBelowPosition(position);
+
+    public IndexEntry? AtOrAbovePosition(int position) => Offsets.AtOrAbovePosition(position);
+
+    public TimeEntry? AtOrBelowTime(long timestampMs) => Time.Lookup(timestampMs);
 
     public void Truncate(long offset, int position)
     {
@@ -32,10 +48,17 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time)
 
         OffsetIndex? offsets = OffsetIndex.TryParse(segment.BaseOffset, offsetBytes, end.SizeBytes);
         TimeIndex? time = TimeIndex.TryParse(segment.BaseOffset, timeBytes, end.NextOffset);
-        using var walk = new BatchWalk(segment, end.SizeBytes);
-        bool usable = offsets is not null && time is not null && Confirms(walk, offsets.Last) && Confirms(walk, offsets, time.Last);
+        SegmentIndexes? indexes = offsets is null || time is null ? null : new(offsets, time);
+        bool usable = indexes is not null && AreLastEntriesConfirmed(segment, indexes);
         segment.IndexesWritten = usable;
-        return usable ? new SegmentIndexes(offsets!, time!) : null;
+        return usable ? indexes : null;
+    }
+
+    /// <summary>Whether the files that the indexes come from belong to the contents of the segment.</summary>
+    public static bool AreLastEntriesConfirmed(Segment segment, IIndexSearch indexes)
+    {
+        using var walk = new BatchWalk(segment, segment.SizeBytes);
+        return Confirms(walk, indexes.AtOrBelowPosition(int.MaxValue)) && Confirms(walk, indexes, indexes.LastTime);
     }
 
     /// <summary>Makes the indexes from the intact batches; the files are written when the segment is next flushed or closed.</summary>
@@ -54,14 +77,14 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time)
         => entry.LastOffset < 0 || (walk.At(entry.Position).MoveNext() && walk.Current.LastOffset == entry.LastOffset);
 
     /// <summary>Whether the batch that a time entry leads to has its timestamp.</summary>
-    public static bool Confirms(BatchWalk walk, OffsetIndex offsets, in TimeEntry? entry)
+    public static bool Confirms(BatchWalk walk, IIndexSearch indexes, in TimeEntry? entry)
     {
         if (entry is not { } expected)
         {
             return true;
         }
 
-        walk.At(offsets.Lookup(expected.Offset).Position);
+        walk.At(indexes.AtOrBelowOffset(expected.Offset).Position);
         while (walk.MoveNext())
         {
             if (walk.Current.LastOffset >= expected.Offset)

@@ -22,13 +22,14 @@ internal static class SegmentSearch
     /// </summary>
     public static bool TryFindBatch(BatchWalk walk, long offset)
     {
-        IndexEntry entry = walk.Segment.Indexes.Offsets.Lookup(offset);
+        IndexEntry entry = walk.IndexEntryFor(offset);
+        if (walk.IsCold) return false;
         if (entry.Position >= walk.NextPosition)
         {
             bool isConfirmed = IsConfirmed(walk, entry);
             if (!isConfirmed && !walk.TryBlock()) return false;
 
-            walk.At(isConfirmed ? entry.Position : walk.Segment.RebuildIndexes().Offsets.Lookup(offset).Position);
+            walk.At(isConfirmed ? entry.Position : walk.Segment.RebuildIndexes().AtOrBelowOffset(offset).Position);
         }
 
         while (walk.MovePastDamage())
@@ -48,7 +49,7 @@ internal static class SegmentSearch
     public static int WholeBatchesEnd(Segment segment, int from, int limit)
     {
         int end = Math.Min(segment.SizeBytes, limit);
-        IndexEntry entry = segment.Indexes.Offsets.AtOrBelowPosition(end - 1);
+        IndexEntry entry = segment.ReadyIndexSearch?.AtOrBelowPosition(end - 1) ?? IndexEntry.Start;
         using var walk = new BatchWalk(segment, end);
         walk.At(entry.Position > from && SegmentIndexes.Confirms(walk, entry) ? entry.Position : from);
         while (walk.MoveNext())
@@ -62,16 +63,16 @@ internal static class SegmentSearch
     public static int PositionBefore(Segment segment, long timestampMs, long startOffset)
     {
         using var walk = new BatchWalk(segment, segment.SizeBytes);
-        SegmentIndexes indexes = segment.Indexes;
-        TimeEntry? entry = indexes.Time.Lookup(timestampMs);
-        if (segment.IndexesWritten && !SegmentIndexes.Confirms(walk, indexes.Offsets, entry))
+        IIndexSearch indexes = segment.IndexSearch;
+        TimeEntry? entry = indexes.AtOrBelowTime(timestampMs);
+        if (segment.IndexesWritten && !SegmentIndexes.Confirms(walk, indexes, entry))
         {
-            entry = segment.RebuildIndexes().Time.Lookup(timestampMs);
+            entry = segment.RebuildIndexes().AtOrBelowTime(timestampMs);
         }
 
         long offset = Math.Max(entry?.Offset ?? segment.BaseOffset, startOffset);
-        IndexEntry near = segment.Indexes.Offsets.Lookup(offset);
-        return IsConfirmed(walk, near) ? near.Position : segment.RebuildIndexes().Offsets.Lookup(offset).Position;
+        IndexEntry near = segment.IndexSearch.AtOrBelowOffset(offset);
+        return IsConfirmed(walk, near) ? near.Position : segment.RebuildIndexes().AtOrBelowOffset(offset).Position;
     }
 
     /// <summary>Timestamp of the first batch; -1 without one.</summary>
@@ -82,11 +83,11 @@ internal static class SegmentSearch
     }
 
     /// <summary>Largest timestamp and the first batch that has it, read from the last time entry on.</summary>
-    public static TimeEntry Largest(Segment segment, SegmentIndexes indexes)
+    public static TimeEntry Largest(Segment segment, IIndexSearch indexes)
     {
-        TimeEntry largest = indexes.Time.Last ?? new TimeEntry(-1, -1);
+        TimeEntry largest = indexes.LastTime ?? new TimeEntry(-1, -1);
         using var walk = new BatchWalk(segment, segment.SizeBytes);
-        walk.At(largest.Offset < 0 ? 0 : indexes.Offsets.Lookup(largest.Offset).Position);
+        walk.At(largest.Offset < 0 ? 0 : indexes.AtOrBelowOffset(largest.Offset).Position);
         while (walk.MovePastDamage())
         {
             if (walk.Current.MaxTimestampMs > largest.TimestampMs)

@@ -115,8 +115,8 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
         {
             if (_largestIs != Certainty.Known)
             {
-                SegmentIndexes indexes = segment.Indexes;
-                _largest = indexes.Time.Last ?? SegmentSearch.Largest(segment, indexes);
+                IIndexSearch indexes = segment.IndexSearch;
+                _largest = indexes.LastTime ?? SegmentSearch.Largest(segment, indexes);
                 _largestIs = Certainty.Known;
             }
         }

@@ -45,6 +45,8 @@ internal sealed class SimulatedSegmentFile(SimulatedDisk disk, string path) : IS
     public bool TryReadCached(int position, Span<byte> destination) =>
         IsCached(position, destination.Length) && ReadInto(position, destination) == destination.Length;
 
+    public MappedBytes? TryMap(int position, int length, MappedContent content) => null;
+
     // Any rule will do that sends some reads each way and draws no random number.
     public bool IsCached(int position, int length) => (position + length) % 3 != 0;
 
