@@ -10,6 +10,9 @@ internal static class RemoteFetch
     /// <summary>Returns the read with its records or an error. After a cancellation it has neither.</summary>
     public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, int bytesMax, CancellationToken cancellation)
     {
+        // Records that were read ahead are ready at once. Copying, checking and sending them would hold up the other connections of a
+        // socket thread for a millisecond at a time.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
         RemoteRead remote = await partition.Tier!.Reads
