@@ -49,7 +49,8 @@ groups:
         labels: { severity: warning }
         annotations: { summary: Segments cannot be copied or expired. Local disks fill. The log has the reason. }
       - alert: KafkaTieringBehind
-        expr: min_over_time(kafka_server_brokertopicmetrics_remotecopylagsegments{topic!=""}[1h]) > 10
+        expr: kafka_server_brokertopicmetrics_remotecopylagsegments{topic!=""} > 10
+        for: 1h
         labels: { severity: warning }
         annotations: { summary: More than ten full segments of a topic have waited for copying for an hour. }
       - alert: KafkaRemoteReadsFail
