@@ -102,6 +102,10 @@ class TieredNode(Node):
         until(f"{topic} is remote up to {least}", lambda: self.offset(topic, -4) >= least)
 
 
+def seaweed_program():
+    return subprocess.check_output(["bash", pathlib.Path(__file__).parents[1] / "seaweedfs"], text=True).strip()
+
+
 class Seaweed:
     def __init__(self):
         self.port, directory = FIRST_PORT + 200, WORK / "seaweed"
@@ -109,13 +113,12 @@ class Seaweed:
         credentials = [{"accessKey": KEY_ID, "secretKey": SECRET}]
         (directory / "s3.json").write_text(json.dumps(
             {"identities": [{"name": "proof", "credentials": credentials, "actions": ["Admin", "Read", "Write", "List"]}]}))
-        program = subprocess.check_output(["bash", pathlib.Path(__file__).parents[1] / "seaweedfs"], text=True).strip()
         ports = ["s3.port", "s3.port.grpc", "master.port", "master.port.grpc", "volume.port", "volume.port.grpc", "filer.port",
                  "filer.port.grpc"]
         self.process = start(
-            program, "server", f"-dir={directory}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.peers=none",
-            "-master.volumeSizeLimitMB=1024", "-volume.max=64", f"-filer.localSocket={directory}/f.sock", "-s3", "-s3.port.iceberg=0",
-            f"-s3.config={directory}/s3.json", f"-s3.localSocket={directory}/s.sock",
+            seaweed_program(), "server", f"-dir={directory}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
+            "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=64", f"-filer.localSocket={directory}/f.sock", "-s3",
+            "-s3.port.iceberg=0", f"-s3.config={directory}/s3.json", f"-s3.localSocket={directory}/s.sock",
             *(f"-{name}={self.port + index}" for index, name in enumerate(ports)), log="seaweed", env={**os.environ, "TMPDIR": str(directory)})
         until("SeaweedFS has a bucket", lambda: self.request("PUT", "").returncode == 0)
 

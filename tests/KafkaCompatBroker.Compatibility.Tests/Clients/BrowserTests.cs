@@ -15,6 +15,9 @@ public sealed class BrowserTests
     [BrowserFact]
     public Task An_operator_balances_and_maintains_nodes() => PlayAsync("nodes", ports: 9);
 
+    [BrowserFact]
+    public Task A_tiered_topic_shows_its_remote_size_and_its_remote_records() => PlayAsync("tiered", ports: 3);
+
     private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
         "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
         environment: new Dictionary<string, string> { ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome) },
