@@ -36,6 +36,7 @@ NODES = 3
 TOPIC = "steady"
 RECORDS_PER_SECOND = 200
 TIMEOUT_SECONDS = 120
+TOPIC_ALREADY_EXISTS = 36
 # By FindCoordinator's key type. Each of the requests gets its response when its record is replicated.
 COORDINATORS: dict[int, tuple[str, Callable[[Client, str], bool]]] = {
     0: ("group", lambda client, group: client.try_commit_offset(group, TOPIC)),
@@ -173,7 +174,7 @@ def _measure(home: pathlib.Path, options: argparse.Namespace, note: Note) -> Non
         note("start to the first CreateTopics", time.monotonic() - cluster.first.spawned_at)
         for node in cluster.nodes:
             _create_topic(f"ready-{node.id}", [node])
-        _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) == 0)
+        _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) in (0, TOPIC_ALREADY_EXISTS))
         with _producers(options.kafka, cluster) as producers:
             for number, by in enumerate([signal.SIGKILL] * options.kills + [signal.SIGTERM] * options.stops):
                 _lose(cluster, producers, cluster.nodes[number % NODES], by, note)

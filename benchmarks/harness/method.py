@@ -44,6 +44,13 @@ def is_falling(costs: Sequence[float]) -> bool:
     return len(costs) < 2 or costs[-1] < costs[-2] * (1 - FALL_TOLERANCE)
 
 
+def fell_after_warm_up(warm_up: Sequence[float], measured: Sequence[float]) -> bool:
+    """Whether a warm-up ended on a plateau: most measured slices are far cheaper than its last, and each is cheaper than the one before."""
+    costs = [*warm_up[-1:], *measured]
+    falls_throughout = all(later < earlier for earlier, later in zip(costs, costs[1:]))
+    return bool(warm_up and measured) and falls_throughout and statistics.median(measured) < warm_up[-1] * (1 - 3 * FALL_TOLERANCE)
+
+
 def cpu_per_unit(sample: Sample) -> float:
     """The broker's microseconds of CPU for each record, or for each request where there are no records."""
     return 1000 * sample.get("brokerCpuMs", 0) / (sample.get("records") or sample.get("requests") or 1)

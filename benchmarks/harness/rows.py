@@ -42,7 +42,8 @@ class Row:
 UNBATCHED = ("linger.ms=0", "max.in.flight=5")
 BATCHES = Metric("batchesPerSecond", "batches/s", "more")
 HEADLINE = [
-    Row("rd-produce-1k", "produce 100,000 records/s of 1 KiB", LibrdkafkaStream(100_000), (CPU_GB,)),
+    # A slice fits into one segment. A roll at its very end would put an accidental part of the segment's flush into the figure.
+    Row("rd-produce-1k", "produce 80,000 records/s of 1 KiB", LibrdkafkaStream(80_000), (CPU_GB,)),
     Row("rd-produce-100b", "produce 200,000 records/s of 100 B", LibrdkafkaStream(200_000, record_bytes=100), (CPU_GB,)),
     Row("rd-produce-lz4", "produce 50,000 records/s of 1 KiB, lz4",
         LibrdkafkaStream(50_000, producer_configs=("compression.type=lz4",)), (CPU_GB,)),
@@ -128,7 +129,7 @@ SCALE = [
         Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "per idle connection, KiB")), ONE_UNTOUCHED),
     Row("cluster-start", "a start of three nodes", FromStart(scale.cluster_start, 25),
         (Metric("servingMs", "until each lists all three, ms"),), THREE_UNTOUCHED),
-    Row("topic-memory", "memory while 200 topics a second are added", scale.TopicMemory(),
+    Row("topic-memory", "memory while 150 topics a second are added", scale.TopicMemory(),
         (Metric("kibPerTopic", "per topic, KiB"), Metric("residentMib", "resident, MiB")), ONE_UNTOUCHED),
     Row("many-topics", "many topics of one partition (--topics)", FromStart(scale.many_topics, 240), (
         Metric("singlePerSecond", "created/s, one a request", "more"), Metric("singleP99Us", "p99, one a request, us"),

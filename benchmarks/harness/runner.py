@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from .method import LIMIT_SECONDS, NATIVE_WARMUP_SECONDS, PUBLISHED, Method, cpu_per_unit, is_falling, order
+from .method import LIMIT_SECONDS, NATIVE_WARMUP_SECONDS, PUBLISHED, Method, cpu_per_unit, fell_after_warm_up, is_falling, order
 from .model import Sample, Setup, Side, Sizes
 from .nodes import Cluster, Site, formatted_cluster
 from .programs import is_our_folder, progress
@@ -95,6 +95,9 @@ class Runner:
             if workload.has_limit and "ours" in self._clusters:
                 turn = self._slice(self._clusters["ours"], min(LIMIT_SECONDS, method.seconds))
                 result.limits.append(workload.limit(turn, result.samples["ours"][-1]))
+        costs = [cpu_per_unit(sample) for sample in result.samples.get("kafka", [])]
+        if self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs):
+            result.notes.append("Kafka's CPU per unit fell further during the pairs, which favours us. Use a longer --warmup.")
 
     def _warm_up(self, workload: Steady, side: Side, result: RowResult) -> None:
         method, costs = self._plan.method, result.warmups.setdefault(side, [])

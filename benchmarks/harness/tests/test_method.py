@@ -1,6 +1,6 @@
 import unittest
 
-from ..method import PUBLISHED, Method, Spread, cpu_per_unit, order, ratio
+from ..method import PUBLISHED, Method, Spread, cpu_per_unit, fell_after_warm_up, order, ratio
 
 
 class WarmUpTests(unittest.TestCase):
@@ -17,6 +17,11 @@ class WarmUpTests(unittest.TestCase):
 
     def test_it_ends_at_last_although_the_cost_falls(self) -> None:
         self.assertTrue(PUBLISHED.is_warm(90, [2, 1]))
+
+    def test_a_fall_during_the_pairs_is_noticed_and_noise_is_not(self) -> None:
+        self.assertTrue(fell_after_warm_up([20, 10], [9, 8, 7]))
+        self.assertFalse(fell_after_warm_up([20, 10], [7, 8, 7]))
+        self.assertFalse(fell_after_warm_up([20, 10], [9.9, 9.8, 9.7]))
 
     def test_a_short_one_ends_by_time_alone(self) -> None:
         self.assertTrue(Method(warmup=2).is_warm(2, [9, 1]))

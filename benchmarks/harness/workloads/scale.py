@@ -22,7 +22,8 @@ class TopicMemory(Steady):
 
     accumulates = True
     overhead_seconds = 1
-    TOPICS_PER_SECOND = 200
+    # Kafka keeps a file open for each, and even the longest warm-up must leave it below a limit of 20,000.
+    TOPICS_PER_SECOND = 150
 
     def run(self, turn: Slice) -> Sample:
         cluster, count = turn.cluster, math.ceil(self.TOPICS_PER_SECOND * turn.seconds)
