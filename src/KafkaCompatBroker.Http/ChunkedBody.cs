@@ -32,32 +32,35 @@ internal sealed class ChunkedBody
 
     /// <summary>Checks the bytes that have arrived since the last call.</summary>
     /// <param name="encoded">All bytes after the head of the request.</param>
-    public ChunkStatus Advance(ReadOnlySpan<byte> encoded)
+    public ChunkStatus Advance(ReadOnlySequence<byte> encoded)
     {
         while (_offset < encoded.Length)
         {
-            ReadOnlySpan<byte> window = encoded[_offset..Math.Min(encoded.Length, _offset + LineBytesMax)];
-            int length = window.IndexOf(LineEnd);
-            if (length < 0) return window.Length == LineBytesMax ? ChunkStatus.Malformed : ChunkStatus.Incomplete;
-            _offset += length + LineEnd.Length;
+            SequenceReader<byte> window = new(encoded.Slice(_offset, Math.Min(encoded.Length - _offset, LineBytesMax)));
+            if (!window.TryReadTo(out ReadOnlySpan<byte> line, LineEnd))
+            {
+                return window.Length == LineBytesMax ? ChunkStatus.Malformed : ChunkStatus.Incomplete;
+            }
+
+            _offset += (int)window.Consumed;
             if (_offset - _dataBytes > HttpLimits.ChunkFramingBytesMax) return ChunkStatus.TooLarge;
-            if (ReadLine(window[..length]) is not ChunkStatus.Incomplete and var status) return status;
+            if (ReadLine(line) is not ChunkStatus.Incomplete and var status) return status;
         }
 
         return ChunkStatus.Incomplete;
     }
 
     /// <summary>Joins the chunks of a complete body.</summary>
-    public byte[] Decode(ReadOnlySpan<byte> encoded)
+    public byte[] Decode(ReadOnlySequence<byte> encoded)
     {
         byte[] body = new byte[_dataBytes];
+        SequenceReader<byte> reader = new(encoded);
         for (int written = 0; written < body.Length;)
         {
-            int length = encoded.IndexOf(LineEnd);
-            int size = (int)SizeOf(encoded[..length])!;
-            encoded = encoded[(length + LineEnd.Length)..];
-            encoded[..size].CopyTo(body.AsSpan(written));
-            encoded = encoded[(size + LineEnd.Length)..];
+            reader.TryReadTo(out ReadOnlySpan<byte> line, LineEnd);
+            int size = (int)SizeOf(line)!;
+            reader.TryCopyTo(body.AsSpan(written, size));
+            reader.Advance(size + LineEnd.Length);
             written += size;
         }
 

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.IO.Pipelines;
 using System.Net;
 using KafkaCompatBroker.Network;
 using Microsoft.Extensions.Logging;
@@ -5,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Http;
 
 /// <summary>Serves routes on one or more listeners, one request at a time on each connection. The first route that fits wins.</summary>
-public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider time, ILogger logger) : IConnectionHandler
+public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider time, ILogger logger) : IConnectionHandler, IStreamHandler
 {
     private readonly UnsentResponses _unsent = new();
     private readonly Lock _rateGate = new();
@@ -16,14 +18,14 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
     public static ListenerOptions ListenerOf(string name, string? host, int port) =>
         new() { Name = name, Host = host, Port = port, IsAuxiliary = true, Unauthenticated = HttpLimits.Connections };
 
-    /// <summary>For a listener that serves another protocol as well: the framing of a connection that begins as HTTP, else null.</summary>
-    public static IFraming? Recognize(ReadOnlySpan<byte> firstBytes) => RequestParser.Recognizes(firstBytes) ? new RequestParser() : null;
+    /// <summary>For a listener that serves another protocol as well: whether a connection begins as HTTP.</summary>
+    public static bool Recognizes(ReadOnlySpan<byte> firstBytes) => RequestParser.Recognizes(firstBytes);
 
-    public IFraming ChooseFraming(ReadOnlySpan<byte> firstBytes) => new RequestParser();
+    public IStreamHandler ChooseStreamHandler(ReadOnlySpan<byte> firstBytes) => this;
 
     public void OnOpened(Connection connection)
     {
-        // All state of a connection is in its parser.
+        // All state of a connection is in ServeAsync.
     }
 
     public void OnClosed(Connection connection, CloseReason reason)
@@ -31,31 +33,44 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         // A request in progress is cancelled by the connection's token.
     }
 
-    public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)
-    {
-        if (connection.OpenRequests > 0) return false;
-        var parser = (RequestParser)connection.Framing!;
-        (RequestHead? head, HttpResponse? refusal) = (parser.Head, parser.Refusal);
-        byte[] body = head is null ? [] : parser.CopyBody(frame.Span);
-        parser.Reset();
-        ResponseSlot slot = connection.OpenSlot();
-        if (head is null)
-        {
-            slot.CompleteAndClose(refusal!.ToFrame(hasBody: true, keepsAlive: false), CloseReason.ClosedByHandler);
-            return true;
-        }
+    public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame) => throw new NotSupportedException("HTTP has no frames.");
 
-        HttpRequest request = new(head.Method, head.Target, head.Headers, ((IPEndPoint)connection.RemoteAddress).Address)
+    public async Task ServeAsync(Connection connection, PipeReader input)
+    {
+        RequestParser parser = new();
+        while (await input.ReadAsync().ConfigureAwait(false) is { IsCompleted: false, Buffer: var buffered })
         {
-            Body = body,
-            ClientCertificate = connection.PeerCertificate,
-        };
-        slot.ReleaseFrame();
-        _ = ServeAsync(connection, slot, request, head.KeepsAlive);
-        return true;
+            int length = parser.Measure(buffered);
+            if (length == 0 || length > buffered.Length)
+            {
+                input.AdvanceTo(buffered.Start, buffered.End);
+                continue;
+            }
+
+            if (parser.Head is not { } head)
+            {
+                ResponseFrame refusal = parser.Refusal!.ToFrame(hasBody: true, keepsAlive: false);
+                connection.TryOpenSlot(length)?.CompleteAndClose(refusal, CloseReason.ClosedByHandler);
+                return;
+            }
+
+            if (connection.TryOpenSlot(length) is not { } slot) return;
+            SentResponse sent = new();
+            ReadOnlySequence<byte> bytes = buffered.Slice(0, length);
+            HttpRequest request = new(head.Method, head.Target, head.Headers, ((IPEndPoint)connection.RemoteAddress).Address)
+            {
+                Body = parser.CopyBody(bytes),
+                ClientCertificate = connection.PeerCertificate,
+            };
+            input.AdvanceTo(bytes.End);
+            parser = new();
+            _ = RespondAsync(connection, slot, request, head.KeepsAlive, sent);
+            // Waiting for the send stops a client that pipelines requests and reads no responses.
+            await sent.Task.ConfigureAwait(false);
+        }
     }
 
-    private async Task ServeAsync(Connection connection, ResponseSlot slot, HttpRequest request, bool keepsAlive)
+    private async Task RespondAsync(Connection connection, ResponseSlot slot, HttpRequest request, bool keepsAlive, SentResponse sent)
     {
         HttpResponse response;
         try
@@ -77,6 +92,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         // A client that uses a wrong method may not be speaking to the server it thinks it is.
         keepsAlive &= response.Status != 405;
         ResponseFrame frame = response.ToFrame(hasBody: request.Method != "HEAD", keepsAlive);
+        frame.AddLease(sent);
         if (!connection.IsClosed) _unsent.Add(connection, frame);
         if (keepsAlive) slot.Complete(frame);
         else slot.CompleteAndClose(frame, CloseReason.ClosedByHandler);
@@ -103,15 +119,15 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
 
     private async Task<HttpResponse> HandleAsync(HttpRoute route, HttpRequest request, Connection connection)
     {
-        if (route is { Queue: null, Guard: null }) return await RespondAsync(request, CancellationToken.None).ConfigureAwait(false);
+        if (route is { Queue: null, Guard: null }) return await RunAsync(request, CancellationToken.None).ConfigureAwait(false);
         using CancellationTokenSource timeout = new(HttpLimits.RequestTimeout, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.Closed);
         if (route.Guard is { } guard && await guard(request, cancellation.Token).ConfigureAwait(false) is { } refusal) return refusal;
-        if (route.Queue is not { } queue) return await RespondAsync(request, cancellation.Token).ConfigureAwait(false);
-        return (await queue.RunAsync(request, RespondAsync!, cancellation.Token).ConfigureAwait(false))!;
+        if (route.Queue is not { } queue) return await RunAsync(request, cancellation.Token).ConfigureAwait(false);
+        return (await queue.RunAsync(request, RunAsync!, cancellation.Token).ConfigureAwait(false))!;
 
         // Compressing belongs to the work that the queue limits.
-        async Task<HttpResponse> RespondAsync(HttpRequest routed, CancellationToken token) =>
+        async Task<HttpResponse> RunAsync(HttpRequest routed, CancellationToken token) =>
             (await route.Handler(routed, token).ConfigureAwait(false)).EncodeFor(routed);
     }
 
@@ -123,5 +139,11 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
             if (second != _second) (_second, _requestsInSecond) = (second, 0);
             return ++_requestsInSecond > HttpLimits.RequestsPerSecondMax;
         }
+    }
+
+    /// <summary>Completes when a response is sent or dropped. The next request does not start on the thread that was sending.</summary>
+    private sealed class SentResponse() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IDisposable
+    {
+        public void Dispose() => TrySetResult();
     }
 }

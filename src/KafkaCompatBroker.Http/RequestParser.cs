@@ -1,15 +1,14 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text;
-using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Http;
 
 /// <summary>
-/// The only parser of HTTP/1 requests; one for each connection. It looks at each byte of a head once, however the bytes arrive. It is
+/// The only parser of HTTP/1 requests; one for each request. It looks at each byte of a head once, however the bytes arrive. It is
 /// strict (RFC 9112): whatever a proxy in front might delimit differently is refused, and the connection is closed after the response.
 /// </summary>
-internal sealed class RequestParser : IFraming
+internal sealed class RequestParser
 {
     private static readonly SearchValues<char> TokenCharacters =
         SearchValues.Create("!#$%&'*+-.^_`|~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
@@ -34,39 +33,41 @@ internal sealed class RequestParser : IFraming
     public static bool Recognizes(ReadOnlySpan<byte> firstBytes) =>
         Encoding.Latin1.GetString(firstBytes) is "GET " or "HEAD" or "POST" or "PUT " or "DELE" or "PATC" or "OPTI";
 
-    public int Measure(ReadOnlySpan<byte> buffered)
+    /// <summary>
+    /// The length of the request that the bytes begin with, which may be more than has arrived; 0 while it is not known. Each call gets
+    /// the bytes of the previous one and those that have arrived since.
+    /// </summary>
+    public int Measure(ReadOnlySequence<byte> buffered)
     {
         if (_headBytes == 0) MeasureHead(buffered);
-        if (_requestBytes == 0 && _chunks is not null) MeasureChunks(_chunks, buffered[_headBytes..]);
+        if (_requestBytes == 0 && _chunks is not null) MeasureChunks(_chunks, buffered.Slice(_headBytes));
         return _requestBytes;
     }
 
     /// <summary>The body of the measured request, given all its bytes.</summary>
-    public byte[] CopyBody(ReadOnlySpan<byte> request) => _chunks?.Decode(request[_headBytes..]) ?? request[_headBytes..].ToArray();
+    public byte[] CopyBody(ReadOnlySequence<byte> request) =>
+        _chunks?.Decode(request.Slice(_headBytes)) ?? request.Slice(_headBytes).ToArray();
 
-    /// <summary>The measured request has been taken; the next bytes begin another.</summary>
-    public void Reset() => (_searchedBytes, _headBytes, _requestBytes, _chunks, Head, Refusal) = (0, 0, 0, null, null, null);
-
-    private void MeasureHead(ReadOnlySpan<byte> buffered)
+    private void MeasureHead(ReadOnlySequence<byte> buffered)
     {
-        ReadOnlySpan<byte> allowed = buffered[..Math.Min(buffered.Length, HttpLimits.HeadBytesMax)];
-        int from = Math.Max(0, _searchedBytes - HeadEnd.Length + 1);
-        int found = allowed[from..].IndexOf(HeadEnd);
-        _searchedBytes = allowed.Length;
-        if (found >= 0)
+        ReadOnlySequence<byte> allowed = buffered.Slice(0, Math.Min(buffered.Length, HttpLimits.HeadBytesMax));
+        SequenceReader<byte> reader = new(allowed);
+        reader.Advance(Math.Max(0, _searchedBytes - HeadEnd.Length + 1));
+        _searchedBytes = (int)allowed.Length;
+        if (reader.TryReadTo(out ReadOnlySequence<byte> _, HeadEnd))
         {
-            Refusal = Parse(Encoding.Latin1.GetString(allowed[..(from + found)]));
-            _headBytes = from + found + HeadEnd.Length;
+            _headBytes = (int)reader.Consumed;
+            Refusal = Parse(Encoding.Latin1.GetString(allowed.Slice(0, _headBytes - HeadEnd.Length)));
             if (_chunks is null) _requestBytes = _headBytes + (Head?.BodyBytes ?? 0);
         }
         else if (allowed.Length == HttpLimits.HeadBytesMax)
         {
             Refusal = Refuse(431, $"The request line and headers are longer than {HttpLimits.HeadBytesMax} bytes.");
-            _requestBytes = _headBytes = allowed.Length;
+            _requestBytes = _headBytes = HttpLimits.HeadBytesMax;
         }
     }
 
-    private void MeasureChunks(ChunkedBody chunks, ReadOnlySpan<byte> encoded)
+    private void MeasureChunks(ChunkedBody chunks, ReadOnlySequence<byte> encoded)
     {
         ChunkStatus status = chunks.Advance(encoded);
         if (status == ChunkStatus.Complete)

@@ -5,31 +5,22 @@ using System.Security.Cryptography.X509Certificates;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// One accepted connection. The socket callback (one thread at a time) reads its frames, passes them to the handler and sends the
-/// responses. Reading pauses while too many requests or responses are in flight, and resumes on a pool thread.
+/// One accepted connection: its identity, its limits and its lifetime. <see cref="ConnectionReader"/> receives its requests, and
+/// <see cref="ResponseQueue"/> sends the responses.
 /// </summary>
-public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadPoolWorkItem
+public sealed class Connection : ITransportEvents, IResponseQueueOwner
 {
-    private const int ReceivesPerTurnMax = 64;
-    private const int BytesPerTurnMax = 4 * 1024 * 1024;
-
     private readonly ConnectionServices _services;
     private readonly IConnectionHandler _handler;
     private readonly ITransport _transport;
     private readonly FrameReader _frames;
     private readonly ResponseQueue _responses;
+    private readonly ConnectionReader _reader;
     private readonly Lock _gate = new();
     private ConnectionWatch _watch;
-    private ReaderState _reader = ReaderState.Running;
-    private PauseCause _pause;
-    private ReceiveBuffer? _dispatching;
-    private int _dispatchingBytes;
-    private long _receivedBytes;
     private long _sentBytes;
-    private long _frameCount;
     private CancellationTokenSource? _closedSource;
     private volatile bool _isMuted;
-    private volatile bool _waitsForMemory;
     private volatile bool _isDraining;
     private volatile bool _isClosed;
 
@@ -41,16 +32,10 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _services = services;
         _handler = handler;
         _transport = transport;
-        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Requests, handler);
+        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Requests);
         _responses = new ResponseQueue(transport, this, services.Memory.SendBuffers);
+        _reader = new ConnectionReader(this, services, handler, transport, _frames, _responses);
         if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);
-    }
-
-    private enum PauseCause
-    {
-        Window,
-        EarlierRequests,
-        Memory,
     }
 
     /// <summary>Unique within the broker's run.</summary>
@@ -78,13 +63,10 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
 
     public bool IsMuted => _isMuted;
 
-    /// <summary>What <see cref="IConnectionHandler.ChooseFraming"/> gave for this connection.</summary>
-    public IFraming? Framing => _frames.Framing;
-
     /// <summary>
     /// When the current request became ready to handle, in <see cref="Stopwatch"/> ticks; 0 when it did not wait behind another connection.
     /// </summary>
-    public long ReadySinceTicks { get; private set; }
+    public long ReadySinceTicks => _reader.ReadySinceTicks;
 
     /// <summary>The listener that accepted the connection.</summary>
     internal ListenerOptions Listener { get; }
@@ -102,7 +84,10 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     internal long ResponseMemoryBytes => _responses.MemoryBytes;
 
     /// <summary>The receive buffer, and the requests that are not completed.</summary>
-    internal long HeldRequestBytes => (_frames.Buffer?.Bytes.Length ?? 0) + _responses.OpenBytes;
+    internal long HeldRequestBytes => _reader.MemoryBytes + _responses.OpenBytes;
+
+    /// <summary>Whether the connection has closed or is about to, so that no further request may start.</summary>
+    internal bool IsEnding => _isClosed || _isDraining || _responses.IsClosing;
 
     /// <summary>When the timer last saw traffic on the connection.</summary>
     internal long ActiveMs => _watch.ActiveMs;
@@ -124,13 +109,13 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// <summary>
     /// Reserves the current frame's place in the response order. Call only inside <see cref="IConnectionHandler.OnFrame"/>.
     /// </summary>
-    public ResponseSlot OpenSlot()
-    {
-        ReceiveBuffer? buffer = _dispatching ?? throw new InvalidOperationException("A slot is opened while its frame is handled, once.");
-        _dispatching = null;
-        buffer.AddReference();
-        return _responses.Open(buffer, _dispatchingBytes);
-    }
+    public ResponseSlot OpenSlot() => _reader.OpenSlot();
+
+    /// <summary>
+    /// Reserves the place in the response order for a request that an <see cref="IStreamHandler"/> has consumed from its pipe.
+    /// </summary>
+    /// <returns>Null when the connection starts no further request.</returns>
+    public ResponseSlot? TryOpenSlot(int requestBytes) => IsEnding ? null : _reader.OpenStreamSlot(requestBytes);
 
     /// <summary>Starts no further request until <see cref="Unmute"/>; responses are still sent (KIP-219 throttling).</summary>
     public void Mute() => _isMuted = true;
@@ -138,7 +123,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     public void Unmute()
     {
         _isMuted = false;
-        ResumeIfPossible();
+        _reader.ResumeIfPossible();
     }
 
     /// <summary>Closes the connection now. Unsent responses are dropped and their leases released. Idempotent and thread-safe.</summary>
@@ -146,19 +131,16 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     /// <param name="detail">What the log line says in addition.</param>
     public void Close(CloseReason reason, string? detail = null)
     {
-        bool releaseFrames;
         CancellationTokenSource? closedSource;
         lock (_gate)
         {
             if (_isClosed) return;
             _isClosed = true;
-            releaseFrames = _reader == ReaderState.Paused;
-            if (releaseFrames) _reader = ReaderState.Stopped;
             closedSource = _closedSource;
         }
         _transport.Dispose();
         _responses.Close();
-        if (releaseFrames) _frames.Release();
+        _reader.OnClosed();
         Authentication?.End();
         closedSource?.Cancel();
         _services.Events.OnClosed(this, reason, detail);
@@ -172,12 +154,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         _responses.CloseWhenDrained(reason);
     }
 
-    void ITransportEvents.OnReadable()
-    {
-        lock (_gate) _reader = ReaderState.Running;
-        ReadySinceTicks = _transport.WokenTicks;
-        Read(dispatchFirst: false);
-    }
+    void ITransportEvents.OnReadable() => _reader.OnReadable();
 
     void ITransportEvents.OnSent(int bytes, TransferStatus status) => _responses.OnSent(bytes, status);
 
@@ -192,12 +169,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
     void IResponseQueueOwner.OnResponsesAdvanced()
     {
         Authentication?.AccountMemory();
-        // Pairs with the fence of the lock in TryPause: either this thread sees the pause or the reader sees the room.
-        Interlocked.MemoryBarrier();
-        if (_reader == ReaderState.Paused) ResumeIfPossible();
+        _reader.OnResponsesAdvanced();
     }
-
-    void IThreadPoolWorkItem.Execute() => Read(dispatchFirst: true);
 
     internal void Start()
     {
@@ -205,25 +178,13 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         Authentication?.Begin();
         _transport.Start(this);
         _services.Events.OnOpened(this);
-
-        // Never read on the accepting thread: it is one of .NET's socket threads, which cannot be replaced if a request blocks it.
-        if (TryWait()) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-    }
-
-    internal void OnMemoryAvailable()
-    {
-        lock (_gate)
-        {
-            if (_reader != ReaderState.Paused || _pause != PauseCause.Memory) return;
-            _reader = ReaderState.Running;
-        }
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        _reader.Start();
     }
 
     /// <summary>Called by the timer. Returns the reason to close this connection, if there is one.</summary>
     internal CloseReason? Check(long nowMs)
     {
-        ReaderState reader = _reader;
+        ReaderState reader = _reader.State;
         // A paused reader does not notice a disconnect, but work for an unauthenticated peer should stop when the peer leaves.
         if (reader == ReaderState.Paused && Authentication is { IsPending: true } && _transport.HasPeerClosed)
         {
@@ -231,162 +192,21 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         }
 
         var sample = new ConnectionSample(
-            Volatile.Read(ref _receivedBytes),
+            _reader.ReceivedBytes,
             Volatile.Read(ref _sentBytes),
-            Volatile.Read(ref _frameCount),
-            _frames.BufferedBytes,
+            _reader.RequestCount,
+            _reader.BufferedBytes,
             _responses.UnsentBytes,
             _responses.OpenCount,
             reader == ReaderState.Waiting,
-            _waitsForMemory);
+            _reader.WaitsForMemory);
         return _watch.Check(sample, nowMs, _services.Options) ?? Authentication?.Check(sample, nowMs);
     }
 
-    private void Read(bool dispatchFirst)
+    /// <summary>The connection speaks another protocol than its listener, and counts against that protocol's limits from now on.</summary>
+    internal void MoveToOtherLimits()
     {
-        try
-        {
-            if (dispatchFirst && !TryDispatch()) return;
-            int receives = 0;
-            long turnStart = _receivedBytes;
-            while (true)
-            {
-                TransferStatus status = Receive(out bool maybeMore);
-                if (status == TransferStatus.Closed) return;
-                if (status == TransferStatus.Done)
-                {
-                    if (!TryDispatch()) return;
-                    // Later bytes had not arrived yet when the thread was woken.
-                    ReadySinceTicks = 0;
-                    // A peer that never pauses must not starve the other connections of this thread.
-                    if (maybeMore && (++receives >= ReceivesPerTurnMax || _receivedBytes - turnStart >= BytesPerTurnMax))
-                    {
-                        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-                        return;
-                    }
-                    if (maybeMore) continue;
-                }
-                if (!TryWait()) return;
-                if (++receives >= ReceivesPerTurnMax)
-                {
-                    ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-                    return;
-                }
-            }
-        }
-        catch (Exception exception)
-        {
-            // An exception from a handler closes its own connection and never ends the process.
-            _services.Events.OnHandlerFailed(this, exception);
-            Close(CloseReason.HandlerFailed);
-            StopReading();
-        }
-    }
-
-    /// <summary>
-    /// Returns true when bytes may be available and reading should continue; false when a callback continues it or it has stopped.
-    /// </summary>
-    private bool TryWait()
-    {
-        _frames.Park();
-        Authentication?.AccountMemory();
-        lock (_gate)
-        {
-            if (!_isClosed) _reader = ReaderState.Waiting;
-        }
-        if (_isClosed && _reader != ReaderState.Waiting)
-        {
-            StopReading();
-            return false;
-        }
-        if (!_transport.WaitReadable()) return false;
-        lock (_gate) _reader = ReaderState.Running;
-        return true;
-    }
-
-    private TransferStatus Receive(out bool maybeMore)
-    {
-        maybeMore = false;
-        if (_isClosed)
-        {
-            StopReading();
-            return TransferStatus.Closed;
-        }
-        if (!_frames.TryPrepare(out Span<byte> destination))
-        {
-            // Stays set across failed retries, so that the memory wait timeout runs until memory is obtained.
-            _waitsForMemory = true;
-            return TryPause(PauseCause.Memory) ? TransferStatus.Closed : TransferStatus.WouldBlock;
-        }
-        _waitsForMemory = false;
-        TransferStatus status = _transport.Receive(destination, out int bytes);
-        if (status == TransferStatus.Done)
-        {
-            maybeMore = bytes == destination.Length;
-            _frames.Commit(bytes);
-            Volatile.Write(ref _receivedBytes, _receivedBytes + bytes);
-            _services.Metrics.BytesReceived.Add(bytes);
-            Authentication?.AccountMemory();
-        }
-        else if (status == TransferStatus.Closed)
-        {
-            Close(CloseReason.PeerClosed);
-            StopReading();
-        }
-        return status;
-    }
-
-    /// <summary>
-    /// Handles every complete frame that has arrived. Returns false when reading is paused or stopped and this thread is done.
-    /// </summary>
-    private bool TryDispatch()
-    {
-        _responses.Cork();
-        while (true)
-        {
-            if (_isClosed || _isDraining || _responses.IsClosing)
-            {
-                _responses.Uncork();
-                TryPause(PauseCause.Window);
-                return false;
-            }
-            // Read before the frame size is checked: the request in progress may complete authentication, which lifts the limit.
-            bool mayAuthenticate = Authentication is { IsPending: true } && _responses.OpenCount > 0;
-            FrameStatus status = _frames.TryPeek(out ReadOnlyMemory<byte> frame);
-            if (_frames.Framing is not null && Origin.WithOtherFraming is { } auxiliary)
-            {
-                MoveToLimitsOf(auxiliary);
-                continue;
-            }
-            if (status == FrameStatus.Incomplete)
-            {
-                _responses.Uncork();
-                return true;
-            }
-            if (status != FrameStatus.Complete && !mayAuthenticate)
-            {
-                _responses.Uncork();
-                Close(status == FrameStatus.TooLarge ? CloseReason.FrameTooLarge : CloseReason.FrameSizeInvalid);
-                StopReading();
-                return false;
-            }
-            if (!HasWindow())
-            {
-                _responses.Uncork();
-                if (TryPause(PauseCause.Window)) return false;
-                _responses.Cork();
-            }
-            else if (status != FrameStatus.Complete || !TryHandle(frame))
-            {
-                _responses.Uncork();
-                if (TryPause(PauseCause.EarlierRequests)) return false;
-                _responses.Cork();
-            }
-        }
-    }
-
-    private void MoveToLimitsOf(ConnectionOrigin auxiliary)
-    {
+        if (Origin.WithOtherFraming is not { } auxiliary) return;
         ConnectionLimits limits = _services.Events.Limits;
         if (limits.TryAdmit(auxiliary, _services.NowMs()) != AdmissionStatus.Admitted)
         {
@@ -402,80 +222,5 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner, IThreadP
         }
         limits.Release(unused);
         Authentication?.Begin();
-        _frames.MoveToBudget();
-    }
-
-    private bool TryHandle(ReadOnlyMemory<byte> frame)
-    {
-        _dispatching = _frames.Buffer;
-        _dispatchingBytes = frame.Length;
-        bool taken = _handler.OnFrame(this, frame);
-        _dispatching = null;
-        if (!taken) return false;
-        _frames.Skip(frame.Length);
-        Volatile.Write(ref _frameCount, _frameCount + 1);
-        return true;
-    }
-
-    private bool HasWindow()
-    {
-        NetworkOptions options = _services.Options;
-        return !_isMuted && !_isDraining && !_responses.IsClosing
-            && _responses.OpenCount < options.RequestsInFlightMax
-            && _responses.OpenBytes < options.RequestBytesInFlightMax
-            && Math.Max(_responses.UnsentBytes, _responses.MemoryBytes) < options.UnsentBytesMax;
-    }
-
-    private bool CanResume(PauseCause cause) => cause switch
-    {
-        PauseCause.Window => HasWindow(),
-        PauseCause.EarlierRequests => _responses.OpenCount == 0 && HasWindow(),
-        _ => false,
-    };
-
-    /// <summary>Stops reading unless there is room by now.</summary>
-    private bool TryPause(PauseCause cause)
-    {
-        lock (_gate)
-        {
-            if (_isClosed)
-            {
-                _reader = ReaderState.Stopped;
-                _frames.Release();
-                return true;
-            }
-            _pause = cause;
-            _reader = ReaderState.Paused;
-            Interlocked.MemoryBarrier();
-            if (CanResume(cause))
-            {
-                _reader = ReaderState.Running;
-                return false;
-            }
-        }
-        _services.Metrics.ReadPauses.Add(1);
-        if (cause == PauseCause.Memory) _services.Memory.Requests.Enqueue(this);
-        return true;
-    }
-
-    private void ResumeIfPossible()
-    {
-        lock (_gate)
-        {
-            if (_isClosed || _reader != ReaderState.Paused || !CanResume(_pause)) return;
-            _reader = ReaderState.Running;
-        }
-        ReadySinceTicks = Stopwatch.GetTimestamp();
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-    }
-
-    private void StopReading()
-    {
-        lock (_gate)
-        {
-            if (_reader == ReaderState.Stopped) return;
-            _reader = ReaderState.Stopped;
-        }
-        _frames.Release();
     }
 }

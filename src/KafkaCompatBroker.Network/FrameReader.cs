@@ -12,11 +12,10 @@ internal enum FrameStatus
 }
 
 /// <summary>
-/// Splits received bytes into frames: length-prefixed ones, or those of an <see cref="IFraming"/>. Buffers grow with the bytes that have
-/// arrived, never with the announced length; a connection that has sent large frames gets a large buffer for the next one at once. Used by
-/// the reading thread only.
+/// Splits received bytes into length-prefixed frames. Buffers grow with the bytes that have arrived, never with the announced length; a
+/// connection that has sent large frames gets a large buffer for the next one at once. Used by the reading thread only.
 /// </summary>
-internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConnectionHandler? handler = null)
+internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
 {
     public const int PrefixBytes = 4;
     private const int BaseBytes = 64 * 1024;
@@ -27,8 +26,6 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     private int _start;
     private int _end;
     private int _provenBytes;
-    private int _measuredBytes;
-    private IConnectionHandler? _chooser = handler;
 
     /// <summary>The budget that new buffers are charged to.</summary>
     public MemoryBudget Budget { get; set; } = budget;
@@ -38,11 +35,10 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
 
     public int FrameBytesMin { get; set; } = 1;
 
-    /// <summary>What the handler chose at the first bytes; null for length-prefixed frames.</summary>
-    public IFraming? Framing { get; private set; }
-
     /// <summary>Bytes received and not yet consumed as frames.</summary>
     public int BufferedBytes => _end - _start;
+
+    public ReadOnlySpan<byte> Buffered => _buffer is null ? [] : _buffer.Bytes.AsSpan(_start, BufferedBytes);
 
     /// <summary>The buffer of the frame last peeked at.</summary>
     public ReceiveBuffer? Buffer => _buffer;
@@ -50,12 +46,6 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     public FrameStatus TryPeek(out ReadOnlyMemory<byte> frame)
     {
         frame = default;
-        if (_chooser is not null && BufferedBytes >= PrefixBytes)
-        {
-            (Framing, _chooser) = (_chooser.ChooseFraming(_buffer!.Bytes.AsSpan(_start, PrefixBytes)), null);
-        }
-
-        if (Framing is { } framing) return TryPeek(framing, out frame);
         if (BufferedBytes < PrefixBytes) return FrameStatus.Incomplete;
         int bytes = AnnouncedBytes;
         if (bytes < FrameBytesMin) return FrameStatus.SizeInvalid;
@@ -68,7 +58,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     /// <summary>Moves behind the frame last peeked at.</summary>
     public void Skip(int frameBytes)
     {
-        int bytes = Framing is null ? PrefixBytes + frameBytes : frameBytes;
+        int bytes = PrefixBytes + frameBytes;
         _start += bytes;
         _provenBytes = Math.Max(bytes, _provenBytes / 2);
     }
@@ -80,8 +70,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
     public bool TryPrepare(out Span<byte> destination)
     {
         destination = default;
-        int needed = Framing is not null ? Math.Max(_measuredBytes, BufferedBytes + UsefulRoomBytes)
-            : BufferedBytes >= PrefixBytes ? PrefixBytes + AnnouncedBytes : PrefixBytes;
+        int needed = BufferedBytes >= PrefixBytes ? PrefixBytes + AnnouncedBytes : PrefixBytes;
         int buffered = BufferedBytes;
         if (_buffer is null || (buffered == 0 && !TryRewind()))
         {
@@ -115,23 +104,11 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget, IConne
         }
     }
 
-    /// <summary>Charges the bytes that are buffered already to the current <see cref="Budget"/>.</summary>
-    public void MoveToBudget() => MoveTo(ReceiveBuffer.Rent(_buffer!.Bytes.Length, Budget));
-
     public void Release()
     {
         _buffer?.Release();
         _buffer = null;
         _start = _end = 0;
-    }
-
-    private FrameStatus TryPeek(IFraming framing, out ReadOnlyMemory<byte> frame)
-    {
-        frame = default;
-        _measuredBytes = BufferedBytes == 0 ? 0 : framing.Measure(_buffer!.Bytes.AsSpan(_start, BufferedBytes));
-        if (_measuredBytes == 0 || _measuredBytes > BufferedBytes) return FrameStatus.Incomplete;
-        frame = _buffer!.Bytes.AsMemory(_start, _measuredBytes);
-        return FrameStatus.Complete;
     }
 
     private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));

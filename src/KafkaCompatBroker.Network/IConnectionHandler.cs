@@ -9,8 +9,8 @@ public interface IConnectionHandler
     /// <summary>Before the first frame; the place to set <see cref="Connection.State"/>.</summary>
     void OnOpened(Connection connection);
 
-    /// <summary>Once, with the first four bytes of a connection. Null means that its frames have a length prefix.</summary>
-    IFraming? ChooseFraming(ReadOnlySpan<byte> firstBytes) => null;
+    /// <summary>Once, with the first four bytes of a connection. Null means that it consists of frames with a length prefix.</summary>
+    IStreamHandler? ChooseStreamHandler(ReadOnlySpan<byte> firstBytes) => null;
 
     /// <summary>
     /// A complete frame, without its length prefix. The handler opens one slot with <see cref="Connection.OpenSlot"/>; the

@@ -33,8 +33,8 @@ public sealed record ListenerOptions
     public UnauthenticatedLimits? Unauthenticated { get; init; }
 
     /// <summary>
-    /// Limits of the connections for which the handler chooses another framing, such as HTTP. From their first bytes on they are auxiliary,
-    /// and use nothing of what the listener's other connections have. Null if they get no limits of their own.
+    /// Limits of the connections for which the handler chooses an <see cref="IStreamHandler"/>, such as HTTP. From their first bytes on
+    /// they are auxiliary, and use nothing of what the listener's other connections have. Null if they get no limits of their own.
     /// </summary>
     public UnauthenticatedLimits? OtherFraming { get; init; }
 
@@ -56,6 +56,6 @@ public interface ITransportFactory
 {
     /// <param name="socket">The socket.</param>
     /// <param name="remote">Its peer.</param>
-    /// <param name="plaintext">Makes the transport that the socket would have without the factory.</param>
-    ITransport Create(System.Net.Sockets.Socket socket, EndPoint remote, Func<ITransport> plaintext);
+    /// <param name="onReadinessLoop">The socket's plaintext transport, not yet started; null where .NET's threads serve sockets.</param>
+    ITransport Create(System.Net.Sockets.Socket socket, EndPoint remote, ITransport? onReadinessLoop);
 }

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 internal sealed class MemoryBudget(long bytesMax)
 {
-    private readonly ConcurrentQueue<Connection> _waiting = new();
+    private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
     private long _used;
 
     public long UsedBytes => Volatile.Read(ref _used);
@@ -31,16 +31,16 @@ internal sealed class MemoryBudget(long bytesMax)
     public void Give(long bytes)
     {
         Interlocked.Add(ref _used, -bytes);
-        if (_waiting.TryDequeue(out Connection? connection)) connection.OnMemoryAvailable();
+        if (_waiting.TryDequeue(out ConnectionReader? reader)) reader.OnMemoryAvailable();
     }
 
-    public void Enqueue(Connection connection) => _waiting.Enqueue(connection);
+    public void Enqueue(ConnectionReader reader) => _waiting.Enqueue(reader);
 
     /// <summary>
     /// Called by the timer: lets every waiter retry, in case memory was returned between its failed attempt and its enqueuing.
     /// </summary>
     public void WakeAll()
     {
-        for (int left = _waiting.Count; left > 0 && _waiting.TryDequeue(out Connection? connection); left--) connection.OnMemoryAvailable();
+        for (int left = _waiting.Count; left > 0 && _waiting.TryDequeue(out ConnectionReader? reader); left--) reader.OnMemoryAvailable();
     }
 }

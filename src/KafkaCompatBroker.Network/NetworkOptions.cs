@@ -71,9 +71,14 @@ public sealed record NetworkOptions
     /// <summary>A connection that waits this long for request memory is closed, so that half-read frames cannot lock each other.</summary>
     public long MemoryWaitMsMax { get; init; } = 30_000;
 
+    /// <summary>Whether Linux too uses the transport of the other systems (<c>socket.portable.transport.enable</c>).</summary>
+    public bool UsesPortableTransport { get; init; }
+
     /// <summary>The link that a test uses to disturb connections; otherwise null.</summary>
     public NetworkLink? Link { get; init; }
 
     /// <summary>How often the timer checks all connections.</summary>
     public long WatchIntervalMs { get; init; } = 500;
+
+    internal bool UsesReadinessLoops => NativeEpoll.IsSupported && !UsesPortableTransport;
 }

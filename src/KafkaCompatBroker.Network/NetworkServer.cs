@@ -51,10 +51,11 @@ public sealed class NetworkServer : IAsyncDisposable
     public int ConnectionCount => _services.Events.OpenCount;
 
     /// <summary>How long each network thread has worked, in ticks of <see cref="Stopwatch"/>; empty where .NET's threads serve.</summary>
-    public IReadOnlyList<long> BusyTicks => NativeEpoll.IsSupported ? _services.Loops.Clients.BusyTicks : [];
+    public IReadOnlyList<long> BusyTicks => _options.UsesReadinessLoops ? _services.Loops.Clients.BusyTicks : [];
 
     /// <summary>The current load of each network thread.</summary>
-    public ThreadLoad[] Threads => NativeEpoll.IsSupported ? [.. _services.Loops.Clients.Loads, .. _services.Loops.Controller.Loads] : [];
+    public ThreadLoad[] Threads =>
+        _options.UsesReadinessLoops ? [.. _services.Loops.Clients.Loads, .. _services.Loops.Controller.Loads] : [];
 
     internal long ReceiveMemoryUsedBytes => _services.Memory.Requests.UsedBytes;
 

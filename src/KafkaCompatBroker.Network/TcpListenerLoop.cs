@@ -237,15 +237,17 @@ public sealed class TcpListenerLoop
             socket.Dispose();
             return;
         }
-        ITransport transport = _listener.Transports?.Create(socket, origin.Remote, () => Plaintext(socket)) ?? Plaintext(socket);
+        ITransport? onLoop = OnReadinessLoop(socket);
+        ITransport transport =
+            _listener.Transports?.Create(socket, origin.Remote, onLoop) ?? onLoop ?? new PipeTransport(new PortableSocket(socket));
         if (_services.Options.Link is { } link) transport = new LinkedTransport(transport, link);
         new Connection(_nextConnectionId(), _services, origin, _handler, transport).Start();
     }
 
     // Votes and heartbeats of brokers never queue behind the requests of clients.
-    private ITransport Plaintext(Socket socket) => NativeEpoll.IsSupported
+    private EpollTransport? OnReadinessLoop(Socket socket) => _services.Options.UsesReadinessLoops
         ? new EpollTransport(socket, _listener.IsOfController ? _services.Loops.Controller : _services.Loops.Clients)
-        : new PlaintextTransport(socket);
+        : null;
 
     private void Configure(Socket socket)
     {

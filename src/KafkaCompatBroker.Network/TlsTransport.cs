@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -8,43 +9,54 @@ using System.Security.Cryptography.X509Certificates;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// A socket behind TLS. The handshake has a deadline and blocks no thread. An idle connection pins no buffer of ours, because it waits with
-/// a zero-byte read. After that wait, one read finds decrypted bytes and does not block.
+/// A socket behind TLS, with a pipe of ciphertext in each direction. The handshake has a deadline and blocks no thread. An idle connection
+/// holds no buffer, because it waits with a zero-byte read. After that wait, one read finds decrypted bytes and does not block.
 /// </summary>
 internal sealed class TlsTransport : ITransport
 {
     // bad_certificate, fatal.
     private static readonly byte[] CertificateAlert = [21, 3, 3, 0, 2, 2, 42];
 
-    private readonly Socket _socket;
-    private readonly TlsWire _wire;
+    private readonly IPipeSocket _socket;
+    private readonly ReceivePipe _input;
+    private readonly SendPipe _output;
+    private readonly CiphertextStream _ciphertext;
+    private readonly PipeSender _sender;
+    private readonly Action _onDecrypted;
     private readonly SslStream _stream;
     private readonly EndPoint _remote;
     private readonly TlsTransportFactory _factory;
     private readonly Lock _gate = new();
     private ITransportEvents? _events;
-    private Task<int>? _waitBegun;
+    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _wait;
+    private bool _isWaitBegun;
     private bool _isOpen;
     private bool _isDistrusted;
     private bool _isWaitedFor;
     private volatile bool _mayRead;
-    private volatile bool _isDisposed;
+    private bool _isDisposed;
 
-    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory, ITransport? plaintext)
+    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory, IPipeSocket pipeSocket)
     {
-        _socket = socket;
+        _socket = pipeSocket;
         _remote = remote;
         _factory = factory;
-        _wire = new TlsWire(socket, plaintext);
-        _stream = new SslStream(_wire);
+        _input = new(pipeSocket);
+        _output = new(pipeSocket);
+        _ciphertext = new(socket, _input, _output);
+        _stream = new(_ciphertext);
+        _sender = new(_output, TryEncrypt);
+        _onDecrypted = OnDecrypted;
     }
+
+    public bool HasPeerClosed => _input.HasPeerClosed;
 
     public X509Certificate2? PeerCertificate => _isOpen ? _stream.RemoteCertificate as X509Certificate2 : null;
 
     public void Start(ITransportEvents events)
     {
         _events = events;
-        _wire.Start();
+        _socket.Start();
         _ = OpenAsync(events);
     }
 
@@ -57,7 +69,7 @@ internal sealed class TlsTransport : ITransport
         {
             bytes = _isOpen ? _stream.Read(destination) : 0;
             // One read gives one record.
-            for (int more = bytes; more > 0 && bytes < destination.Length && _wire.HasUnread && IsDecrypted(); bytes += more)
+            for (int more = bytes; more > 0 && bytes < destination.Length && _input.IsReadable() && IsDecrypted(); bytes += more)
             {
                 more = _stream.Read(destination[bytes..]);
             }
@@ -81,47 +93,22 @@ internal sealed class TlsTransport : ITransport
             }
         }
 
-        if (!_isOpen || (_waitBegun is null && IsDecrypted())) return _mayRead = true;
-        (Task wait, _waitBegun) = (_waitBegun!, null);
-        wait.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() =>
+        if (!_isOpen || (!_isWaitBegun && IsDecrypted())) return _mayRead = true;
+        _isWaitBegun = false;
+        if (_wait.IsCompleted)
         {
-            // A failure is found again by the read that follows.
-            _ = wait.Exception;
-            _mayRead = true;
-            _events!.OnReadable();
-        });
+            EndWait();
+            return _mayRead = true;
+        }
+
+        _wait.UnsafeOnCompleted(_onDecrypted);
         return false;
     }
 
-    public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
-    {
-        // Encryption happens while writing, so SendWaiting does all the sending.
-        bytes = 0;
-        return _isDisposed ? TransferStatus.Closed : TransferStatus.WouldBlock;
-    }
+    public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes) => _sender.Send(pieces, out bytes);
 
-    public bool SendWaiting(ReadOnlyMemory<byte> piece, out int bytes, out TransferStatus status)
-    {
-        (bytes, status) = (Math.Min(piece.Length, TlsWire.PlainBytesMax), TransferStatus.Done);
-        try
-        {
-            _stream.Write(piece.Span[..bytes]);
-            ValueTask write = _wire.SendAsync();
-            if (!write.IsCompleted)
-            {
-                _ = FinishAsync(write, bytes);
-                return false;
-            }
-
-            write.GetAwaiter().GetResult();
-        }
-        catch (Exception cause) when (IsEnd(cause))
-        {
-            (bytes, status) = (0, TransferStatus.Closed);
-        }
-
-        return true;
-    }
+    public bool SendWaiting(ReadOnlyMemory<byte> piece, out int bytes, out TransferStatus status) =>
+        _sender.SendWaiting(piece, _events!, out bytes, out status);
 
     public void Dispose()
     {
@@ -137,26 +124,18 @@ internal sealed class TlsTransport : ITransport
     private async Task OpenAsync(ITransportEvents events)
     {
         bool isOpen = false;
+        using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax);
         try
         {
-            using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax);
-            if (events.Authentication is { } authentication)
+            using (deadline.Token.UnsafeRegister(static socket => ((IPipeSocket)socket!).Dispose(), _socket))
             {
-                await _wire.WaitForBytesAsync(deadline.Token).ConfigureAwait(false);
-                if (!await authentication.WaitForHandshakeAsync().WaitAsync(deadline.Token).ConfigureAwait(false))
-                {
-                    throw new IOException("The connection was closed before its handshake.");
-                }
-
-                _wire.Handshake = authentication;
+                await HandshakeAsync(events, deadline.Token).ConfigureAwait(false);
             }
 
-            await _stream.AuthenticateAsServerAsync(_factory.Options(), deadline.Token).ConfigureAwait(false);
-            _wire.Handshake = null;
             events.OnHandshakeCompleted();
             isOpen = true;
         }
-        catch (OperationCanceledException)
+        catch (Exception cause) when (deadline.IsCancellationRequested && (IsEnd(cause) || cause is AuthenticationException))
         {
             _factory.Failed(_remote, "the handshake took too long");
         }
@@ -182,35 +161,73 @@ internal sealed class TlsTransport : ITransport
         if (isWaitedFor) events.OnReadable();
     }
 
+    private async Task HandshakeAsync(ITransportEvents events, CancellationToken deadline)
+    {
+        // Nothing is received before the admission, so a connection that waits for it holds no buffer.
+        await _socket.WaitReadableAsync().ConfigureAwait(false);
+        if (events.Authentication is { } authentication)
+        {
+            if (!await authentication.WaitForHandshakeAsync().WaitAsync(deadline).ConfigureAwait(false))
+            {
+                throw new IOException("The connection was closed before its handshake.");
+            }
+
+            _ciphertext.Handshake = authentication;
+        }
+
+        _input.Start(events, isReadable: true);
+        await _stream.AuthenticateAsServerAsync(_factory.Options(), deadline).ConfigureAwait(false);
+        _ciphertext.Handshake = null;
+    }
+
     /// <summary>True when a read finds bytes or the end. Otherwise the wait for that has begun.</summary>
     private bool IsDecrypted()
     {
         try
         {
-            Task<int> wait = _stream.ReadAsync(Memory<byte>.Empty).AsTask();
-            if (!wait.IsCompletedSuccessfully) _waitBegun = wait;
+            _wait = _stream.ReadAsync(Memory<byte>.Empty).ConfigureAwait(false).GetAwaiter();
         }
         catch (Exception cause) when (IsEnd(cause))
         {
             // The read that follows finds it, too.
+            return true;
         }
 
-        return _waitBegun is null;
+        _isWaitBegun = !_wait.IsCompleted;
+        if (!_isWaitBegun) EndWait();
+        return !_isWaitBegun;
     }
 
-    private async Task FinishAsync(ValueTask write, int bytes)
+    private void EndWait()
     {
-        TransferStatus status = TransferStatus.Done;
         try
         {
-            await write.ConfigureAwait(false);
+            _wait.GetResult();
+        }
+        catch (Exception cause) when (cause is not OutOfMemoryException)
+        {
+            // Nothing may be thrown at the pipe's loop, which calls this. The read that follows finds the failure again.
+        }
+    }
+
+    private void OnDecrypted()
+    {
+        EndWait();
+        _mayRead = true;
+        _events!.OnReadable();
+    }
+
+    private bool TryEncrypt(ReadOnlySpan<byte> plaintext)
+    {
+        try
+        {
+            _stream.Write(plaintext);
+            return true;
         }
         catch (Exception cause) when (IsEnd(cause))
         {
-            (bytes, status) = (0, TransferStatus.Closed);
+            return false;
         }
-
-        _events!.OnSent(bytes, status);
     }
 
     /// <summary>Sends close_notify if the peer is still reading, so that it does not take the close for an attack.</summary>
@@ -221,14 +238,18 @@ internal sealed class TlsTransport : ITransport
             if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
             // SslStream validates a certificate after the handshake and sends no alert, so the client would retry forever. The session keys
             // are not accessible, but even an unencrypted alert makes the client report a TLS failure rather than a network failure.
-            if (_isDistrusted) await _socket.SendAsync(CertificateAlert).WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
+            if (_isDistrusted)
+            {
+                await _ciphertext.WriteAsync(CertificateAlert).AsTask().WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
+            }
         }
         catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
         {
             // The peer closed first.
         }
 
-        _wire.CloseSocket();
+        _socket.Dispose();
+        _output.Complete();
         await _stream.DisposeAsync().ConfigureAwait(false);
     }
 

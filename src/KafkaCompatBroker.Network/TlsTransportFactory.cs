@@ -29,8 +29,8 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
 
     internal Func<SslServerAuthenticationOptions> Options { get; } = options;
 
-    public ITransport Create(Socket socket, EndPoint remote, Func<ITransport> plaintext) =>
-        new TlsTransport(socket, remote, this, NativeEpoll.IsSupported ? plaintext() : null);
+    public ITransport Create(Socket socket, EndPoint remote, ITransport? onReadinessLoop) =>
+        new TlsTransport(socket, remote, this, onReadinessLoop is null ? new PortableSocket(socket) : new ReadinessSocket(onReadinessLoop));
 
     internal void Failed(EndPoint remote, string reason)
     {

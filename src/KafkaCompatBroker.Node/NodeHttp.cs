@@ -115,10 +115,10 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     {
         public void OnOpened(Connection connection) => kafka.OnOpened(connection);
 
-        public IFraming? ChooseFraming(ReadOnlySpan<byte> firstBytes) => HttpServer.Recognize(firstBytes);
+        public IStreamHandler? ChooseStreamHandler(ReadOnlySpan<byte> firstBytes) =>
+            HttpServer.Recognizes(firstBytes) ? http._server : null;
 
-        public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame) =>
-            (connection.Framing is null ? kafka : http._server!).OnFrame(connection, frame);
+        public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame) => kafka.OnFrame(connection, frame);
 
         public void OnClosed(Connection connection, CloseReason reason) => kafka.OnClosed(connection, reason);
     }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Text;
@@ -27,15 +28,20 @@ public sealed class RequestFuzzTests
         static input =>
         {
             RequestParser whole = new(), trickled = new();
-            int length = whole.Measure(input), trickledLength = 0;
-            for (int arrived = 1; arrived <= input.Length; arrived++) trickledLength = trickled.Measure(input.AsSpan(0, arrived));
+            int length = whole.Measure(new(input)), trickledLength = 0;
+            ReadOnlySequence<byte> segmented = Segment.Split(input, 1 + (input.Length % 7));
+            for (int arrived = 1; arrived <= input.Length; arrived++) trickledLength = trickled.Measure(segmented.Slice(0, arrived));
             Assert.Equal((length, whole.Refusal?.Status), (trickledLength, trickled.Refusal?.Status));
             Assert.InRange(length, 0, HttpLimits.HeadBytesMax + HttpLimits.BodyBytesMax);
             if (length == 0 || whole.Head is not { } head) return false;
 
             (int proxyLength, string proxyBody) = ReadAsLenientProxy(Encoding.Latin1.GetString(input));
             Assert.Equal(proxyLength, length);
-            if (length <= input.Length) Assert.Equal(proxyBody, Encoding.Latin1.GetString(trickled.CopyBody(input.AsSpan(0, length))));
+            if (length <= input.Length)
+            {
+                Assert.Equal(proxyBody, Encoding.Latin1.GetString(trickled.CopyBody(segmented.Slice(0, length))));
+            }
+
             HttpRequest request = new(head.Method, head.Target, head.Headers, IPAddress.Loopback);
             Assert.InRange(request.Query.Count, 0, HttpLimits.QueryParametersMax);
             Assert.True(!request.AcceptsGzip || request.Header("Accept-Encoding") is not null);
@@ -78,6 +84,22 @@ public sealed class RequestFuzzTests
             char[] read = new char[Math.Min(count, text.Length)];
             body += new string(read, 0, reader.Read(read));
             length += count;
+        }
+    }
+
+    /// <summary>Bytes as a pipe holds them, with boundaries anywhere.</summary>
+    private sealed class Segment : ReadOnlySequenceSegment<byte>
+    {
+        public static ReadOnlySequence<byte> Split(byte[] bytes, int segmentBytes)
+        {
+            Segment first = new(), last = first;
+            foreach (byte[] part in bytes.Chunk(segmentBytes))
+            {
+                Segment next = new() { Memory = part, RunningIndex = last.RunningIndex + last.Memory.Length };
+                (last.Next, last) = (next, next);
+            }
+
+            return new(first, 0, last, last.Memory.Length);
         }
     }
 }

@@ -54,8 +54,8 @@ public sealed class RequestParserTests
     {
         byte[] head = "PUT /a HTTP/1.1\r\nAccept: a\r\naccept:\tb \r\nCookie: c=1\r\nCookie: d=2\r\ncontent-length: 7\r\n\r\n"u8.ToArray();
         RequestParser parser = new();
-        Assert.Equal(0, parser.Measure(head.AsSpan(..^1)));
-        Assert.Equal(head.Length + 7, parser.Measure(head));
+        Assert.Equal(0, parser.Measure(new(head.AsMemory(..^1))));
+        Assert.Equal(head.Length + 7, parser.Measure(new(head)));
         Assert.Equal(("a,b", "c=1; d=2"), (parser.Head!.Headers["ACCEPT"], parser.Head.Headers["Cookie"]));
     }
 
@@ -64,7 +64,7 @@ public sealed class RequestParserTests
     private static int? StatusOf(string head)
     {
         RequestParser parser = new();
-        Assert.NotEqual(0, parser.Measure(Encoding.Latin1.GetBytes(head + "\r\n\r\n")));
+        Assert.NotEqual(0, parser.Measure(new(Encoding.Latin1.GetBytes(head + "\r\n\r\n"))));
         return parser.Refusal?.Status;
     }
 }

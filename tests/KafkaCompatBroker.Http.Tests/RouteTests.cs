@@ -5,7 +5,7 @@ using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Http.Tests;
 
-public sealed class RouteTests
+public class RouteTests
 {
     private readonly TestClock _clock = new();
 
@@ -90,8 +90,8 @@ public sealed class RouteTests
             throw new OperationCanceledException();
         }));
 
-        // With a second request behind the first the connection is not being read; only Linux reports the end then.
-        using (await server.SendAsync(string.Concat(Enumerable.Repeat("GET / HTTP/1.1\r\n\r\n", OperatingSystem.IsLinux() ? 2 : 1))))
+        // With a second request behind the first the connection is not being read.
+        using (await server.SendAsync("GET / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\n"))
         {
             await UntilAsync(() => started == 1);
         }
@@ -130,8 +130,51 @@ public sealed class RouteTests
         Assert.EndsWith($"\n{HttpLimits.RequestsPerSecondMax + 1}", await responses, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_connection_holds_memory_for_the_bytes_that_have_arrived_and_none_when_idle()
+    {
+        await using TestServer server = new(_clock, new HttpRoute("POST", "/", static _ => HttpResponse.Of(200, "")));
+        const string Head = "POST / HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n";
+        using TcpClient client = await server.SendAsync(Head);
+        await UntilAsync(() => HeldBytes() == 2048);
+        await client.GetStream().WriteAsync(new byte[300_000]);
+        await UntilAsync(() => HeldBytes() is > 300_000 and < 400_000);
+        await client.GetStream().WriteAsync(new byte[700_000]);
+        Assert.Equal("HTTP/1.1 200 OK", await new StreamReader(client.GetStream()).ReadLineAsync());
+        await UntilAsync(() => HeldBytes() == 0);
+
+        // A request that fills its segment is followed by a receive that finds nothing.
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes("POST / HTTP/1.1\r\na:".PadRight(2044, 'x') + "\r\n\r\n"));
+        Assert.Equal("HTTP/1.1 200 OK", await new StreamReader(client.GetStream()).ReadLineAsync());
+        await UntilAsync(() => HeldBytes() == 0);
+
+        long? HeldBytes() => server.Network.Connections.FirstOrDefault()?.HeldRequestBytes;
+    }
+
+    [Fact]
+    public async Task A_client_that_pipelines_requests_and_reads_nothing_is_not_served_further()
+    {
+        byte[] page = new byte[UnsentResponses.BytesMax / 4];
+        int handled = 0;
+        await using TestServer server = new(_clock, new HttpRoute("GET", "/", _ =>
+        {
+            Interlocked.Increment(ref handled);
+            return new(200, "text/plain", [page]) { IsCompressed = false };
+        }));
+        using TcpClient stalled = await server.SendAsync(string.Concat(Enumerable.Repeat("GET / HTTP/1.1\r\n\r\n", 3)));
+        await UntilAsync(() => server.Network.Connections.Any(static connection => connection.UnsentBytes > 0));
+        await server.Client.GetByteArrayAsync("/");
+        Assert.Equal(2, handled);
+    }
+
     private static HttpResponse Describe(HttpRequest request) => HttpResponse.Of(
         200,
         $"{request.Method} {string.Join(',', request.PathParameters.Select(static pair => $"{pair.Key}={pair.Value}"))} "
         + $"{string.Join(',', request.Query)} {Encoding.UTF8.GetString(request.Body.Span)}");
+}
+
+/// <summary>The same on the transport of the systems other than Linux.</summary>
+public sealed class PortableRouteTests : RouteTests
+{
+    public PortableRouteTests() => TestServer.UsePortableTransport();
 }

@@ -10,12 +10,15 @@ namespace KafkaCompatBroker.Http.Tests;
 /// <summary>Routes on a free port of the loopback interface. The server's clock is the test's; the network has the real one.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
+    private static readonly AsyncLocal<bool> IsPortable = new();
+
     private readonly Meter _meter = new("test");
     private readonly IPEndPoint _endpoint;
 
     public TestServer(TestClock clock, params HttpRoute[] routes)
     {
-        Network = new(new NetworkOptions(), TimeProvider.System, _meter, NullLogger<NetworkServer>.Instance);
+        NetworkOptions options = new() { UsesPortableTransport = IsPortable.Value };
+        Network = new(options, TimeProvider.System, _meter, NullLogger<NetworkServer>.Instance);
         TcpListenerLoop listener =
             Network.Bind(HttpServer.ListenerOf("HTTP", "127.0.0.1", 0), new HttpServer(routes, clock, NullLogger.Instance));
         listener.Start();
@@ -29,6 +32,9 @@ internal sealed class TestServer : IAsyncDisposable
     public NetworkServer Network { get; }
 
     public HttpClient Client { get; }
+
+    /// <summary>Applies to the servers of the test whose constructor calls it.</summary>
+    public static void UsePortableTransport() => IsPortable.Value = true;
 
     /// <summary>Opens a connection and sends text on it as it is.</summary>
     public async Task<TcpClient> SendAsync(string text)

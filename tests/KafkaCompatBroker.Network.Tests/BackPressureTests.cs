@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-public sealed class BackPressureTests
+public class BackPressureTests
 {
     [Fact]
     public async Task A_client_that_never_reads_is_not_served_beyond_the_unsent_limit()

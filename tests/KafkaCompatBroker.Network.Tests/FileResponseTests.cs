@@ -3,23 +3,25 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Network.Tests;
 
 /// <summary>Responses whose bytes stay in a file until they are sent.</summary>
-public sealed class FileResponseTests : IDisposable
+public class FileResponseTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();
 
-    public void Dispose() => File.Delete(_path);
+    public void Dispose()
+    {
+        File.Delete(_path);
+        GC.SuppressFinalize(this);
+    }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Bytes_of_a_file_arrive_in_their_place_however_slowly_they_are_read(bool isPortable)
+    [Fact]
+    public async Task Bytes_of_a_file_arrive_in_their_place_however_slowly_they_are_read()
     {
         byte[] content = new byte[3_000_000];
         new Random(1).NextBytes(content);
         await File.WriteAllBytesAsync(_path, content);
         using SafeFileHandle file = File.OpenHandle(_path);
         await using TestServer server = Serve(
-            (7, new FileBytes(file, 100, 2_900_000).Bytes), (8, new FileBytes(file, 5, 20_000).Bytes[10..]), isPortable);
+            (7, new FileBytes(file, 100, 2_900_000).Bytes), (8, new FileBytes(file, 5, 20_000).Bytes[10..]));
         using RawClient client = server.Connect(receiveBufferBytes: 64 * 1024);
         for (int i = 0; i < 3; i++) client.SendFrame(1);
         byte[] expected = [7, .. content.AsSpan(100, 2_900_000), 8, .. content.AsSpan(15, 19_990)];
@@ -33,7 +35,7 @@ public sealed class FileResponseTests : IDisposable
     {
         await File.WriteAllBytesAsync(_path, new byte[50_000]);
         using SafeFileHandle file = File.OpenHandle(_path);
-        await using TestServer server = Serve((7, new FileBytes(file, 0, length).Bytes), (8, default), isPortable: false);
+        await using TestServer server = Serve((7, new FileBytes(file, 0, length).Bytes), (8, default));
         using RawClient client = server.Connect();
         client.SendFrame(1);
         Assert.Equal(CloseReason.AnswerUnreadable, server.Handler.NextClose());
@@ -41,15 +43,8 @@ public sealed class FileResponseTests : IDisposable
     }
 
     private static TestServer Serve(
-        (byte Before, ReadOnlyMemory<byte> Bytes) first, (byte Before, ReadOnlyMemory<byte> Bytes) second, bool isPortable)
+        (byte Before, ReadOnlyMemory<byte> Bytes) first, (byte Before, ReadOnlyMemory<byte> Bytes) second)
     {
-        var listener = new ListenerOptions
-        {
-            Name = "TEST",
-            Host = "127.0.0.1",
-            Port = 0,
-            Transports = isPortable ? new PortableTransports() : null,
-        };
         return new TestServer(
             (connection, _) =>
             {
@@ -63,7 +58,6 @@ public sealed class FileResponseTests : IDisposable
                 connection.OpenSlot().Complete(frame);
                 return true;
             },
-            new NetworkOptions { SendBufferBytes = 64 * 1024 },
-            listener: listener);
+            new NetworkOptions { SendBufferBytes = 64 * 1024 });
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-public sealed class FrameTests
+public class FrameTests
 {
     [Fact]
     public async Task Responds_to_a_frame_that_arrives_byte_by_byte()

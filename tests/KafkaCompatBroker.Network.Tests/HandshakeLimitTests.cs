@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-public sealed class HandshakeLimitTests : IDisposable
+public class HandshakeLimitTests : IDisposable
 {
     private static readonly UnauthenticatedLimits Limits = new(AuthenticationPoint.TlsHandshake) { HandshakesMax = 2 };
 
@@ -65,7 +65,11 @@ public sealed class HandshakeLimitTests : IDisposable
         Assert.Single(server.Handler.Opened, static connection => connection.IsClosed);
     }
 
-    public void Dispose() => _owned.ForEach(static owned => owned.Dispose());
+    public void Dispose()
+    {
+        _owned.ForEach(static owned => owned.Dispose());
+        GC.SuppressFinalize(this);
+    }
 
     private static int Waiting(TestServer server) =>
         server.Handler.Opened.FirstOrDefault()?.Origin.Unauthenticated!.Handshakes.WaitingCount ?? 0;

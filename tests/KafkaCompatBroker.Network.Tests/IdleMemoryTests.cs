@@ -1,8 +1,10 @@
 namespace KafkaCompatBroker.Network.Tests;
 
 [Collection(MemoryCollection.Name)]
-public sealed class IdleMemoryTests
+public class IdleMemoryTests
 {
+    protected virtual int BytesPerConnectionMax => 4096;
+
     [Fact]
     public async Task A_thousand_idle_connections_cost_little_managed_memory()
     {
@@ -29,8 +31,8 @@ public sealed class IdleMemoryTests
 
             // The median: what earlier tests left in pools is freed in one round or another.
             long[] perPair = [.. usedBytes.Zip(usedBytes.Skip(1), (before, after) => (after - before) / Count).Order()];
-            // Client socket (about 0.5 KiB) included: the broker's side stays below 4 KiB, so no buffer is parked.
-            Assert.InRange(perPair[1], 1, 4096);
+            // Client socket (about 0.5 KiB) included: there is no room for a parked buffer.
+            Assert.InRange(perPair[1], 1, BytesPerConnectionMax);
         }
         finally
         {

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-public sealed class LifetimeTests
+public class LifetimeTests
 {
     [Fact]
     public async Task Idle_connections_are_closed_and_busy_ones_kept()

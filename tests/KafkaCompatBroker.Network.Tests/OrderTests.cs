@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace KafkaCompatBroker.Network.Tests;
 
-public sealed class OrderTests
+public class OrderTests
 {
     [Fact]
     public async Task Responses_are_sent_in_request_order_when_handlers_complete_in_any_order()

@@ -113,22 +113,6 @@ public sealed class ReadinessTests
         await server.Network.StopAsync(TimeSpan.Zero);
     }
 
-    [Fact]
-    public async Task The_portable_transport_serves_the_same()
-    {
-        await using var server = new TestServer(
-            TestServer.Echo,
-            listener: new ListenerOptions { Name = "TEST", Host = "127.0.0.1", Port = 0, Transports = new PortableTransports() });
-        using RawClient client = server.Connect();
-        byte[] large = [.. Enumerable.Range(0, 3_000_000).Select(i => (byte)i)];
-        for (int i = 0; i < 3; i++)
-        {
-            client.SendFrame(large);
-            Assert.Equal(large, client.ReadFrame());
-            Exchange(client, 5);
-        }
-    }
-
     private static void Exchange(RawClient client, byte kind)
     {
         client.SendFrame(kind);

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using System.Net;
-using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network.Tests;
@@ -9,6 +7,8 @@ namespace KafkaCompatBroker.Network.Tests;
 /// <summary>A network server on a free port of the loopback interface, whose handler is the test's.</summary>
 internal sealed class TestServer : IAsyncDisposable
 {
+    private static readonly AsyncLocal<bool> IsPortable = new();
+
     private readonly Meter _meter = new("test");
 
     public TestServer(
@@ -18,7 +18,8 @@ internal sealed class TestServer : IAsyncDisposable
         ListenerOptions? listener = null)
     {
         Handler = new TestHandler(onFrame);
-        Network = new NetworkServer(options ?? new NetworkOptions(), time ?? TimeProvider.System, _meter, Log);
+        options = (options ?? new NetworkOptions()) with { UsesPortableTransport = IsPortable.Value };
+        Network = new NetworkServer(options, time ?? TimeProvider.System, _meter, Log);
         Listener = Network.Bind(listener ?? new ListenerOptions { Name = "TEST", Host = "127.0.0.1", Port = 0 }, Handler);
         Listener.Start();
     }
@@ -30,6 +31,9 @@ internal sealed class TestServer : IAsyncDisposable
     public TcpListenerLoop Listener { get; }
 
     public RecordingLog Log { get; } = new();
+
+    /// <summary>Applies to the servers of the test whose constructor calls it.</summary>
+    public static void UsePortableTransport() => IsPortable.Value = true;
 
     /// <summary>Echoes each frame as its response.</summary>
     public static bool Echo(Connection connection, ReadOnlyMemory<byte> frame)
@@ -80,12 +84,6 @@ internal sealed class TestHandler(Func<Connection, ReadOnlyMemory<byte>, bool> o
     /// <summary>The reason of the next close, waited for.</summary>
     public CloseReason NextClose() =>
         _closed.TryTake(out CloseReason reason, TimeSpan.FromSeconds(20)) ? reason : throw new TimeoutException("no connection was closed");
-}
-
-/// <summary>What serves where there is no epoll.</summary>
-internal sealed class PortableTransports : ITransportFactory
-{
-    public ITransport Create(Socket socket, EndPoint remote, Func<ITransport> plaintext) => new PlaintextTransport(socket);
 }
 
 internal sealed class RecordingLog : ILogger<NetworkServer>

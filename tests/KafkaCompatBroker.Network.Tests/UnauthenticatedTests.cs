@@ -8,7 +8,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace KafkaCompatBroker.Network.Tests;
 
 /// <summary>The handler here echoes frames. A frame that starts with 1 authenticates, one that starts with 2 begins anew.</summary>
-public sealed class UnauthenticatedTests
+public class UnauthenticatedTests
 {
     private const byte Authenticate = 1;
     private const byte Reauthenticate = 2;

@@ -1,0 +1,75 @@
+namespace KafkaCompatBroker.Network;
+
+/// <summary>
+/// The sending half of a transport on a <see cref="SendPipe"/>. Bytes count as sent only when the kernel has them, so that a connection
+/// which closes after a response does not lose it. Used by one thread at a time.
+/// </summary>
+/// <param name="pipe">The pipe.</param>
+/// <param name="write">Writes bytes to the pipe, as they are or encrypted. Returns false when the connection has ended.</param>
+internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> write)
+{
+    // Seven full TLS records, which fit a pooled segment of 128 KiB.
+    private const int FlushedBytesMax = 7 * 16 * 1024;
+
+    // Room for the headers and tags of TLS records. If it is too little, the rest goes into another segment.
+    private const int OverheadBytes = 2 * 1024;
+
+    private Task<bool>? _flush;
+    private int _flushedBytes;
+
+    /// <summary>After <c>WouldBlock</c> the pipe holds the bytes, and the next call must be <see cref="SendWaiting"/>.</summary>
+    public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
+    {
+        bytes = 0;
+        if (Write(pieces) is not TransferStatus.Done and var failure) return failure;
+        _flush = pipe.FlushAsync();
+        return _flush.IsCompleted ? EndFlush(out bytes) : TransferStatus.WouldBlock;
+    }
+
+    /// <inheritdoc cref="ITransport.SendWaiting"/>
+    public bool SendWaiting(ReadOnlyMemory<byte> piece, ITransportEvents events, out int bytes, out TransferStatus status)
+    {
+        (bytes, status) = (0, TransferStatus.WouldBlock);
+        if (_flush is null) status = Send([piece], out bytes);
+        if (status != TransferStatus.WouldBlock) return true;
+        ReportLater(_flush!, events);
+        return false;
+    }
+
+    private void ReportLater(Task flush, ITransportEvents events) => flush.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() =>
+    {
+        TransferStatus status = EndFlush(out int bytes);
+        events.OnSent(bytes, status);
+    });
+
+    private TransferStatus Write(ReadOnlySpan<ReadOnlyMemory<byte>> pieces)
+    {
+        long offered = 0;
+        foreach (ReadOnlyMemory<byte> piece in pieces) offered += piece.Length;
+        int left = _flushedBytes = (int)Math.Min(offered, FlushedBytesMax);
+        pipe.Reserve(left + OverheadBytes);
+        try
+        {
+            for (int index = 0; left > 0; index++)
+            {
+                ReadOnlySpan<byte> part = pieces[index][..Math.Min(left, pieces[index].Length)].Span;
+                if (!write(part)) return TransferStatus.Closed;
+                left -= part.Length;
+            }
+        }
+        catch (IOException)
+        {
+            // Memory that is backed by a file fails on access.
+            return TransferStatus.Unreadable;
+        }
+
+        return TransferStatus.Done;
+    }
+
+    private TransferStatus EndFlush(out int bytes)
+    {
+        bool isSent = _flush is { IsCompletedSuccessfully: true, Result: true };
+        (_flush, bytes) = (null, isSent ? _flushedBytes : 0);
+        return isSent ? TransferStatus.Done : TransferStatus.Closed;
+    }
+}

@@ -1,0 +1,78 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+
+namespace KafkaCompatBroker.Network;
+
+/// <summary>A socket that is served by .NET's threads, on any system.</summary>
+internal sealed class PortableSocket(Socket socket) : IPipeSocket
+{
+    public void Start()
+    {
+        try
+        {
+            socket.Blocking = false;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The connection was closed while it opened; the first receive finds that.
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public async ValueTask WaitReadableAsync()
+    {
+        try
+        {
+            await socket.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (IsEnd(cause))
+        {
+            // The receive that follows finds the end.
+        }
+    }
+
+    public TransferStatus Receive(Span<byte> destination, out int bytes)
+    {
+        try
+        {
+            bytes = socket.Receive(destination, SocketFlags.None, out SocketError error);
+            if (error == SocketError.Success) return bytes > 0 ? TransferStatus.Done : TransferStatus.Closed;
+            return error == SocketError.WouldBlock ? TransferStatus.WouldBlock : TransferStatus.Closed;
+        }
+        catch (ObjectDisposedException)
+        {
+            bytes = 0;
+            return TransferStatus.Closed;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<int> SendAsync(ReadOnlyMemory<byte> bytes)
+    {
+        try
+        {
+            return await socket.SendAsync(bytes).ConfigureAwait(false);
+        }
+        catch (Exception cause) when (IsEnd(cause))
+        {
+            return 0;
+        }
+    }
+
+    public void Dispose()
+    {
+        try
+        {
+            // Without this, .NET resets a socket that has a call waiting, and the peer loses the end of its last response.
+            socket.Shutdown(SocketShutdown.Send);
+        }
+        catch (Exception cause) when (IsEnd(cause))
+        {
+            // The connection has ended already.
+        }
+
+        socket.Dispose();
+    }
+
+    private static bool IsEnd(Exception cause) => cause is SocketException or ObjectDisposedException or OperationCanceledException;
+}

@@ -1,0 +1,148 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace KafkaCompatBroker.Network.Tests;
+
+/// <summary>What holds for a connection with and without TLS.</summary>
+[Collection(MemoryCollection.Name)]
+public class TransportTests
+{
+    private static readonly X509Certificate2 Certificate = CreateCertificate();
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Pipelined_frames_of_all_sizes_come_back_whole_through_small_socket_buffers(bool hasTls)
+    {
+        await using TestServer server = Start(TestServer.Echo, hasTls);
+        await using Stream client = await ConnectAsync(server, hasTls);
+        Random random = new(1);
+        int[] sizes = [1, 3_000_000, 5, 16_380, 16_384, 131_068, 114_684, 114_685, .. Enumerable.Range(0, 300).Select(n => 1 + (n * n))];
+        byte[] sent = [.. sizes.SelectMany(size => RawClient.Frame(RandomBytes(random, size)))], received = new byte[sent.Length];
+        await Task.WhenAll(client.WriteAsync(sent).AsTask(), client.ReadExactlyAsync(received).AsTask());
+        Assert.True(sent.AsSpan().SequenceEqual(received));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_response_before_a_close_reaches_a_slow_reader_in_full(bool hasTls)
+    {
+        byte[] response = RandomBytes(new(2), 2_000_000);
+        await using TestServer server = Start(Respond, hasTls);
+        await using Stream client = await ConnectAsync(server, hasTls);
+        await client.WriteAsync(RawClient.Frame([1]));
+        await UntilAsync(() => server.Handler.Opened.Any(static connection => connection.UnsentBytes > 0));
+        using MemoryStream received = new();
+        await client.CopyToAsync(received);
+        Assert.True(RawClient.Frame(response).AsSpan().SequenceEqual(received.ToArray()));
+
+        bool Respond(Connection connection, ReadOnlyMemory<byte> frame)
+        {
+            connection.OpenSlot().CompleteAndClose(new(response), CloseReason.ClosedByHandler);
+            return true;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_close_releases_a_response_that_the_peer_does_not_read(bool hasTls)
+    {
+        await using TestServer server = Start(Respond, hasTls);
+        await using Stream client = await ConnectAsync(server, hasTls);
+        await client.WriteAsync(RawClient.Frame([1]));
+        await UntilAsync(() => server.Handler.Opened.Any(static connection => connection.UnsentBytes > 0));
+        Connection stalled = server.Handler.Opened.Single();
+        stalled.Close(CloseReason.WriteStalled);
+        await UntilAsync(() => stalled.ResponseMemoryBytes == 0);
+
+        static bool Respond(Connection connection, ReadOnlyMemory<byte> frame)
+        {
+            connection.OpenSlot().Complete(new(new byte[2_000_000]));
+            return true;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Connections_that_have_moved_much_hold_no_segment_when_idle(bool hasTls)
+    {
+        const int Count = 20;
+        await using TestServer server = Start(TestServer.Echo, hasTls);
+        // Exactly two segments, so that without TLS the last receive finds nothing.
+        byte[] frame = RawClient.Frame(new byte[(256 * 1024) - 4]), response = new byte[frame.Length];
+        List<Stream> clients = [];
+        List<long> usedBytes = [];
+        for (int round = 0; round < 6; round++)
+        {
+            for (int index = 0; index < Count; index++)
+            {
+                clients.Add(await ConnectAsync(server, hasTls));
+                await clients[^1].WriteAsync(frame);
+                await clients[^1].ReadExactlyAsync(response);
+            }
+
+            usedBytes.Add(GC.GetTotalMemory(forceFullCollection: true));
+        }
+
+        clients.ForEach(static client => client.Dispose());
+        // The smallest growth, because every new thread adds a megabyte to the pool. The client's side is included.
+        long bytesPerConnection = usedBytes.Zip(usedBytes.Skip(1), static (before, after) => (after - before) / Count).Min();
+        Assert.InRange(bytesPerConnection, long.MinValue, 16 * 1024);
+    }
+
+    [Fact]
+    public async Task A_handshake_that_stalls_is_closed_at_its_deadline_with_that_reason()
+    {
+        TaskCompletionSource<string> failure = new();
+        TlsTransportFactory tls = new(static () => new() { ServerCertificate = Certificate }, TimeProvider.System, new RecordingLog())
+        {
+            HandshakeTimeMax = TimeSpan.FromMilliseconds(100),
+            OnFailure = (_, reason) => failure.SetResult(reason),
+        };
+        ListenerOptions listener = new() { Name = "TEST", Host = "127.0.0.1", Port = 0, Transports = tls };
+        await using TestServer server = new(TestServer.Echo, listener: listener);
+        using RawClient client = server.Connect();
+        client.Send([22, 3, 1, 1, 0]);
+        Assert.True(client.IsClosedByServer());
+        Assert.Equal("the handshake took too long", await failure.Task);
+    }
+
+    private static byte[] RandomBytes(Random random, int count)
+    {
+        byte[] bytes = new byte[count];
+        random.NextBytes(bytes);
+        return bytes;
+    }
+
+    private static TestServer Start(Func<Connection, ReadOnlyMemory<byte>, bool> onFrame, bool hasTls)
+    {
+        TlsTransportFactory tls = new(static () => new() { ServerCertificate = Certificate }, TimeProvider.System, new RecordingLog())
+        {
+            HandshakeTimeMax = Timeout.InfiniteTimeSpan,
+        };
+        ListenerOptions listener = new() { Name = "TEST", Host = "127.0.0.1", Port = 0, Transports = hasTls ? tls : null };
+        return new(onFrame, new() { SendBufferBytes = 64 * 1024 }, listener: listener);
+    }
+
+    private static async Task<Stream> ConnectAsync(TestServer server, bool hasTls)
+    {
+        NetworkStream plaintext = new(server.Connect(receiveBufferBytes: 64 * 1024).Socket, ownsSocket: true);
+        if (!hasTls) return plaintext;
+        SslStream stream = new(plaintext, false, static (_, shown, _, _) => shown?.Subject == "CN=test");
+        await stream.AuthenticateAsClientAsync("test");
+        return stream;
+    }
+
+    private static X509Certificate2 CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 made = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        return X509CertificateLoader.LoadPkcs12(made.Export(X509ContentType.Pkcs12), null);
+    }
+}
