@@ -11,7 +11,11 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// </summary>
 public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 {
+    private volatile bool _isDue;
+
     internal List<WaitingProducePart> Parts { get; } = [];
+
+    internal bool IsDue => _isDue;
 
     /// <summary>Adds a partition to wait for. Its response gets an error if the commit fails or times out.</summary>
     public void Add(Partition partition, int leaderEpoch, long requiredOffset, ProduceResponse.PartitionProduceResponse response)
@@ -39,6 +43,7 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
 
     protected internal override void OnDue()
     {
+        _isDue = true;
         foreach (WaitingProducePart part in Parts)
         {
             if (part.Partition.Unpark(part)) part.Expired();
@@ -56,6 +61,7 @@ internal sealed class WaitingProducePart(
 
     public override void Committed()
     {
+        if (Result == ErrorCode.NotLeaderOrFollower && TryParkInNextEpoch()) return;
         response.ErrorCode = Result;
         owner.CompletePending();
     }
@@ -64,5 +70,24 @@ internal sealed class WaitingProducePart(
     {
         response.ErrorCode = ErrorCode.RequestTimedOut;
         owner.CompletePending();
+    }
+
+    /// <summary>
+    /// A reassignment that removes a follower raises the leader epoch and keeps the leader. No other broker has led in between, so the
+    /// records are still in the log and the produce can go on waiting.
+    /// </summary>
+    private bool TryParkInNextEpoch()
+    {
+        if (!partition.IsServingLeader) return false;
+        LeaderEpoch++;
+        if (!partition.TryPark(this))
+        {
+            LeaderEpoch--;
+            return false;
+        }
+
+        // The deadline may have passed while this part was not parked.
+        if (owner.IsDue && partition.Unpark(this)) Expired();
+        return true;
     }
 }

@@ -94,6 +94,26 @@ public sealed class PartitionTests : IDisposable
         Assert.Equal(ErrorCode.NotLeaderOrFollower, response.ErrorCode);
     }
 
+    [Theory]
+    [InlineData(1, ErrorCode.None)]
+    [InlineData(2, ErrorCode.NotLeaderOrFollower)]
+    public async Task Produce_outlasts_a_new_epoch_unless_another_broker_may_have_led(int leaderEpoch, ErrorCode expected)
+    {
+        Partition partition = Open([Local, Follower, 3], [Local, Follower, 3]);
+        Append(partition, Batches.Of("a"), -1, out PartitionView after);
+        ProduceResponse.PartitionProduceResponse response = new();
+        WaitingProduce pending = new(_timers);
+        pending.Add(partition, after.LeaderEpoch, 1, response);
+        Task waiting = pending.WaitAsync(60_000).AsTask();
+
+        partition.Assign(new(Local, leaderEpoch, leaderEpoch, [Local, Follower], [Local, Follower]), 1, 0);
+        Assert.Equal(expected != ErrorCode.None, waiting.IsCompleted);
+        partition.FollowerFetched(new(Follower, 1, 0, 1), out _);
+        await waiting;
+
+        Assert.Equal(expected, response.ErrorCode);
+    }
+
     [Fact]
     public async Task Produce_to_several_partitions_waits_for_all_of_them()
     {
