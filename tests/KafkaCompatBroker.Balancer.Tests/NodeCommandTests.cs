@@ -1,7 +1,8 @@
-using System.Text;
 using Confluent.Kafka;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
-using KafkaCompatBroker.Tools;
+using static KafkaCompatBroker.Balancer.Tests.Commands;
+using ErrorCode = KafkaCompatBroker.Protocol.Messages.ErrorCode;
 
 namespace KafkaCompatBroker.Balancer.Tests;
 
@@ -63,24 +64,28 @@ public sealed class NodeCommandTests
             && partitions.Count(static partition => partition.Leader == 5) == 3);
     }
 
+    [Fact]
+    public async Task A_request_that_waits_on_a_drained_broker_is_sent_to_the_new_leader()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2, Properties);
+        TestBroker first = cluster.Brokers[0];
+        await RunAsync(first, "topics --create --topic orders --replica-assignment 1");
+        await RunAsync(first, "producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
+        using TestClient client = await first.ConnectAsync();
+        FetchRequest.FetchTopic topic = new() { Topic = "orders", Partitions = [new() { FetchOffset = 1, PartitionMaxBytes = 1_000 }] };
+        Task<FetchResponse> waiting =
+            client.CallAsync<FetchRequest, FetchResponse>(new() { MinBytes = 1, MaxWaitMs = 60_000, Topics = [topic] }, 12);
+
+        await RunAsync(first, "nodes drain 1");
+
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (await waiting).Responses[0].Partitions[0].ErrorCode);
+    }
+
     private static async Task<int[]> UntilAsync(TestBroker broker, Func<List<PartitionMetadata>, bool> holds)
     {
         using IAdminClient admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = $"127.0.0.1:{broker.Port}" }).Build();
         List<PartitionMetadata> partitions = await Eventually.UntilAsync(
             () => Task.FromResult(admin.GetMetadata("orders", Timeout).Topics[0].Partitions), holds);
         return [.. partitions.Select(static partition => partition.Leader)];
-    }
-
-    private static async Task<string> RunAsync(TestBroker broker, string line, int exitCode = 0)
-    {
-        using CancellationTokenSource stop = new(Timeout);
-        using MemoryStream output = new();
-        string[] words = [.. line.Split(' '), "--bootstrap-server", $"127.0.0.1:{broker.Port}"];
-        int? result = await Task.Run(() => Toolbox.Run(
-            words[0], words[1..], () =>
-                new ToolContext(Stream.Null, output, output, new Dictionary<string, string>()) { Stop = stop.Token }));
-        string text = Encoding.UTF8.GetString(output.ToArray());
-        Assert.True(result == exitCode, $"{line} exited with {result}:\n{text}");
-        return text;
     }
 }

@@ -286,7 +286,7 @@ public sealed class PartitionHost(
 
             if (!partition.Replicas.Contains(_brokerId))
             {
-                if (replica is not null) Drop(replica);
+                if (replica is not null) Drop(replica, ErrorCode.NotLeaderOrFollower);
                 continue;
             }
 
@@ -352,7 +352,7 @@ public sealed class PartitionHost(
         _byName.TryRemove(new KeyValuePair<string, HostedTopic>(topic.Name, hosted));
         foreach (Partition? partition in hosted.Partitions)
         {
-            if (partition is not null) Drop(partition);
+            if (partition is not null) Drop(partition, ErrorCode.UnknownTopicOrPartition);
         }
     }
 
@@ -368,10 +368,10 @@ public sealed class PartitionHost(
         }
     }
 
-    private void Drop(Partition partition)
+    private void Drop(Partition partition, ErrorCode error)
     {
         Fetchers?.Unfollow(partition);
-        partition.Abandon(ErrorCode.UnknownTopicOrPartition);
+        partition.Abandon(error);
         _replicaLogs.TryDelete(partition.Name);
     }
 

@@ -1,0 +1,27 @@
+using System.Text;
+using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.Tools;
+
+namespace KafkaCompatBroker.Balancer.Tests;
+
+/// <summary>Runs the command-line tools in this process.</summary>
+internal static class Commands
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    public static Task<string> RunAsync(TestBroker broker, string line, int exitCode = 0) => RunAsync(broker.Port, line, exitCode);
+
+    /// <returns>The standard output and the standard error.</returns>
+    public static async Task<string> RunAsync(int port, string line, int exitCode = 0)
+    {
+        using CancellationTokenSource stop = new(Timeout);
+        using MemoryStream output = new();
+        string[] words = line.Split(' ');
+        int? result = await Task.Run(() => Toolbox.Run(
+            words[0], ["--bootstrap-server", $"127.0.0.1:{port}", .. words[1..]],
+            () => new ToolContext(Stream.Null, output, output, new Dictionary<string, string>()) { Stop = stop.Token }));
+        string text = Encoding.UTF8.GetString(output.ToArray());
+        Assert.True(result == exitCode, $"{line} exited with {result}:\n{text}");
+        return text;
+    }
+}
