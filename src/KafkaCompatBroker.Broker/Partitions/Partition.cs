@@ -85,6 +85,15 @@ public sealed class Partition
         }
     }
 
+    /// <summary>Whether this broker is in the ISR.</summary>
+    internal bool IsInSync
+    {
+        get
+        {
+            lock (_lock) return _replica.IsInSync;
+        }
+    }
+
     /// <summary>Completes when the latest assignment is applied: at once, unless a write of the previous epoch is blocked.</summary>
     internal Task Assigned
     {
@@ -284,6 +293,12 @@ public sealed class Partition
 
         ready.Complete();
         if (proposal is not null) _context.Propose(this, proposal);
+    }
+
+    /// <summary>Whether the high watermark waits for a follower that is about to join the ISR.</summary>
+    internal bool IsJoining(int replicaId)
+    {
+        lock (_lock) return _replica.IsJoining(replicaId);
     }
 
     /// <summary>Whether a proposal is still pending.</summary>

@@ -27,6 +27,8 @@ internal sealed class InSyncReplicas(int localId)
 
     public bool Contains(int replica) => _followers.ContainsKey(replica);
 
+    public bool IsJoining(int replica) => _followers.TryGetValue(replica, out ReplicaProgress? follower) && follower.IsJoining;
+
     /// <summary>Applies a newer assignment. A pending proposal survives only if the controller has made no change since.</summary>
     public void Assign(in PartitionAssignment assignment, bool isNewEpoch, long nowMs)
     {

@@ -23,6 +23,9 @@ public sealed class LocalReplica(int localId)
     /// <summary>Whether this broker leads the partition.</summary>
     public bool IsLeader { get; private set; }
 
+    /// <summary>Whether this broker is in the ISR.</summary>
+    public bool IsInSync => _assignment.Isr.Contains(localId);
+
     /// <summary>The assignment that was given last.</summary>
     public PartitionAssignment Assignment => _assignment;
 
@@ -57,6 +60,10 @@ public sealed class LocalReplica(int localId)
     public bool AwaitsSync => _syncedEndOffset != long.MaxValue;
 
     private bool HasEnoughInSync => _assignment.Isr.Count >= InSyncRequired;
+
+    /// <inheritdoc cref="ReplicaProgress.IsJoining"/>
+    /// <param name="replicaId">Broker id of the follower.</param>
+    public bool IsJoining(int replicaId) => _inSync.IsJoining(replicaId);
 
     /// <summary>Running total of the bytes readable under a limit; see <see cref="FetchWait.SeenBytes"/>.</summary>
     /// <param name="limit">The reader's limit.</param>

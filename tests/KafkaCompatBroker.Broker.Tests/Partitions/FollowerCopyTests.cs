@@ -68,6 +68,7 @@ public sealed class FollowerCopyTests : IDisposable
     public void Throttled_copy_is_held_back_while_it_lags()
     {
         FollowerCopy copy = Follow(epoch: 0);
+        _partition.Assign(new(Leader, 0, ++_partitionEpoch, [Local, Leader], [Leader]), 1, 0);
         _throttle.BytesPerSecondMax = 0;
         Append(copy, Batch(0, 0, "a"), highWatermark: 2);
         Assert.False(copy.IsThrottled);
@@ -78,6 +79,16 @@ public sealed class FollowerCopyTests : IDisposable
         Assert.True(copy.IsThrottled);
         Append(copy, Batch(2, 0, "c"), highWatermark: 3);
         Assert.False(copy.IsThrottled);
+    }
+
+    [Fact]
+    public void A_copy_in_the_ISR_is_not_throttled_in_a_new_epoch()
+    {
+        _partition.Throttled = ThrottledRoles.Follower;
+        _throttle.BytesPerSecondMax = 0;
+        _throttle.Count(1);
+
+        Assert.False(Follow(epoch: 1).IsThrottled);
     }
 
     [Fact]

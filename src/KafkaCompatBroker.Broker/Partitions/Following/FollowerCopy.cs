@@ -28,11 +28,11 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
     /// <summary>
     /// A fetch reports the replica's position to the leader, which may add it to the ISR. A replica that has all committed records is not
-    /// throttled, because it would drop out of the ISR.
+    /// throttled, because it would drop out of the ISR. Nor is one in the ISR before its first fetch of an epoch: producers wait for it.
     /// </summary>
     public override bool IsThrottled =>
         _isRestoring || !Partition.IsReadyToFetch
-        || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded);
+        || (!_hasCaughtUp && Partition.Throttled.HasFlag(ThrottledRoles.Follower) && throttle.IsExceeded && !Partition.IsInSync);
 
     /// <summary>Rejects all further changes, so that another object may follow for the same replica in the same epoch.</summary>
     public void Retire() => _isRetired = true;
