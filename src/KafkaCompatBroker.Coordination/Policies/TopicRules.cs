@@ -44,11 +44,8 @@ public sealed class TopicRules
         {
             try
             {
-                TopicRule rule = settings.Aggregate(
-                    new TopicRule(settings.Key), static (partial, setting) => partial.With(setting.Key, setting.Value.Trim()));
-                rules.Add(rule);
-                warnings.AddRange(rule.ExemptPrincipals.Where(static exempt => !exempt.StartsWith("User:", StringComparison.Ordinal))
-                    .Select(exempt => $"Rule '{rule.Name}' exempts {exempt}, but every client has a principal of the type User."));
+                rules.Add(settings.Aggregate(
+                    new TopicRule(settings.Key), static (partial, setting) => partial.With(setting.Key, setting.Value.Trim())));
             }
             catch (FormatException problem)
             {

@@ -114,6 +114,7 @@ public sealed class TopicRulesTests
     [InlineData("policy.a.require", "cleanup.policy=remove")]
     [InlineData("policy.a.refuse", "create")]
     [InlineData("policy.a.except", "admin")]
+    [InlineData("policy.a.except", "User:admin; Group:platform")]
     public void An_invalid_rule_is_refused_when_it_is_set(string name, string value)
     {
         Assert.Contains(name, Assert.Single(BrokerConfigRules.CheckStatic(new Dictionary<string, string> { [name] = value })));

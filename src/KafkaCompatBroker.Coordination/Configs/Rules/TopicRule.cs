@@ -47,8 +47,13 @@ internal sealed record TopicRule(string Name)
     private static string ParseOperation(string text) =>
         text is Delete or DeleteRecords ? text : throw new FormatException($"expected {Delete} or {DeleteRecords}, not '{text}'");
 
-    private static string ParsePrincipal(string text) => text.Split(':', 2) is [{ Length: > 0 }, { Length: > 0 }]
-        ? text : throw new FormatException($"expected principals such as User:admin, separated by semicolons, not '{text}'");
+    private static string ParsePrincipal(string text) => text.Split(':', 2) switch
+    {
+        ["User", { Length: > 0 }] => text,
+        [{ Length: > 0 }, { Length: > 0 }] =>
+            throw new FormatException($"'{text}' would exempt nobody, because every client has a principal of the type User"),
+        _ => throw new FormatException($"expected principals such as User:admin, separated by semicolons, not '{text}'"),
+    };
 
     private sealed class Validator : ConfigValidator
     {
