@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
@@ -35,6 +36,7 @@ public sealed class ControllerBalancer : IBalancer
     private readonly ClusterView _cluster;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly Action<AuditedAction> _audit;
     private readonly BalanceLoop _loop;
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly ConcurrentDictionary<int, (ReportDisksRequest Report, long AtMs)> _reports = new();
@@ -42,9 +44,10 @@ public sealed class ControllerBalancer : IBalancer
     private (DiskReports Disks, ReportDisksRequest[] Source)? _disks;
     private volatile BalanceProgress? _progress;
 
-    public ControllerBalancer(ControllerShell controller, MetadataLog log, ClusterView cluster, TimeProvider time, ILogger logger)
+    public ControllerBalancer(
+        ControllerShell controller, MetadataLog log, ClusterView cluster, TimeProvider time, ILogger logger, Action<AuditedAction> audit)
     {
-        (_controller, _log, _cluster, _time, _logger) = (controller, log, cluster, time, logger);
+        (_controller, _log, _cluster, _time, _logger, _audit) = (controller, log, cluster, time, logger, audit);
         _loop = new BalanceLoop(cluster, RunRoundAsync, time, logger);
     }
 
@@ -118,6 +121,8 @@ public sealed class ControllerBalancer : IBalancer
             RemoveRaftVoterResponse response = await new RemoveRaftVoterHandler(_log, _cluster).RemoveAsync(request, token).AsTask()
                 .WaitAsync(UnusedMax, token).ConfigureAwait(false);
             BalancerLog.VoterRemoved(_logger, voter.Id, response.ErrorCode == ErrorCode.None ? "done" : $"{response.ErrorCode}");
+            if (response.ErrorCode != ErrorCode.None) continue;
+            _audit(new("remove-voter", $"controller:{voter.Id}", ("directoryId", request.VoterDirectoryId.ToString())));
         }
 
         // A round reads every partition, so a large cluster has fewer of them.

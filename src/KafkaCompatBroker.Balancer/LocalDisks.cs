@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
@@ -9,7 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Balancer;
 
 /// <summary>The log directories of this broker, as the balancer uses them.</summary>
-public sealed class LocalDisks(PartitionHost host, LogStore logs, ClusterView cluster, TimeProvider time, ILogger logger)
+public sealed class LocalDisks(
+    PartitionHost host, LogStore logs, ClusterView cluster, TimeProvider time, ILogger logger, Action<AuditedAction> audit)
 {
     // The files that a replica leaves behind are deleted a minute later; until then its directory still looks full.
     private static readonly TimeSpan DeletionPause = TimeSpan.FromMinutes(2);
@@ -31,5 +33,6 @@ public sealed class LocalDisks(PartitionHost host, LogStore logs, ClusterView cl
         BalancerLog.RelievingDirectory(logger, name, path);
         _movingAtTicks = time.GetTimestamp();
         host.Moves.Start(partition, logs.Directories.First(directory => directory.Path == path));
+        audit(new("move-replica", $"topic:{name.Topic}", ("partition", name.Partition), ("new", path)));
     }
 }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Handlers.Balancing;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
@@ -29,17 +30,13 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
 
     public void AddController(ControllerShell shell, MetadataLog log)
     {
-        ControllerBalancer balancer = _balancer = new(shell, log, cluster, node.Time, _logger);
+        ControllerBalancer balancer = _balancer = new(shell, log, cluster, node.Time, _logger, Audit);
         controllers
             .AddActive(new DescribeBalanceHandler(balancer), DescribeBalanceHandler.Refuse)
             .AddActive(new AlterBalanceHandler(balancer), AlterBalanceHandler.Refuse)
             .Add(new ReportDisksHandler(balancer));
-        node.Services.Add(
-            StartPhase.QuorumJoined, new NodeService("balancer", balancer.Start, balancer.StopAsync)
-            {
-                Metrics =
-                [new Gauges(balancer, cluster)]
-            });
+        NodeService service = new("balancer", balancer.Start, balancer.StopAsync) { Metrics = [new Gauges(balancer, cluster)] };
+        node.Services.Add(StartPhase.QuorumJoined, service);
     }
 
     /// <summary>Call it after <see cref="AddController"/> on a node that has both roles.</summary>
@@ -56,9 +53,11 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
             .Forward<AlterBalanceRequest, AlterBalanceResponse>(
                 channel, here, timeout, _ => IsForeign ? new() { ErrorCode = Unsupported, ErrorMessage = ForeignController } : null);
         DiskReporter reporter =
-            new(cluster, channel, _balancer, new LocalDisks(host, logs, cluster, node.Time, _logger), node.Time, _logger);
+            new(cluster, channel, _balancer, new LocalDisks(host, logs, cluster, node.Time, _logger, Audit), node.Time, _logger);
         node.Services.Add(StartPhase.Serving, new NodeService("disk reports", reporter.Start, reporter.StopAsync));
     }
+
+    private void Audit(AuditedAction change) => node.Audit?.OnOwnChange(change);
 
     private sealed class Gauges(ControllerBalancer balancer, ClusterView cluster) : IMetricsSource
     {

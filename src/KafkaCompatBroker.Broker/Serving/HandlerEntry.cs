@@ -81,7 +81,13 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     private ValueTask<TResponse> HandleAsync(RequestContext context, TRequest request)
     {
         ValueTask<TResponse> response = handler.HandleAsync(context, request, context.Session.Closed);
-        return context.Audit?.Observes(Key) == true ? AuditAsync(context, request, response) : response;
+        if (context.Audit?.Observes(Key) != true) return response;
+        if (!response.IsCompletedSuccessfully) return AuditAsync(context, request, response);
+
+        // Most produce requests end here, and would spend more on a state machine than on the audit.
+        TResponse result = response.Result;
+        context.Audit.OnHandled(context, request, result);
+        return new(result);
     }
 
     private static async ValueTask<TResponse> AuditAsync(RequestContext context, TRequest request, ValueTask<TResponse> pending)

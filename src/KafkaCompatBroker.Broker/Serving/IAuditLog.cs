@@ -19,6 +19,9 @@ public interface IAuditLog
     /// <summary>The records of a controller command are committed. The client is null when a node acted by itself.</summary>
     void OnCommitted(RequestContext? client, MetadataImage before, IReadOnlyList<IMessage> records);
 
+    /// <summary>This node has made a change by itself that is no metadata record.</summary>
+    void OnOwnChange(AuditedAction change);
+
     /// <summary>An ACL or a topic rule has refused a request, or a part of it.</summary>
     void OnRefused(RequestContext context, AuditedAction action, bool isByRule);
 

@@ -27,7 +27,7 @@ internal sealed partial class AuditLog : IAuditLog
     private readonly RepeatedLines _repeated;
     private readonly Func<MetadataImage> _image;
     private readonly ITimer _timer;
-    private readonly ConcurrentDictionary<(string Principal, string Topic, bool IsWrite), bool> _accesses = new();
+    private readonly ConcurrentDictionary<Access, bool> _accesses = new();
     private int _accessCount;
     private int _minutes;
 
@@ -94,6 +94,11 @@ internal sealed partial class AuditLog : IAuditLog
         if (Has(AuditEvents.Changes)) AddChanges(client, MetadataAudit.Describe(before, records, client?.ApiKey));
     }
 
+    public void OnOwnChange(AuditedAction change)
+    {
+        if (Has(AuditEvents.Changes)) AddChanges(client: null, [change]);
+    }
+
     public void OnRefused(RequestContext context, AuditedAction action, bool isByRule)
     {
         if (!Has(AuditEvents.Refusals)) return;
@@ -141,7 +146,7 @@ internal sealed partial class AuditLog : IAuditLog
     private void OnAccess(RequestContext context, bool isWrite, string? name, Uuid id)
     {
         if ((string.IsNullOrEmpty(name) ? _image().Topic(id)?.Name : name) is not { } topic) return;
-        var key = (context.Principal.Text, topic, isWrite);
+        Access key = new(context.Principal.Text, topic, isWrite);
         if (_accesses.ContainsKey(key) || _image().Topic(topic) is null) return;
         if (Volatile.Read(ref _accessCount) >= AccessesMax)
         {
@@ -168,4 +173,7 @@ internal sealed partial class AuditLog : IAuditLog
 
     [LoggerMessage(7302, LogLevel.Error, "Audit lines are lost until the file can be written again. {Problem}")]
     private static partial void CannotWrite(ILogger logger, string problem);
+
+    // Looked up for each produce and fetch. Native code compares a tuple of strings more slowly.
+    private readonly record struct Access(string Principal, string Topic, bool IsWrite);
 }

@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Node.Audit;
 
 /// <summary>
 /// Writes audit lines on a thread of its own, so that no request waits for a disk. Lines that do not fit into the queue or cannot be
-/// written are dropped, and a later line says how many. Thread-safe.
+/// written are dropped, and a later line says for how many events they stood. Thread-safe.
 /// </summary>
 internal sealed class AuditWriter
 {
@@ -17,7 +17,7 @@ internal sealed class AuditWriter
     private readonly TimeProvider _time;
     private readonly Func<byte[], bool> _write;
     private readonly object _gate = new();
-    private readonly Queue<byte[]> _queue = [];
+    private readonly Queue<(byte[] Line, long Events)> _queue = [];
     private readonly Task _writing;
     private int _queuedBytes;
     private long _dropped;
@@ -40,20 +40,20 @@ internal sealed class AuditWriter
         {
             if (_queuedBytes + bytes.Length > QueuedBytesMax)
             {
-                _dropped++;
+                _dropped += count;
                 return;
             }
 
-            _queue.Enqueue(bytes);
+            _queue.Enqueue((bytes, count));
             _queuedBytes += bytes.Length;
             Wake();
         }
     }
 
-    /// <summary>Counts a line that was never made.</summary>
-    public void CountDropped()
+    /// <summary>Counts events that have no line.</summary>
+    public void CountDropped(long events = 1)
     {
-        lock (_gate) _dropped++;
+        lock (_gate) _dropped += events;
     }
 
     /// <summary>Reports dropped lines even if no further line comes.</summary>
@@ -102,14 +102,14 @@ internal sealed class AuditWriter
 
     private bool WriteNext()
     {
-        byte[]? line;
+        (byte[] Line, long Events) next;
         lock (_gate)
         {
-            if (!_queue.TryDequeue(out line)) return false;
-            _queuedBytes -= line.Length;
+            if (!_queue.TryDequeue(out next)) return false;
+            _queuedBytes -= next.Line.Length;
         }
 
-        if (!_write(line)) CountDropped();
+        if (!_write(next.Line)) CountDropped(next.Events);
         return true;
     }
 }

@@ -155,7 +155,7 @@ internal static class RequestAudit
         select new AuditedAction("alter-config", $"broker-logger:{pair.First.ResourceName}", ("name", config.Name), ("new", config.Value));
 
     public static bool HasViolations(ApiKey api) => api is ApiKey.CreateTopics or ApiKey.CreatePartitions or ApiKey.DeleteTopics
-        or ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs or ApiKey.AlterPartitionReassignments;
+        or ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs or ApiKey.AlterPartitionReassignments or ApiKey.AlterBalance;
 
     /// <summary>The parts of a response that were refused with POLICY_VIOLATION.</summary>
     public static IEnumerable<(string Resource, string? Reason)> Violations(IMessage? response)
@@ -173,6 +173,7 @@ internal static class RequestAudit
                 (ResourceOf(item.ResourceType, item.ResourceName), item.ErrorCode, item.ErrorMessage)),
             AlterPartitionReassignmentsResponse moved => moved.Responses.SelectMany(static topic =>
                 topic.Partitions.Select(item => ($"topic:{topic.Name}", item.ErrorCode, item.ErrorMessage))),
+            AlterBalanceResponse balanced => [("balancer:replication-factor", balanced.ErrorCode, balanced.ErrorMessage)],
             _ => [],
         };
         return results.Where(static result => result.Code == ErrorCode.PolicyViolation)

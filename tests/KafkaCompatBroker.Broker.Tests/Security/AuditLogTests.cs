@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Http.Json;
 using System.Text.Json;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
@@ -83,9 +84,58 @@ public sealed class AuditLogTests
     }
 
     [Fact]
+    public async Task Share_offsets_and_moves_between_directories_have_lines()
+    {
+        await using TestBroker broker = await StartAsync(
+            ("log.dirs", "{directory}/a,{directory}/b"), ("offsets.topic.num.partitions", "1"), ("offsets.topic.replication.factor", "1"),
+            ("share.coordinator.state.topic.num.partitions", "1"), ("share.coordinator.state.topic.replication.factor", "1"),
+            ("share.coordinator.state.topic.min.isr", "1"));
+        await broker.CreateTopicAsync("orders");
+        using TestClient root = await ConnectAsync(broker, "root", "secret");
+        await root.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
+            new() { Dirs = [new() { Path = Path.Combine(broker.Directory, "b"), Topics = [new() { Name = "orders", Partitions = [0] }] }] },
+            2);
+        await root.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "queue" }, 3);
+        await UntilAsync(
+            () => root.CallAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+                new() { GroupId = "queue", Topics = [new() { TopicName = "orders", Partitions = [new() { StartOffset = 0 }] }] }, 0),
+            static response => response is { ErrorCode: ErrorCode.None, Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] });
+        await root.CallAsync<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
+            new() { GroupId = "queue", Topics = [new() { TopicName = "orders" }] }, 0);
+
+        Assert.Equal(
+            ["move-replica topic:orders", "set-offset group:queue", "delete-offsets group:queue"],
+            (await StopAndReadAsync(broker)).Where(line => Text(line, "event") == "change" && Text(line, "principal") == "User:root")
+                .Select(line => $"{Text(line, "action")} {Text(line, "resource")}"));
+    }
+
+    [Fact]
+    public async Task Authentications_at_the_console_and_for_metrics_have_lines()
+    {
+        await using TestBroker broker = await StartAsync(("http.listener", "127.0.0.1:0"), ("metrics.login.required", "true"));
+        using HttpClient http = new() { BaseAddress = new($"http://{broker.Server.HttpEndpoint}") };
+        http.DefaultRequestHeaders.Add("X-Kafka-Console", "1");
+        foreach (string password in (string[])["wrong", "secret"])
+        {
+            using JsonContent login = JsonContent.Create(new { user = "ann", password });
+            await login.LoadIntoBufferAsync();
+            (await http.PostAsync("/console/api/login", login)).Dispose();
+        }
+
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String("root:secret"u8));
+        await http.GetStringAsync("/metrics");
+
+        Assert.Equal(
+            ["console  failure", "console User:ann success", "metrics User:root success"],
+            (await StopAndReadAsync(broker)).Where(line => Text(line, "event") == "login" && Text(line, "listener") == "HTTP")
+                .Select(line => $"{Text(line.GetProperty("details"), "mechanism")} {Text(line, "principal")} {Text(line, "outcome")}"));
+    }
+
+    [Fact]
     public async Task A_disk_that_stalls_and_then_fails_blocks_nobody_and_the_loss_is_reported()
     {
         const int Lines = 20_000;
+        const int Events = 3 * Lines;
         ConcurrentQueue<JsonElement> written = [];
         TaskCompletionSource stall = new();
         int failures = 3;
@@ -96,12 +146,13 @@ public sealed class AuditLogTests
             written.Enqueue(JsonDocument.Parse(line).RootElement);
             return true;
         });
-        for (int index = 0; index < Lines; index++) writer.Add(Line);
+        for (int index = 0; index < Lines; index++) writer.Add(Line, count: 3);
         stall.SetResult();
 
-        await UntilAsync(() => written.Sum(line => line.GetProperty("count").GetInt32()) == Lines);
+        await UntilAsync(() => written.Sum(line => line.GetProperty("count").GetInt32()) == Events);
         await writer.StopAsync();
-        Assert.InRange(written.Where(line => Text(line, "event") == "loss").Sum(line => line.GetProperty("count").GetInt32()), 1000, Lines);
+        int lost = written.Where(line => Text(line, "event") == "loss").Sum(line => line.GetProperty("count").GetInt32());
+        Assert.InRange(lost, 1000, Events);
     }
 
     private static Task<TestBroker> StartAsync(params (string Name, string Value)[] properties) =>

@@ -55,6 +55,25 @@ public sealed class TlsTests
     }
 
     [Fact]
+    public async Task Accepted_and_rejected_certificates_have_audit_lines()
+    {
+        using TestCertificates certificates = new();
+        using TestCertificates others = new();
+        await using TestBroker broker = await StartAsync(certificates, certificates.IssueStore("CN=broker"), "{directory}/audit.log");
+        await DescribeAsync(broker, certificates.Issue("CN=Ann,O=Example"));
+        await Assert.ThrowsAnyAsync<IOException>(() => DescribeAsync(broker, others.Issue("CN=Ann,O=Example")));
+
+        await UntilPassesAsync(async () =>
+        {
+            using StreamReader log =
+                new(File.Open(Path.Combine(broker.Directory, "audit.log"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+            string lines = await log.ReadToEndAsync();
+            Assert.Matches("\"login\",\"principal\":\"User:ann\".*\"success\".*\"mechanism\":\"TLS\"", lines);
+            Assert.Matches("\"login\",\"principal\":null.*\"failure\".*\"mechanism\":\"TLS\"", lines);
+        });
+    }
+
+    [Fact]
     public async Task A_new_keystore_applies_to_the_next_connection()
     {
         using TestCertificates certificates = new();
@@ -135,7 +154,7 @@ public sealed class TlsTests
         }
     }
 
-    private static Task<TestBroker> StartAsync(TestCertificates certificates, string store) => TestBroker.StartAsync(
+    private static Task<TestBroker> StartAsync(TestCertificates certificates, string store, string auditFile = "") => TestBroker.StartAsync(
         new Dictionary<string, string>
         {
             ["listeners"] = "PLAINTEXT://127.0.0.1:0,TLS://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
@@ -149,6 +168,7 @@ public sealed class TlsTests
             ["ssl.principal.mapping.rules"] = "RULE:^CN=([^,]*),O=Example$/$1/L,DEFAULT",
             ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             ["super.users"] = "User:ANONYMOUS",
+            ["audit.log.file"] = auditFile,
         });
 
     private static async Task<ErrorCode> DescribeAsync(TestBroker broker, X509Certificate2? certificate)
