@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
@@ -37,6 +38,9 @@ internal sealed class ConsoleNode(
     public MetadataImage Image => cluster.Image;
 
     public bool HasActiveController => cluster.ActiveControllerId >= 0;
+
+    public int? ForeignController => cluster.ActiveControllerId is var id && Image.IsForeignController(id)
+        && (!cluster.TopicRules.IsEmpty || BalanceView.IsInUse(Image, cluster.Configs)) ? id : null;
 
     public bool IsRunning => node.Observation.State == NodeState.Running;
 

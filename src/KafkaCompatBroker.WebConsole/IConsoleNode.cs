@@ -23,6 +23,9 @@ internal interface IConsoleNode
     /// <summary>Whether the node knows an active controller.</summary>
     bool HasActiveController { get; }
 
+    /// <summary>The active controller if topic rules or the balancer are in use and it runs neither, as Apache Kafka; else null.</summary>
+    int? ForeignController { get; }
+
     /// <summary>False while the node starts or stops.</summary>
     bool IsRunning { get; }
 

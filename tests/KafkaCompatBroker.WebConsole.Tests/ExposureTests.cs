@@ -85,6 +85,8 @@ public sealed class ExposureTests
 
         public bool HasActiveController => false;
 
+        public int? ForeignController => null;
+
         public bool IsRunning => false;
 
         public IEnumerable<ConnectedClient> Clients => [];

@@ -13,7 +13,10 @@ play(async ports => {
     const { page, sees, press, look } = await openBrowser();
     const row = index => page.locator('tbody tr').nth(index);
     const submit = () => page.locator('dialog button.primary').click();
+    // The page recovers by itself from a first load that fails.
+    await page.route('**/api/nodes', route => route.abort(), { times: 1 });
     await page.goto(`${first.url}/console/#/nodes`);
+    await sees('This page cannot be shown');
     await press('Change replication factor');
     await page.getByLabel('Topic', { exact: true }).fill('orders');
     await page.getByLabel('Replicas').fill('3');

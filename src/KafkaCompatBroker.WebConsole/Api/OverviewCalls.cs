@@ -23,6 +23,7 @@ internal static class OverviewCalls
         return new()
         {
             ["hasController"] = asksQuorum ? voters is not null : hasController,
+            ["foreignController"] = call.Node.ForeignController,
             ["problems"] = overview.Problems.ToJson(static problem => new JsonObject
             {
                 ["kind"] = problem.Kind,

@@ -34,7 +34,9 @@ async function make(view, [first = '', ...parts]) {
     return page.default(view, ...parts.map(decodeURIComponent));
 }
 
-function failure(error) {
+function failure(view, error) {
+    // A broker that does not respond, or a cluster in an election, will soon serve the page.
+    if ((error.status ?? 0) >= 500 || error.cause) view.later(show);
     const title = { 403: t('Not allowed'), 404: t('Not found') }[error.status] ?? t('This page cannot be shown');
     return h('div.card', empty(h('h1', title), error.message, button(t('Try again'), () => location.reload())));
 }
@@ -45,7 +47,7 @@ async function show(event) {
     const view = current = new View(query);
     document.querySelectorAll('dialog').forEach(dialog => dialog.close());
     main.ariaBusy = 'true';
-    const content = await make(view, path.split('/')).catch(failure);
+    const content = await make(view, path.split('/')).catch(error => failure(view, error));
     if (view !== current) return;
     fill(main, content);
     if (!event) performance.mark('shown');

@@ -58,6 +58,10 @@ function health(cluster) {
     notices.unshift(...damageNotices(cluster.damage));
     const away = cluster.voters?.filter(isAway).map(voter => t('Controller {0}', voter.id)) ?? [];
     if (away.length) notices.push(notice('warn', h('strong', t('Controllers that are down:')), ' ', commas(away)));
+    if (cluster.foreignController !== null) {
+        const sentence = t('Topic rules and the balancer are off while controller {0} is active.', cluster.foreignController);
+        notices.push(notice('warn', h('strong', sentence), ' ', t('It runs Apache Kafka or an earlier release.')));
+    }
     if (!cluster.hasController) notices.unshift(notice('bad', h('strong', t('No active controller responds.'))));
     return h('div.stack', notices.length ? notices
         : notice('good', h('strong', t('The cluster is healthy.')), ' ', t('All brokers are up and all replicas are in sync.')));

@@ -79,6 +79,9 @@ export default {
     'Connections': 'Verbindungen',
     'Controller {0}': 'Controller {0}',
     'Controllers': 'Controller',
+    'Topic rules and the balancer are off while controller {0} is active.':
+        'Topic-Regeln und der Lastausgleich ruhen, solange Controller {0} aktiv ist.',
+    'It runs Apache Kafka or an earlier release.': 'Auf ihm läuft Apache Kafka oder eine frühere Version.',
     'Controllers that are down:': 'Ausgefallene Controller:',
     'Coordinator': 'Koordinator',
     'Create': 'Anlegen',

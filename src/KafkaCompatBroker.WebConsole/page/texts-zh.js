@@ -76,6 +76,8 @@ export default {
     'Connections': '连接',
     'Controller {0}': '控制器 {0}',
     'Controllers': '控制器',
+    'Topic rules and the balancer are off while controller {0} is active.': '控制器 {0} 处于活动状态期间，主题规则和均衡器不生效。',
+    'It runs Apache Kafka or an earlier release.': '它运行的是 Apache Kafka 或较早的版本。',
     'Controllers that are down:': '已下线的控制器：',
     'Coordinator': '协调器',
     'Create': '创建',

@@ -46,6 +46,12 @@ export class View {
         return first;
     }
 
+    /** Runs something at the time of the next refresh, unless the user has left the page by then. */
+    async later(action) {
+        await rest(refreshMs);
+        if (!this.signal.aborted) action();
+    }
+
     async refresh() {
         try {
             await Promise.all(this.#loads.map(load => load()));
