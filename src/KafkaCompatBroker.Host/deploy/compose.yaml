@@ -1,7 +1,18 @@
 # Three nodes, each broker and controller. Clients on this machine: localhost:9092; in other containers: kafka-1:19092.
-# To restart a node after it has handed over its leaderships:
-#   docker compose exec kafka-1 /opt/kafka/kafka-broker nodes maintenance 1 --until-restart --bootstrap-server kafka-1:19092
-#   docker compose restart kafka-1
+#
+# A rolling restart, also for a new image or new variables:
+#   for id in 1 2 3; do
+#     docker compose exec kafka-$id /opt/kafka/kafka-broker nodes maintenance $id --bootstrap-server kafka-$id:19092 || break
+#     docker compose up --wait --force-recreate kafka-$id || break
+#     docker compose exec kafka-$id /opt/kafka/kafka-broker nodes resume $id --bootstrap-server kafka-$id:19092 || break
+#   done
+#
+# To add a broker, which gets its share of replicas by itself:
+#   docker compose up --wait kafka-4
+#
+# To remove it:
+#   docker compose exec kafka-1 /opt/kafka/kafka-broker nodes decommission 4 --bootstrap-server kafka-1:19092 &&
+#   docker compose rm --stop --force kafka-4
 name: kafka
 
 x-node: &node
@@ -51,8 +62,22 @@ services:
       <<: *cluster
       KAFKA_NODE_ID: "3"
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-3:19092,HOST://localhost:9292
+  # A broker without a controller. It starts only when it is named; copy it for more.
+  kafka-4:
+    <<: *node
+    profiles: [more]
+    hostname: kafka-4
+    ports: ["127.0.0.1:9392:9092"]
+    volumes: ["data-4:/var/lib/kafka/data"]
+    environment:
+      <<: *cluster
+      KAFKA_NODE_ID: "4"
+      KAFKA_PROCESS_ROLES: broker
+      KAFKA_LISTENERS: PLAINTEXT://:19092,HOST://:9092
+      KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-4:19092,HOST://localhost:9392
 
 volumes:
   data-1:
   data-2:
   data-3:
+  data-4:

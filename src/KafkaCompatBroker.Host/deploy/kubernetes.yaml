@@ -1,4 +1,14 @@
 # Three nodes, each broker and controller, for Kubernetes 1.28 or later. Clients in the cluster: kafka.NAMESPACE.svc:9092.
+#
+# A rolling restart; each pod goes into maintenance before it stops:
+#   kubectl rollout restart statefulset kafka
+#
+# To add a broker, which gets its share of replicas by itself:
+#   kubectl scale statefulset kafka --replicas=4
+#
+# To remove the last one. Never go below three:
+#   kubectl exec kafka-0 -- /opt/kafka/kafka-broker nodes decommission 3 &&
+#   kubectl scale statefulset kafka --replicas=3
 apiVersion: v1
 kind: Service
 metadata: { name: kafka }
@@ -43,6 +53,14 @@ spec:
         - name: kafka
           image: kafka-compat-broker
           imagePullPolicy: IfNotPresent
+          # The first three pods are the controller quorum; further ones are only brokers.
+          command:
+            - sh
+            - -c
+            - >-
+              [ "$KAFKA_NODE_ID" -lt 3 ] || export KAFKA_PROCESS_ROLES=broker
+              KAFKA_LISTENERS="${KAFKA_LISTENERS%,CONTROLLER:*}" KAFKA_ADVERTISED_LISTENERS="${KAFKA_ADVERTISED_LISTENERS%,CONTROLLER:*}";
+              exec /etc/kafka/docker/run
           ports: [{ name: http, containerPort: 9404 }]
           env:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
