@@ -26,11 +26,11 @@ internal static class IgnoredProperties
     private static readonly (string Prefix, string Reason)[] Families =
     [
         ("zookeeper.", "ZooKeeper is not supported"),
-        ("confluent.balancer.", "move replicas with kafka-reassign-partitions.sh"),
-        ("confluent.security.event.", "kafka.authorizer.logger in log.levels logs authorization decisions"),
+        ("confluent.balancer.", "balance.mode switches the built-in balancer on"),
+        ("confluent.security.event.", "audit.log.file switches the audit log on"),
         ("confluent.", "they belong to Confluent Server"),
         ("ldap.", "users come from SCRAM, OAuth or sasl.jaas.config"),
-        ("cruise.control.", "nothing is reported to Cruise Control"),
+        ("cruise.control.", "nothing is reported to Cruise Control; balance.mode switches the built-in balancer on"),
         ("prometheus.metrics.reporter.", "metrics.topics.include and similar properties choose what /metrics shows"),
     ];
 
