@@ -17,7 +17,7 @@ internal delegate void BatchVisitor(in RecordBatchView batch, int position);
 /// <param name="length">How many bytes of the file belong to the segment.</param>
 /// <param name="nextOffset">The lowest offset that the first batch may have.</param>
 /// <param name="endOffset">No batch of the segment reaches this offset.</param>
-/// <param name="mappable">The same file, for reading it in place where it is cached; null to use only <paramref name="read"/>.</param>
+/// <param name="mappable">The same file, to read it in place where it is cached. A scan for checksums alone is faster without.</param>
 internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset, ISegmentFile? mappable = null)
     : IDisposable
 {
@@ -43,7 +43,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// </summary>
     public static int Scan(ISegmentFile file, int position, long nextOffset, long endOffset, BatchVisitor visit)
     {
-        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset, file) { Position = position };
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset) { Position = position };
         _ = scanner.TryScanToEnd(visit);
         return scanner.Position;
     }
@@ -75,10 +75,12 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
                 return false;
             }
 
+            // The visitor may wait, and a mapped batch must not be touched after a wait.
+            (long next, int epoch, int size) = (batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
             visit(batch, Position);
-            NextOffset = batch.NextOffset;
-            _epoch = batch.PartitionLeaderEpoch < 0 ? _epoch : batch.PartitionLeaderEpoch;
-            Position += batch.SizeInBytes;
+            NextOffset = next;
+            _epoch = epoch < 0 ? _epoch : epoch;
+            Position += size;
         }
 
         return true;

@@ -31,7 +31,7 @@ internal sealed class SegmentRecovery(
     public void Reindex(long nextBaseOffset)
     {
         ISegmentFile file = segment.File;
-        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset, file);
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset);
         Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit), DerivedState.Transactions);
         segment.HasCompleteIndexFiles = true;
     }
@@ -46,10 +46,7 @@ internal sealed class SegmentRecovery(
     {
         ISegmentFile file = segment.File;
         int length = file.FileLength;
-        using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit, file)
-        {
-            FlushedEnd = flushedEnd,
-        };
+        using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit) { FlushedEnd = flushedEnd };
         using var bytes = new ScanBuffer(file.ReadInto, length);
         var kept = new List<DamagedRange>();
         SegmentTail tail = SegmentTail.Empty;

@@ -160,7 +160,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
                     if (!bytes.IsEmpty)
                     {
                         log.Environment.Reserve.AdmitCompaction(bytes.Length);
-                        cleaned.Append(bytes);
+                        cleaned.AppendCompacted(bytes);
                     }
 
                     if (aborted is { } stays)

@@ -18,7 +18,6 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     private const int SearchWindowBytes = 4096 + BatchHeader.BytesMax;
 
     private byte[] _buffer = [];
-    private MappedBytes? _mappedBatch;
     private int _from;
     private int _filled;
     private bool _hasCurrent;
@@ -105,14 +104,9 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return entry ?? IndexEntry.Start;
     }
 
-    /// <summary>All of <see cref="Current"/>, valid until the next call; false when the file was cut or closed meanwhile.</summary>
+    /// <summary>All of <see cref="Current"/>; false when the file was cut or closed meanwhile.</summary>
     public bool TryReadBatch(out RecordBatchView batch)
-    {
-        _mappedBatch?.Dispose();
-        _mappedBatch = segment.TryMap(Position, Current.SizeInBytes);
-        if (_mappedBatch is null || !_mappedBatch.TryGetSpan(out ReadOnlySpan<byte> bytes)) bytes = Window(Position, Current.SizeInBytes);
-        return RecordBatchView.TryRead(bytes, out batch) == RecordBatchStatus.Ok;
-    }
+        => RecordBatchView.TryRead(Window(Position, Current.SizeInBytes), out batch) == RecordBatchStatus.Ok;
 
     /// <summary>Hands bytes over to the caller and ends the walk; false when the file is too short or is gone.</summary>
     public bool TryTake(int position, int length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
@@ -152,7 +146,6 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
     public void Dispose()
     {
-        _mappedBatch?.Dispose();
         Return();
         _buffer = [];
         _filled = 0;

@@ -177,6 +177,19 @@ internal sealed class Segment : IDisposable
         Publish(nextOffset, position + batches.Length);
     }
 
+    /// <summary>Copies one batch that has its offsets. It may be in a mapping, so it is not touched after the write has waited.</summary>
+    /// <exception cref="DiskFullException">Nothing was appended.</exception>
+    public void AppendCompacted(ReadOnlySpan<byte> batch)
+    {
+        if (!BatchHeader.TryParse(batch, out BatchHeader header)) throw new ArgumentException("The bytes are no batch.", nameof(batch));
+
+        int position = SizeBytes;
+        FileToExtend().Write(position, [], batch);
+        NoteBatch(position, batch.Length, header.LastOffset, header.MaxTimestampMs);
+        IndexesChanged();
+        Publish(header.LastOffset + 1, position + batch.Length);
+    }
+
     /// <summary>
     /// Adds an aborted transaction whose marker was just appended. The file is written with the other indexes; recovery makes it from the
     /// markers.
