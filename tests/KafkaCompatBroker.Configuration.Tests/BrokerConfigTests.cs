@@ -123,6 +123,15 @@ public sealed class BrokerConfigTests
         Assert.True(File.Exists(Path.Combine(broker.Directory, "meta", "meta.properties")));
     }
 
+    [Fact]
+    public void Segments_are_mapped_unless_calls_are_chosen()
+    {
+        Assert.True(With().LogStoreOptions().MapsSegments);
+        Assert.True(With(("log.segment.read.mode", "auto")).LogStoreOptions().MapsSegments);
+        Assert.False(With(("log.segment.read.mode", "calls")).LogStoreOptions().MapsSegments);
+        Assert.Equal("log.segment.read.mode=mmap: expected auto or calls.", Refusal("log.segment.read.mode=mmap"));
+    }
+
     private static string Refusal(params string[] properties) =>
         Assert.Throws<BrokerConfigException>(() => With([.. properties.Select(Split)])).Message;
 

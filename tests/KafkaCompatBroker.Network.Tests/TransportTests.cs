@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network.Tests;
 
@@ -42,6 +44,61 @@ public class TransportTests
         bool Respond(Connection connection, ReadOnlyMemory<byte> frame)
         {
             connection.OpenSlot().CompleteAndClose(new(response), CloseReason.ClosedByHandler);
+            return true;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Tls_sends_mapped_ranges_reads_the_others_and_releases_every_mapping(bool isReadInFull)
+    {
+        byte[] content = RandomBytes(new(3), 5_000_000);
+        using SafeFileHandle file = File.OpenHandle(
+            Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, options: FileOptions.DeleteOnClose);
+        RandomAccess.Write(file, content, 0);
+        ConcurrentQueue<TestMapping> mappings = new();
+        int requests = 0;
+        await using TestServer server = Start(Respond, hasTls: true);
+        await using Stream client = await ConnectAsync(server, hasTls: true);
+        await client.WriteAsync(RawClient.Frame([1]));
+
+        byte[] expected = RawClient.Frame(content[100..]), received = new byte[isReadInFull ? expected.Length : 1_000];
+        await client.ReadExactlyAsync(received);
+        Assert.True(expected.AsSpan().StartsWith(received));
+        Assert.NotEmpty(mappings);
+        if (!isReadInFull) server.Handler.Opened.Single().Close(CloseReason.WriteStalled);
+        await UntilAsync(() => mappings.All(static mapping => mapping.IsDisposed));
+
+        bool Respond(Connection connection, ReadOnlyMemory<byte> frame)
+        {
+            connection.OpenSlot().Complete(new(new FileBytes(file, 100, content.Length - 100, Map).Bytes));
+            return true;
+        }
+
+        TestMapping? Map(int position, int length)
+        {
+            if (++requests % 2 == 0) return null;
+            TestMapping mapping = new(content[position..(position + length)]);
+            mappings.Enqueue(mapping);
+            return mapping;
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_mapped_piece_that_cannot_be_read_again_ends_only_its_connection(bool hasTls)
+    {
+        await using TestServer server = Start(Respond, hasTls);
+        await using Stream client = await ConnectAsync(server, hasTls);
+        await client.WriteAsync(RawClient.Frame([1]));
+        Assert.Equal(CloseReason.AnswerUnreadable, server.Handler.NextClose());
+
+        static bool Respond(Connection connection, ReadOnlyMemory<byte> frame)
+        {
+            TestMapping lost = new(new byte[200_000]) { IsUnreadable = true };
+            connection.OpenSlot().Complete(new(lost.Memory, lost));
             return true;
         }
     }
