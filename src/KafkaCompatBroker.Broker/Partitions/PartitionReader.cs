@@ -117,10 +117,13 @@ internal static class PartitionReader
         read.CannotGrow |= offset < view.EndOffset && log.UpperBoundAt(read.SegmentOffset.Value) < view.EndOffset;
     }
 
-    /// <summary>Replicas in the ISR are never throttled, so that they stay in it (KIP-73).</summary>
+    /// <summary>
+    /// Replicas in the ISR are never throttled, so that they stay in it (KIP-73). Nor is one that is about to join, because the high
+    /// watermark, and so every produce with acks=all, already waits for it.
+    /// </summary>
     private static bool IsThrottled(Partition partition, in PartitionView view, in FetchParameters parameters) =>
         parameters.Throttle is { } throttle && partition.Throttled.HasFlag(ThrottledRoles.Leader)
-            && !view.InSync.Contains(parameters.ReplicaId) && throttle.IsExceeded;
+            && !view.InSync.Contains(parameters.ReplicaId) && throttle.IsExceeded && !partition.IsJoining(parameters.ReplicaId);
 
     /// <summary>Only a follower whose log has not diverged counts as making progress.</summary>
     private static ErrorCode NoteProgress(ref FetchRead read, Partition partition, in FetchParameters parameters)

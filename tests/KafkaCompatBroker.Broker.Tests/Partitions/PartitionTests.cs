@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
@@ -132,6 +133,33 @@ public sealed class PartitionTests : IDisposable
         second.FollowerFetched(new(Follower, 1, 0, 1), out _);
 
         await waiting;
+    }
+
+    [Fact]
+    public void A_follower_is_not_throttled_once_the_high_watermark_waits_for_it()
+    {
+        const long NowMs = Batches.TimestampMs;
+        Partition partition = Open([Local, Follower], [Local]);
+        partition.Throttled = ThrottledRoles.Leader;
+        ReplicationThrottle throttle = new(new ByteRate(windows: 1, windowMs: 3_600_000), TimeProvider.System) { BytesPerSecondMax = 0 };
+        throttle.Count(1);
+
+        Append(partition, Batches.Of("a"), -1, out _);
+        Assert.Equal(0, BytesFetchedAt(0));
+
+        // The follower now has all that the leader had at its previous fetch.
+        Append(partition, Batches.Of("b"), -1, out _);
+        Assert.NotEqual(0, BytesFetchedAt(1));
+
+        int BytesFetchedAt(long offset)
+        {
+            FetchedPartition requested = new(default) { FetchOffset = offset };
+            FetchRead read = new() { Partition = partition, Requested = requested };
+            FetchParameters parameters = new(Follower, ReadLimit.LogEnd, true, 1, 1 << 20, NowMs) { Throttle = throttle, MayBlock = true };
+            PartitionReader.Read(ref read, parameters, new(1 << 20, NeedsBatch: true), notesProgress: true);
+            read.Lease?.Dispose();
+            return read.Records.Length;
+        }
     }
 
     [Fact]
