@@ -13,7 +13,9 @@ public sealed class PlannerTests(ITestOutputHelper output)
     public void Plans_end_harm_no_higher_goal_and_return_no_replica()
     {
         int seeds = int.TryParse(Environment.GetEnvironmentVariable("BALANCE_SEEDS"), out int count) ? count : 300;
-        for (int seed = 0; seed < seeds; seed++)
+
+        // In these two, a replica on a lost or drained broker shares the rack of one that evening out could move.
+        foreach (int seed in Enumerable.Range(0, seeds).Union([4765, 8496]))
         {
             ClusterLoad load = RandomCluster(new Random(seed));
             HashSet<(string, int, int)> left = [];

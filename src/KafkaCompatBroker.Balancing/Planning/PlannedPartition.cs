@@ -43,8 +43,16 @@ internal sealed class PlannedPartition(PlannedTopic topic, int index, PartitionL
         return false;
     }
 
-    /// <summary>Whether it would be in at least as many racks after a move.</summary>
-    public bool KeepsRacks(PlannedNode from, PlannedNode to) => !UsesRack(to.Rack, from) || UsesRack(from.Rack, from);
+    /// <summary>Whether it would be in at least as many racks after a move. A replica that has to leave keeps no rack.</summary>
+    public bool KeepsRacks(PlannedNode from, PlannedNode to)
+    {
+        foreach (PlannedNode replica in Replicas)
+        {
+            if (replica != from && replica.Rack == from.Rack && !replica.IsEvacuated) return true;
+        }
+
+        return !UsesRack(to.Rack, from);
+    }
 
     /// <summary>Whether evening out may move its replica.</summary>
     public bool CanMove(PlannedNode from, PlannedNode to) =>
