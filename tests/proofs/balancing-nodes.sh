@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+#!/bin/bash
 # The nodes and the load of tests/proofs/balancing. Node N has the ports 271N0 (clients), 271N1 (controllers) and 271N4 (HTTP).
 work=$(mktemp -d)
 servers=127.0.0.1:27110,127.0.0.1:27120,127.0.0.1:27130
