@@ -25,11 +25,12 @@ SINGLE_REPLICA_INTERNAL_TOPICS = (
 
 
 def wait_until(what: str, is_done: Callable[[], object], seconds: float = 120, interval: float = 0.01) -> None:
-    deadline = time.monotonic() + seconds
+    """The interval grows to a hundredth of the time waited, so that polling does not slow down what it waits for."""
+    began = time.monotonic()
     while not is_done():
-        if time.monotonic() > deadline:
+        if (waited := time.monotonic() - began) > seconds:
             raise BenchmarkError(f"timed out after {seconds:g} s waiting until {what}")
-        time.sleep(interval)
+        time.sleep(max(interval, waited / 100))
 
 
 @dataclass(frozen=True)

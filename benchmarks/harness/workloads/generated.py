@@ -76,8 +76,11 @@ class Requests(Steady):
     def run(self, turn: Slice) -> Sample:
         cluster = turn.cluster
         with cluster.fresh_topic(self.partitions) if self.partitions else contextlib.nullcontext("none") as topic:
-            return turn.load(self.verb, "--topic", topic, "--partitions", max(1, self.partitions), "--group", cluster.new_name(),
-                             *self.options.split(), *listener_options(cluster, self.listener))
+            sample = turn.load(self.verb, "--topic", topic, "--partitions", max(1, self.partitions), "--group", cluster.new_name(),
+                               *self.options.split(), *listener_options(cluster, self.listener))
+        if not sample["requests"]:
+            raise BenchmarkError(f"no request was completed in {turn.seconds:g} s")
+        return sample
 
 
 @dataclass(frozen=True)
