@@ -63,6 +63,19 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
 
     public FaultyFileStore Files(int index) => _files[Partition(index).Log.LogDirectory];
 
+    /// <summary>Starts moving a partition to the other directory; completes when it is there.</summary>
+    public Task MoveAsync(int index)
+    {
+        TaskCompletionSource moved = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Partition partition = Partition(index);
+        _host.Moves.Moved += other =>
+        {
+            if (other == partition) moved.TrySetResult();
+        };
+        _host.Moves.Start(partition, _logs.Directories.Single(directory => directory.Path != partition.Log.LogDirectory));
+        return moved.Task;
+    }
+
     public void Append(int index, byte[] batch) =>
         Assert.Equal(ErrorCode.None, Partition(index).Append(batch, acks: 1, Batches.TimestampMs, allowsZstd: true, out _).Error);
 
@@ -112,6 +125,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
 
     public void Dispose()
     {
+        _host.Moves.Stop();
         _timers.Dispose();
         _logs.Dispose();
         Directory.Delete(_root, recursive: true);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -8,7 +9,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
 /// Moves replicas between this broker's log directories (KIP-113). Fills a future log while the replica keeps serving, and swaps the two
-/// when the future log has caught up. Uses one thread, which exists only while there is something to move. Moves resume after a restart.
+/// when the future log has caught up. Each pair of source and target directory has a thread while it has something to move,
+/// so a disk that hangs delays only its own moves. Moves resume after a restart.
 /// </summary>
 public sealed class ReplicaMoves(
     LogStore logs, Func<TopicPartition, Partition?> find, ReplicationThrottle throttle, TimeProvider time, ILogger logger)
@@ -17,10 +19,11 @@ public sealed class ReplicaMoves(
     private const int ThrottledPauseMs = 50;
     private const int IdlePauseMs = 100;
 
+    // Never held while a disk is waited for.
     private readonly Lock _lock = new();
     private readonly ManualResetEvent _stopping = new(initialState: false);
-    private readonly Dictionary<TopicPartition, int> _truncationsSeen = [];
-    private Thread? _thread;
+    private readonly ConcurrentDictionary<TopicPartition, Move> _moves = new();
+    private readonly Dictionary<Route, Thread> _threads = [];
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -31,10 +34,11 @@ public sealed class ReplicaMoves(
     /// <exception cref="IOException">The future log cannot be created there.</exception>
     public void Start(Partition partition, LogDirectory directory)
     {
-        lock (_lock)
+        Move move = MoveOf(partition.Name);
+        lock (move.Lock)
         {
             if (logs.Futures.Find(partition.Name)?.LogDirectory == directory.Path) return;
-            _truncationsSeen[partition.Name] = partition.Log.Truncations;
+            move.TruncationsSeen = partition.Log.Truncations;
             logs.Futures.Begin(partition.Log, directory, NowMs);
         }
 
@@ -44,35 +48,41 @@ public sealed class ReplicaMoves(
     /// <summary>Cancels a move; the replica stays in its directory.</summary>
     public void Cancel(TopicPartition name)
     {
-        lock (_lock) logs.Futures.Drop(name);
+        lock (MoveOf(name).Lock) logs.Futures.Drop(name);
     }
 
-    /// <summary>Starts the thread if there are future logs to fill.</summary>
+    /// <summary>Starts threads for the future logs that have none.</summary>
     public void Resume()
     {
         lock (_lock)
         {
-            if (_thread is not null || logs.Futures.All.Count == 0 || _stopping.WaitOne(0)) return;
-            _thread = new Thread(Run) { IsBackground = true, Name = "replica moves" };
-            _thread.Start();
+            foreach (Route route in logs.Futures.All.Select(RouteOf))
+            {
+                if (_threads.ContainsKey(route) || _stopping.WaitOne(0)) continue;
+                (_threads[route] = new Thread(() => Run(route)) { IsBackground = true, Name = "replica moves" }).Start();
+            }
         }
     }
 
-    /// <summary>Stops the thread. Future logs are kept for the next start.</summary>
+    /// <summary>Stops the threads. Future logs are kept for the next start.</summary>
     public void Stop()
     {
         _stopping.Set();
-        Thread? running;
-        lock (_lock) running = _thread;
-        running?.Join();
+        Thread[] running;
+        lock (_lock) running = [.. _threads.Values];
+        foreach (Thread thread in running) thread.Join();
     }
 
-    private void Run()
+    private Move MoveOf(TopicPartition name) => _moves.GetOrAdd(name, static _ => new Move());
+
+    private Route RouteOf(PartitionLog copy) => new(logs.Find(copy.TopicPartition)?.LogDirectory, copy.LogDirectory);
+
+    private void Run(Route route)
     {
-        while (HasWork())
+        while (FindWork(route) is { Length: > 0 } copies)
         {
             bool hasProgress = false;
-            foreach (PartitionLog copy in logs.Futures.All)
+            foreach (PartitionLog copy in copies)
             {
                 if (!_stopping.WaitOne(0)) hasProgress |= Work(copy);
             }
@@ -80,15 +90,18 @@ public sealed class ReplicaMoves(
             // Back off when no future log made progress, for example because it has caught up but cannot be promoted yet.
             if (!hasProgress) _stopping.WaitOne(IdlePauseMs);
         }
+
+        // A future log whose source has disappeared has another route now.
+        Resume();
     }
 
-    private bool HasWork()
+    private PartitionLog[] FindWork(Route route)
     {
         lock (_lock)
         {
-            if (!_stopping.WaitOne(0) && logs.Futures.All.Count > 0) return true;
-            _thread = null;
-            return false;
+            PartitionLog[] copies = _stopping.WaitOne(0) ? [] : [.. logs.Futures.All.Where(copy => RouteOf(copy) == route)];
+            if (copies.Length == 0) _threads.Remove(route);
+            return copies;
         }
     }
 
@@ -96,7 +109,7 @@ public sealed class ReplicaMoves(
     private bool Work(PartitionLog copy)
     {
         int copied = 0;
-        lock (_lock)
+        lock (MoveOf(copy.TopicPartition).Lock)
         {
             if (logs.Futures.Find(copy.TopicPartition) != copy) return true;
             try
@@ -149,8 +162,9 @@ public sealed class ReplicaMoves(
     private bool IsStale(PartitionLog source, PartitionLog copy)
     {
         // A future log from before the restart has seen none of the truncations since the restart.
-        bool isCut = _truncationsSeen.GetValueOrDefault(source.TopicPartition) != source.Truncations;
-        _truncationsSeen[source.TopicPartition] = source.Truncations;
+        Move move = MoveOf(source.TopicPartition);
+        bool isCut = move.TruncationsSeen != source.Truncations;
+        move.TruncationsSeen = source.Truncations;
         return isCut || copy.LogEndOffset < source.Tier.LocalStartOffset || copy.LogEndOffset > source.LogEndOffset;
     }
 
@@ -180,5 +194,15 @@ public sealed class ReplicaMoves(
 
         LogDirectory target = logs.DirectoryOf(copy);
         return IsStale(source, copy) ? null : logs.Futures.Promote(source, target, NowMs);
+    }
+
+    private readonly record struct Route(string? Source, string Target);
+
+    private sealed class Move
+    {
+        /// <summary>Held while the future log of the partition is created, written, promoted or dropped.</summary>
+        public Lock Lock { get; } = new();
+
+        public int TruncationsSeen { get; set; }
     }
 }
