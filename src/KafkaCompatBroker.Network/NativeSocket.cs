@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Network;
 
 /// <summary>
 /// Non-blocking libc socket calls, which all cost less than going through <see cref="System.Net.Sockets.Socket"/>. The portable fallback is
-/// <see cref="PlaintextTransport"/>.
+/// <see cref="PipeTransport"/>.
 /// </summary>
 internal static unsafe partial class NativeSocket
 {
