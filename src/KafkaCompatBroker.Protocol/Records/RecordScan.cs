@@ -45,21 +45,10 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
     private void Check(scoped ref RecordStream stream, int index)
     {
         int size = RecordShape.ReadSize(ref stream);
-        if (size > _recordBytesMax)
-        {
-            throw new RecordFormatException($"Record {index} has {size} bytes, above the {_recordBytesMax} that the topic takes.");
-        }
+        if (size > _recordBytesMax) throw TooLarge(index, size);
 
         RecordShape.Read(ref stream, size, out var shape);
-        if (shape.OffsetDelta != index)
-        {
-            throw new RecordFormatException($"Record {index} has the relative offset {shape.OffsetDelta}.");
-        }
-
-        if (shape.KeyLength < -1 || shape.ValueLength < -1)
-        {
-            throw new RecordFormatException($"Record {index} has a key or value of negative length.");
-        }
+        if (shape.OffsetDelta != index || shape.KeyLength < -1 || shape.ValueLength < -1) throw Malformed(index, shape.OffsetDelta);
 
         long timestamp = _hasAppendTime ? _appendTime : _baseTimestamp + shape.TimestampDelta;
         MaxTimestampMs = Math.Max(MaxTimestampMs, timestamp);
@@ -69,7 +58,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
         }
         else if (_checksTimestamps && timestamp != -1)
         {
-            CheckTimestamp(index, timestamp);
+            if (timestamp < _earliestMs || timestamp > _latestMs) AddOutOfRange(index, timestamp);
         }
         else if (_hasAppendTime)
         {
@@ -77,13 +66,15 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
         }
     }
 
-    private void CheckTimestamp(int index, long timestamp)
-    {
-        if (timestamp < _earliestMs || timestamp > _latestMs)
-        {
-            AddTimestamp(index, $"The timestamp {timestamp} is not between {_earliestMs} and {_latestMs}, which the topic takes.");
-        }
-    }
+    // Messages are built outside Check, which would otherwise clear stack space for them for every record.
+    private readonly RecordFormatException TooLarge(int index, int size) =>
+        new($"Record {index} has {size} bytes, above the {_recordBytesMax} that the topic takes.");
+
+    private static RecordFormatException Malformed(int index, int offsetDelta) => new(offsetDelta != index
+        ? $"Record {index} has the relative offset {offsetDelta}." : $"Record {index} has a key or value of negative length.");
+
+    private void AddOutOfRange(int index, long timestamp) =>
+        AddTimestamp(index, $"The timestamp {timestamp} is not between {_earliestMs} and {_latestMs}, which the topic takes.");
 
     private void AddTimestamp(int index, string message)
     {

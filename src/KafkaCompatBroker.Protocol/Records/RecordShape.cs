@@ -22,6 +22,7 @@ internal struct RecordShape
 
     /// <summary>Reads over one body of <paramref name="size"/> bytes and checks that its parts fill it exactly.</summary>
     /// <exception cref="RecordFormatException">The parts do not fill the body exactly, or a length is invalid.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static void Read(ref RecordStream stream, int size, out RecordShape shape)
     {
         var available = stream.Available;
@@ -84,6 +85,20 @@ internal struct RecordShape
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryReadVarint(ReadOnlySpan<byte> body, ref int at, int bytesMax, out long value)
     {
+        // Nearly all have one or two bytes.
+        if ((uint)at < (uint)body.Length && body[at] < 0x80)
+        {
+            value = ZigZagVarint.Decode((uint)body[at++]);
+            return true;
+        }
+
+        if ((uint)(at + 1) < (uint)body.Length && body[at + 1] < 0x80)
+        {
+            value = ZigZagVarint.Decode((uint)((body[at] & 0x7F) | (body[at + 1] << 7)));
+            at += 2;
+            return true;
+        }
+
         ulong raw = 0;
         for (int shift = 0; shift < 7 * bytesMax && (uint)at < (uint)body.Length; shift += 7)
         {
@@ -145,12 +160,15 @@ internal struct RecordShape
 
     /// <summary>The size of the body that follows.</summary>
     /// <exception cref="RecordFormatException">The size is too small: an attribute, two deltas and three lengths need 6 bytes.</exception>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static int ReadSize(ref RecordStream stream)
     {
         const int smallest = 6;
         int size = stream.ReadVarint32();
-        return size >= smallest ? size : throw new RecordFormatException($"A record cannot have {size} bytes.");
+        return size >= smallest ? size : throw TooSmall(size);
     }
+
+    private static RecordFormatException TooSmall(int size) => new($"A record cannot have {size} bytes.");
 
     private static void SkipBytes(ref RecordStream stream, int length, long end)
     {

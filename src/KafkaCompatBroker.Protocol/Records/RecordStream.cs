@@ -61,6 +61,12 @@ internal ref struct RecordStream
     internal int ReadVarint32()
     {
         if ((uint)_next < (uint)_window.Length && _window[_next] < 0x80) return (int)ZigZagVarint.Decode(_window[_next++]);
+        if ((uint)(_next + 1) < (uint)_window.Length && _window[_next + 1] < 0x80)
+        {
+            _next += 2;
+            return (int)ZigZagVarint.Decode((uint)((_window[_next - 2] & 0x7F) | (_window[_next - 1] << 7)));
+        }
+
         return (int)ZigZagVarint.Decode((uint)ReadLongVarint(ZigZagVarint.LongestInt32));
     }
 
