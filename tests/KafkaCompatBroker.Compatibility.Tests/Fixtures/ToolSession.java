@@ -2,9 +2,9 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.apache.kafka.common.utils.Exit;
 
 /**
  * Many runs of Apache Kafka's command-line tools in one JVM. A line of input is a class and its arguments, parted by tabs; the answer is
@@ -28,8 +28,9 @@ public class ToolSession {
     private static Integer firstCode;
 
     public static void main(String[] arguments) throws Exception {
-        Exit.setExitProcedure((code, message) -> end(code));
-        Exit.setHaltProcedure((code, message) -> end(code));
+        // Kafka 4.4 has moved the class.
+        interceptExit("org.apache.kafka.common.utils.Exit");
+        interceptExit("org.apache.kafka.common.utils.internals.Exit");
         boolean errorsApart = Arrays.asList(arguments).contains("--errors-apart");
         PrintStream answers = System.out;
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -49,6 +50,21 @@ public class ToolSession {
         }
     }
 
+    private static boolean exists(String name) {
+        return ClassLoader.getSystemResource(name.replace('.', '/') + ".class") != null;
+    }
+
+    private static void interceptExit(String name) throws ReflectiveOperationException {
+        if (!exists(name)) return;
+        Class<?> type = Class.forName(name + "$Procedure");
+        Object procedure = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, values) -> {
+            end((Integer) values[0]);
+            return null;
+        });
+        Class.forName(name).getMethod("setExitProcedure", type).invoke(null, procedure);
+        Class.forName(name).getMethod("setHaltProcedure", type).invoke(null, procedure);
+    }
+
     private static void end(int code) {
         if (firstCode == null) firstCode = code;
         throw new Ended();
@@ -56,6 +72,8 @@ public class ToolSession {
 
     private static int run(String name, String[] arguments) {
         firstCode = null;
+        // Kafka 4.4 has moved the last tools of kafka.admin.
+        if (!exists(name)) name = name.replace("kafka.admin.", "org.apache.kafka.tools.");
         try {
             Class.forName(name).getMethod("main", String[].class).invoke(null, (Object) arguments);
         } catch (Throwable failure) {
