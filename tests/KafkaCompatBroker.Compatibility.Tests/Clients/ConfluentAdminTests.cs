@@ -14,13 +14,15 @@ public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<Ru
         var topic = broker.NewTopicName("admin");
         using var admin = ConfluentClients.Admin(broker.Bootstrap);
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic, partitions: 2);
-        Assert.Equal(2, admin.GetMetadata(topic, Limit).Topics.Single().Partitions.Count);
+        await UntilAsync(() => PartitionCount() == 2);
 
         await admin.CreatePartitionsAsync([new PartitionsSpecification { Topic = topic, IncreaseTo = 5 }]);
-        Assert.Equal(5, admin.GetMetadata(topic, Limit).Topics.Single().Partitions.Count);
+        await UntilAsync(() => PartitionCount() == 5);
 
         await admin.DeleteTopicsAsync([topic]);
-        Assert.DoesNotContain(admin.GetMetadata(Limit).Topics, t => t.Topic == topic);
+        await UntilAsync(() => PartitionCount() is null);
+
+        int? PartitionCount() => admin.GetMetadata(Limit).Topics.Find(known => known.Topic == topic)?.Partitions.Count;
     }
 
     [Fact]
@@ -48,9 +50,12 @@ public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<Ru
         Assert.Equal(("delete", ConfigSource.DefaultConfig), (described["cleanup.policy"].Value, described["cleanup.policy"].Source));
 
         await admin.AlterConfigsAsync(new() { [resource] = [new ConfigEntry { Name = "max.message.bytes", Value = "4321" }] });
-        var altered = (await admin.DescribeConfigsAsync([resource])).Single().Entries;
-        Assert.Equal("4321", altered["max.message.bytes"].Value);
-        Assert.Equal(ConfigSource.DefaultConfig, altered["retention.ms"].Source);
+        await UntilPassesAsync(async () =>
+        {
+            var altered = (await admin.DescribeConfigsAsync([resource])).Single().Entries;
+            Assert.Equal("4321", altered["max.message.bytes"].Value);
+            Assert.NotEqual(ConfigSource.DynamicTopicConfig, altered["retention.ms"].Source);
+        });
     }
 
     [Fact]
@@ -92,6 +97,6 @@ public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<Ru
         {
             [resource] = [new ConfigEntry { Name = "retention.ms", Value = "60000", IncrementalOperation = AlterConfigOpType.Set }],
         });
-        Assert.Equal("60000", (await admin.DescribeConfigsAsync([resource])).Single().Entries["retention.ms"].Value);
+        await UntilAsync(async () => (await admin.DescribeConfigsAsync([resource])).Single().Entries["retention.ms"].Value == "60000");
     }
 }

@@ -60,7 +60,7 @@ public sealed class ConfluentProducerTests(RunningBroker broker) : IClassFixture
         await ConfluentClients.CreateTopicAsync(broker.Bootstrap, topic);
         using var producer = ConfluentClients.Producer(broker.Bootstrap, config => config.EnableIdempotence = true);
         await producer.ProduceAsync(topic, new Message<string, string> { Value = "before" });
-        using (var admin = new AdminClientBuilder(new AdminClientConfig { BootstrapServers = broker.Bootstrap }).Build())
+        using (var admin = ConfluentClients.Admin(broker.Bootstrap))
         {
             await admin.DeleteTopicsAsync([topic]);
         }

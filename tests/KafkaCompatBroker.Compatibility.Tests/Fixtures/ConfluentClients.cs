@@ -12,11 +12,12 @@ internal static class ConfluentClients
     {
         var config = new ProducerConfig { BootstrapServers = bootstrap, Acks = Acks.All, LingerMs = 5, MessageTimeoutMs = 60_000 };
         configure?.Invoke(config);
-        return new ProducerBuilder<string, string>(config).SetLogHandler((_, _) => { }).Build();
+        return new ProducerBuilder<string, string>(SuiteTarget.Secured(config)).SetLogHandler((_, _) => { }).Build();
     }
 
     public static IAdminClient Admin(string bootstrap) =>
-        new AdminClientBuilder(new AdminClientConfig { BootstrapServers = bootstrap }).SetLogHandler((_, _) => { }).Build();
+        new AdminClientBuilder(SuiteTarget.Secured(new AdminClientConfig { BootstrapServers = bootstrap }))
+            .SetLogHandler((_, _) => { }).Build();
 
     public static async Task CreateTopicAsync(
         string bootstrap, string topic, int partitions = 1, Dictionary<string, string>? configs = null)
@@ -24,6 +25,11 @@ internal static class ConfluentClients
         using var admin = Admin(bootstrap);
         await admin.CreateTopicsAsync(
             [new TopicSpecification { Name = topic, NumPartitions = partitions, ReplicationFactor = 1, Configs = configs }]);
+        // Brokers of other clusters learn of a topic after the response.
+        if (SuiteTarget.Bootstrap is not null)
+        {
+            await UntilAsync(() => admin.GetMetadata(Limit).Topics.Exists(known => known.Topic == topic));
+        }
     }
 
     /// <summary>Reads from an offset until there are <paramref name="count"/> records; fewer within 90 s fail the test.</summary>
@@ -65,13 +71,13 @@ internal static class ConfluentClients
         var config = new ConsumerConfig
         {
             BootstrapServers = bootstrap,
-            GroupId = "assigned-by-hand",
+            GroupId = $"{SuiteTarget.Prefix}assigned-by-hand",
             EnableAutoCommit = false,
             EnableAutoOffsetStore = false,
             AutoOffsetReset = AutoOffsetReset.Error,
         };
         configure?.Invoke(config);
-        return new ConsumerBuilder<string, string>(config).SetLogHandler((_, _) => { }).Build();
+        return new ConsumerBuilder<string, string>(SuiteTarget.Secured(config)).SetLogHandler((_, _) => { }).Build();
     }
 
     private static Task WhenCoordinatedAsync(Action call) => UntilAsync(

@@ -24,7 +24,7 @@ internal sealed class GroupMember : IAsyncDisposable
             AutoCommitIntervalMs = 200,
         };
         configure?.Invoke(config);
-        _consumer = new ConsumerBuilder<string, string>(config)
+        _consumer = new ConsumerBuilder<string, string>(SuiteTarget.Secured(config))
             .SetLogHandler((_, _) => { })
             .SetPartitionsAssignedHandler((_, partitions) => partitions.ForEach(partition => _owned[partition] = true))
             .SetPartitionsRevokedHandler((_, partitions) => Forget(partitions))

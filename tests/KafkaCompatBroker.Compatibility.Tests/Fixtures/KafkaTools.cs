@@ -4,7 +4,8 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 internal static class KafkaTools
 {
     public static Task<CommandResult> RunAsync(string tool, params string[] arguments) =>
-        ToolSession.CanRun(tool) ? ToolSession.RunInAnyAsync(tool, arguments) : RunWithInputAsync(tool, null, arguments);
+        ToolSession.CanRun(tool)
+            ? ToolSession.RunInAnyAsync(tool, SuiteTarget.Secured(arguments)) : RunWithInputAsync(tool, null, arguments);
 
     /// <summary>
     /// Runs the metadata shell on a file until it shows a text: on a busy machine it may print results from only a part of the file. It
@@ -32,7 +33,7 @@ internal static class KafkaTools
             environment["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("error");
             // The shell refuses metadata with a feature level that its own release does not know.
             if (tool == "kafka-metadata-shell") environment["KAFKA_RELEASE"] = "4.4";
-            return CommandResult.RunAsync(script, arguments, input, environment);
+            return CommandResult.RunAsync(script, SuiteTarget.Secured(arguments), input, environment);
         }
     }
 }

@@ -1,21 +1,38 @@
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
-/// <summary>One broker for the tests of a class that only need some broker; each of them uses topics of its own.</summary>
+/// <summary>
+/// One broker for the tests of a class that only need some broker; each of them uses topics of its own. Under the compatibility suite it is
+/// the suite's target.
+/// </summary>
 public sealed class RunningBroker : IAsyncLifetime
 {
+    private static int _fixtures;
+
     private readonly BrokerNode _node = new();
+
+    // Under the suite all classes use one cluster, so their names must differ.
+    private readonly string _prefix = SuiteTarget.Bootstrap is null ? "" : $"{SuiteTarget.Prefix}c{Interlocked.Increment(ref _fixtures)}-";
     private BrokerProcess? _process;
     private int _topics;
 
-    public string Bootstrap => _node.Bootstrap;
+    public string Bootstrap => SuiteTarget.Bootstrap ?? _node.Bootstrap;
 
-    internal string BootstrapController => $"localhost:{_node.ControllerPort}";
+    internal string BootstrapController => SuiteTarget.Controller ?? $"localhost:{_node.ControllerPort}";
 
-    internal BrokerNode Node => _node;
+    internal int Port => new Uri($"kafka://{Bootstrap}").Port;
 
-    public string NewTopicName(string subject) => $"{subject}-{Interlocked.Increment(ref _topics)}";
+    internal string DataDirectory => SuiteTarget.DataDirectory ?? _node.DataDirectory;
 
-    public async Task InitializeAsync() => _process = await _node.FormatAndStartAsync();
+    public string NewTopicName(string subject) => $"{_prefix}{subject}-{Interlocked.Increment(ref _topics)}";
+
+    public async Task<string> NewTopicAsync(string subject)
+    {
+        string topic = NewTopicName(subject);
+        await ConfluentClients.CreateTopicAsync(Bootstrap, topic);
+        return topic;
+    }
+
+    public async Task InitializeAsync() => _process = SuiteTarget.Bootstrap is null ? await _node.FormatAndStartAsync() : null;
 
     public async Task DisposeAsync()
     {

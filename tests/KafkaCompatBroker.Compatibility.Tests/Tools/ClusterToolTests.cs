@@ -9,7 +9,7 @@ public sealed class ClusterToolTests(RunningBroker broker) : IClassFixture<Runni
     public async Task The_version_tool_finds_every_api_it_asks_for_usable()
     {
         var versions = (await ToolAsync("kafka-broker-api-versions")).Output;
-        Assert.StartsWith($"localhost:{broker.Node.Port} (id: 1 rack: null isFenced: false) -> (", versions, StringComparison.Ordinal);
+        Assert.StartsWith($"localhost:{broker.Port} (id: 1 rack: null isFenced: false) -> (", versions, StringComparison.Ordinal);
         Assert.Matches(@"Produce\(0\): 0 to 1\d \[usable: 1\d\]", versions);
         Assert.Matches(@"Fetch\(1\): 4 to 1\d \[usable: 1\d\]", versions);
         Assert.Matches(@"CreateTopics\(19\): 2 to 7 \[usable: 7\]", versions);

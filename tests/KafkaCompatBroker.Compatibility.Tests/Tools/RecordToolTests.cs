@@ -9,7 +9,7 @@ public sealed partial class RecordToolTests(RunningBroker broker) : IClassFixtur
     [KafkaToolsFact]
     public async Task What_the_console_producer_writes_the_console_consumer_reads()
     {
-        var topic = broker.NewTopicName("console");
+        var topic = await broker.NewTopicAsync("console");
         await KafkaTools.RunWithInputAsync("kafka-console-producer", "k1:one\nk2:two\nk3:three\n", "--bootstrap-server", broker.Bootstrap,
             "--topic", topic, "--compression-codec", "zstd", "--reader-property", "parse.key=true", "--reader-property", "key.separator=:");
         var read = await ToolAsync("kafka-console-consumer", "--topic", topic, "--partition", "0", "--offset", "1", "--max-messages", "2",
@@ -39,7 +39,7 @@ public sealed partial class RecordToolTests(RunningBroker broker) : IClassFixtur
         var sizes = SizeOfPartition().Matches(directories).Select(match => long.Parse(match.Groups[1].Value)).ToArray();
         Assert.Equal(2, sizes.Length);
         Assert.All(sizes, size => Assert.True(size > 0));
-        Assert.Contains(broker.Node.DataDirectory, directories, StringComparison.Ordinal);
+        Assert.Contains(broker.DataDirectory, directories, StringComparison.Ordinal);
     }
 
     private async Task<long> SumOfOffsetsAsync(string topic, string time)

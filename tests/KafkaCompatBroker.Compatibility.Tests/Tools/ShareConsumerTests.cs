@@ -75,7 +75,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
 
     private async Task StartAtEarliestAsync(string group)
     {
-        using var client = await TestClient.ConnectAsync(broker.Node.Port, "localhost");
+        using var client = await TestClient.ConnectAsync(broker.Port, "localhost");
         var response = await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             new()
             {

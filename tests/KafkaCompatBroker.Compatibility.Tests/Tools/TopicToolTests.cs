@@ -11,17 +11,20 @@ public sealed class TopicToolTests(RunningBroker broker) : IClassFixture<Running
         var topic = broker.NewTopicName("tools");
         var created = await TopicsAsync("--create", "--topic", topic, "--partitions", "2", "--config", "retention.ms=7200000");
         Assert.Contains($"Created topic {topic}.", created.Output, StringComparison.Ordinal);
-        Assert.Contains(topic, (await TopicsAsync("--list")).Lines);
+        await UntilAsync(async () => (await TopicsAsync("--list")).Lines.Contains(topic));
 
         await TopicsAsync("--alter", "--topic", topic, "--partitions", "3");
-        var described = (await TopicsAsync("--describe", "--topic", topic)).Output;
-        Assert.Matches(
-            $@"Topic: {topic}\s+TopicId: \S{{22}}\s+PartitionCount: 3\s+ReplicationFactor: 1\s+Configs: \S*retention\.ms=7200000",
-            described);
-        Assert.Matches(@"Partition: 2\s+Leader: 1\s+Replicas: 1\s+Isr: 1", described);
+        await UntilPassesAsync(async () =>
+        {
+            var described = (await TopicsAsync("--describe", "--topic", topic)).Output;
+            Assert.Matches(
+                $@"Topic: {topic}\s+TopicId: \S{{22}}\s+PartitionCount: 3\s+ReplicationFactor: \d\s+Configs: \S*retention\.ms=7200000",
+                described);
+            Assert.Matches(@"Partition: 2\s+Leader: (\d+)\s+Replicas: \1\S*\s+Isr: \d", described);
+        });
 
         await TopicsAsync("--delete", "--topic", topic);
-        Assert.DoesNotContain(topic, (await TopicsAsync("--list")).Lines);
+        await UntilAsync(async () => !(await TopicsAsync("--list")).Lines.Contains(topic));
     }
 
     [KafkaToolsFact]
@@ -44,7 +47,7 @@ public sealed class TopicToolTests(RunningBroker broker) : IClassFixture<Running
             StringComparison.Ordinal);
 
         var brokers = (await ToolAsync("kafka-configs", "--describe", "--all", "--entity-type", "brokers", "--entity-name", "1")).Output;
-        Assert.Contains($"log.dirs={broker.Node.DataDirectory}", brokers, StringComparison.Ordinal);
+        Assert.Contains($"log.dirs={broker.DataDirectory}", brokers, StringComparison.Ordinal);
         Assert.Contains("node.id=1 sensitive=false synonyms={STATIC_BROKER_CONFIG:node.id=1", brokers, StringComparison.Ordinal);
     }
 

@@ -1,5 +1,6 @@
 # What people do with kafka-python 2.0 (Debian's python3-kafka), one scenario a run: kafka_python.py BOOTSTRAP SCENARIO NAME
 # NAME is new for every run; topics and groups are called after it. Ends with 0 when everything was as expected.
+import os
 import sys
 import time
 
@@ -9,8 +10,38 @@ from kafka.errors import TopicAlreadyExistsError
 
 bootstrap, scenario, name = sys.argv[1:]
 LIMIT_S = 60
+
+
+def security():
+    """The compatibility suite passes the TLS and SASL of its target as properties of librdkafka."""
+    if 'SUITE_LIBRDKAFKA_PROPERTIES' not in os.environ:
+        return {}
+    with open(os.environ['SUITE_LIBRDKAFKA_PROPERTIES'], encoding='utf-8') as file:
+        properties = dict(line.rstrip('\n').split('=', 1) for line in file)
+    names = {'security_protocol': 'security.protocol', 'sasl_mechanism': 'sasl.mechanism', 'sasl_plain_username': 'sasl.username',
+             'sasl_plain_password': 'sasl.password', 'ssl_cafile': 'ssl.ca.location', 'ssl_certfile': 'ssl.certificate.location',
+             'ssl_keyfile': 'ssl.key.location'}
+    options = {option: properties.get(theirs) for option, theirs in names.items()}
+    return {**options, 'ssl_check_hostname': properties.get('ssl.endpoint.identification.algorithm') != 'none'}
+
+
 # By itself a client gives a broker two seconds to say what it is.
-CONNECTION = {'bootstrap_servers': bootstrap, 'api_version_auto_timeout_ms': 30000}
+CONNECTION = {'bootstrap_servers': bootstrap, 'api_version_auto_timeout_ms': 30000, **security()}
+
+
+def until(holds):
+    """Brokers learn of a change after its response."""
+    end = time.monotonic() + LIMIT_S
+    while not holds():
+        assert time.monotonic() < end
+        time.sleep(0.05)
+
+
+def create(topic, partitions=1, configs=None):
+    admin = KafkaAdminClient(**CONNECTION)
+    admin.create_topics([NewTopic(topic, partitions, 1, topic_configs=configs)])
+    until(lambda: topic in admin.list_topics())
+    admin.close()
 
 
 def consumer(*topics, **options):
@@ -42,6 +73,7 @@ def records():
     for version in [None, (1, 0, 0), (2, 0, 0), (2, 5, 0)]:
         for codec in [None, 'gzip']:
             topic = f'{name}-{version}-{codec}'.replace('(', '').replace(')', '').replace(', ', '.')
+            create(topic)
             assert send(topic, values, api_version=version, compression_type=codec) == list(range(50))
             reader = consumer(topic, api_version=version)
             found = read(reader, 50)
@@ -51,6 +83,7 @@ def records():
 
 
 def group():
+    create(name)
     send(name, [b'%d' % i for i in range(10)])
     partition = TopicPartition(name, 0)
     first = consumer(name, group_id=name, enable_auto_commit=False)
@@ -81,15 +114,16 @@ def group():
 
 def administration():
     admin = KafkaAdminClient(**CONNECTION)
-    admin.create_topics([NewTopic(name, 2, 1, topic_configs={'retention.ms': '600000'})])
+    create(name, 2, {'retention.ms': '600000'})
     try:
         admin.create_topics([NewTopic(name, 2, 1)])
         raise AssertionError('a topic was created twice')
     except TopicAlreadyExistsError:
         pass
     admin.create_partitions({name: NewPartitions(3)})
-    assert [len(topic['partitions']) for topic in admin.describe_topics([name])] == [3]
-    assert len(admin.describe_cluster()['brokers']) == 1
+    until(lambda: [len(topic['partitions']) for topic in admin.describe_topics([name])] == [3])
+    cluster = admin.describe_cluster()
+    assert cluster['controller_id'] in [broker['node_id'] for broker in cluster['brokers']]
 
     def retention():
         answer = admin.describe_configs([ConfigResource(ConfigResourceType.TOPIC, name)])[0]
@@ -97,9 +131,9 @@ def administration():
 
     assert retention() == '600000'
     admin.alter_configs([ConfigResource(ConfigResourceType.TOPIC, name, configs={'retention.ms': '700000'})])
-    assert retention() == '700000'
+    until(lambda: retention() == '700000')
     admin.delete_topics([name])
-    assert name not in admin.list_topics()
+    until(lambda: name not in admin.list_topics())
     admin.close()
 
 

@@ -1,13 +1,43 @@
 // What people do with KafkaJS 2.2, one scenario a run: node kafkajs.js BOOTSTRAP SCENARIO NAME
 // NAME is new for every run; topics and groups are called after it. Ends with 0 when everything was as expected.
 const assert = require('assert')
+const fs = require('fs')
 const { Kafka, CompressionTypes, ConfigResourceTypes, logLevel } = require('kafkajs')
 
 const [bootstrap, scenario, name] = process.argv.slice(2)
 // By itself KafkaJS gives a connection one second, and a coordinator that loads about ten.
 const patience = { connectionTimeout: 30_000, retry: { retries: 30, maxRetryTime: 2000 } }
-const kafka = new Kafka({ clientId: 'compatibility', brokers: [bootstrap], logLevel: logLevel.NOTHING, ...patience })
+const connection = { brokers: bootstrap.split(','), ...patience, ...security() }
+const kafka = new Kafka({ clientId: 'compatibility', logLevel: logLevel.NOTHING, ...connection })
 const admin = kafka.admin()
+
+// The compatibility suite passes the TLS and SASL of its target as properties of librdkafka.
+function security() {
+  const file = process.env.SUITE_LIBRDKAFKA_PROPERTIES
+  if (!file) return {}
+  const properties = Object.fromEntries(fs.readFileSync(file, 'utf8').split('\n').map(line => line.split(/=(.*)/, 2)))
+  const pem = kind => properties[`ssl.${kind}.location`] && fs.readFileSync(properties[`ssl.${kind}.location`])
+  const ssl = { ca: pem('ca'), cert: pem('certificate'), key: pem('key') }
+  if (properties['ssl.endpoint.identification.algorithm'] === 'none') ssl.checkServerIdentity = () => undefined
+  const sasl = { mechanism: properties['sasl.mechanism'], username: properties['sasl.username'], password: properties['sasl.password'] }
+  return { ssl: properties['security.protocol'].endsWith('SSL') && ssl, sasl: sasl.mechanism && sasl }
+}
+
+// Brokers learn of a change after its response.
+async function eventually(check) {
+  for (const end = Date.now() + 60000; ; await new Promise(r => setTimeout(r, 50))) {
+    try {
+      return await check()
+    } catch (error) {
+      if (Date.now() > end) throw error
+    }
+  }
+}
+
+async function create(topic, numPartitions = 1, configEntries = []) {
+  assert(await admin.createTopics({ topics: [{ topic, numPartitions, configEntries }], waitForLeaders: false }))
+  await eventually(async () => assert((await admin.listTopics()).includes(topic)))
+}
 
 // KafkaJS waits up to 5 s for records and beats every 3 s; the scenarios need neither.
 const consumerOf = groupId => kafka.consumer({ groupId, maxWaitTimeInMs: 200, heartbeatInterval: 300 })
@@ -24,10 +54,7 @@ async function send(topic, messages, options) {
 
 async function untilCommitted(groupId, offsets) {
   const committed = async () => (await admin.fetchOffsets({ groupId, topics: [name] }))[0].partitions.map(p => p.offset)
-  for (const end = Date.now() + 60000; Date.now() < end && `${await committed()}` !== `${offsets}`;) {
-    await new Promise(r => setTimeout(r, 50))
-  }
-  assert.deepStrictEqual(await committed(), offsets)
+  await eventually(async () => assert.deepStrictEqual(await committed(), offsets))
 }
 
 // Runs a consumer until `done(messages)`; leaves the group before it returns what was read.
@@ -57,6 +84,7 @@ const scenarios = {
   async records() {
     for (const compression of [CompressionTypes.None, CompressionTypes.GZIP]) {
       const topic = `${name}-${compression}`
+      await create(topic)
       const withHeaders = { key: null, value: 'h', headers: { one: '1', two: Buffer.from([0, 255]) } }
       const sent = [...numbered(50), { key: 'gone', value: null }, withHeaders]
       const [answer] = await send(topic, sent, { compression })
@@ -69,7 +97,7 @@ const scenarios = {
   },
 
   async group() {
-    await admin.createTopics({ topics: [{ topic: name, numPartitions: 4 }], waitForLeaders: true })
+    await create(name, 4)
     await send(name, [...Array(40).keys()].map(i => ({ partition: i % 4, value: `v${i}` })))
 
     const joined = [consumerOf(name), consumerOf(name)]
@@ -100,6 +128,7 @@ const scenarios = {
   },
 
   async positions() {
+    await create(name)
     await send(name, numbered(10))
     const seeked = await consume(name, name, all => all.length === 3, {
       before: consumer => consumer.seek({ topic: name, partition: 0, offset: '7' }),
@@ -122,7 +151,8 @@ const scenarios = {
 
   async transactions() {
     const output = `${name}-output`
-    await admin.createTopics({ topics: [{ topic: name }, { topic: output }], waitForLeaders: true })
+    await create(name)
+    await create(output)
     await send(name, numbered(6))
     const producer = kafka.producer({ transactionalId: name, maxInFlightRequests: 1, idempotent: true })
     await producer.connect()
@@ -149,12 +179,11 @@ const scenarios = {
 
   async admin() {
     const { brokers, controller, clusterId } = await admin.describeCluster()
-    assert.deepStrictEqual([brokers.length, controller, clusterId.length], [1, brokers[0].nodeId, 22])
-    assert(await admin.createTopics(
-      { topics: [{ topic: name, numPartitions: 2, configEntries: [{ name: 'retention.ms', value: '600000' }] }] }))
+    assert(brokers.some(broker => broker.nodeId === controller) && clusterId)
+    await create(name, 2, [{ name: 'retention.ms', value: '600000' }])
     assert(!(await admin.createTopics({ topics: [{ topic: name }] })))
     await admin.createPartitions({ topicPartitions: [{ topic: name, count: 3 }] })
-    assert.strictEqual((await admin.fetchTopicMetadata({ topics: [name] })).topics[0].partitions.length, 3)
+    await eventually(async () => assert.strictEqual((await admin.fetchTopicMetadata({ topics: [name] })).topics[0].partitions.length, 3))
 
     const resource = { type: ConfigResourceTypes.TOPIC, name }
     const retention = async () => (await admin.describeConfigs(
@@ -163,14 +192,14 @@ const scenarios = {
     assert.strictEqual(await retention(), '600000')
     await admin.alterConfigs(
       { validateOnly: false, resources: [{ ...resource, configEntries: [{ name: 'retention.ms', value: '700000' }] }] })
-    assert.strictEqual(await retention(), '700000')
+    await eventually(async () => assert.strictEqual(await retention(), '700000'))
 
     await send(name, [...Array(10).keys()].map(() => ({ partition: 1, value: 'x' })))
     await admin.deleteTopicRecords({ topic: name, partitions: [{ partition: 1, offset: '4' }] })
     const offsets = await admin.fetchTopicOffsets(name)
     assert.deepStrictEqual(offsets.filter(p => p.partition === 1).map(p => [p.low, p.high]), [['4', '10']])
     await admin.deleteTopics({ topics: [name] })
-    assert(!(await admin.listTopics()).includes(name))
+    await eventually(async () => assert(!(await admin.listTopics()).includes(name)))
   },
 }
 
