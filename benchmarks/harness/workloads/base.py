@@ -20,9 +20,10 @@ class Slice:
     sizes: Sizes
     java_tools: pathlib.Path | None
 
-    def load(self, verb: str, *options: object) -> Sample:
+    def load(self, verb: str, *options: object, setup_seconds: float = 120) -> Sample:
         """Runs the load generator for the length of this slice."""
-        return self.cluster.load(verb, "--seconds", self.seconds, "--warmup", LEAD_IN_SECONDS, *options, timeout=4 * self.seconds + 120)
+        timeout = 4 * self.seconds + setup_seconds
+        return self.cluster.load(verb, "--seconds", self.seconds, "--warmup", LEAD_IN_SECONDS, *options, timeout=timeout)
 
 
 class Steady(abc.ABC):

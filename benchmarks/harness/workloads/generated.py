@@ -38,6 +38,9 @@ class Produce(Steady):
         cluster, share = turn.cluster, RETAINED_BYTES // self.partitions
         configs = ["flush.messages=1"] if self.is_durable else [f"segment.bytes={share}", f"retention.bytes={share}"]
         with cluster.fresh_topic(self.partitions, configs) as topic:
+            if len(cluster.nodes) > 1:
+                # Kafka's followers may take seconds to begin fetching a new topic, which must not fall into the slice.
+                cluster.load("produce", "--topic", topic, "--acks", -1, "--bytes", 1, "--warmup", 0, "--seconds", 60)
             directories = [node.data / f"{topic}-{partition}" for node in cluster.nodes for partition in range(self.partitions)]
             supply = supplying_pages(directories, DURABLE_BYTES_PER_SECOND, turn.seconds + LEAD_IN_SECONDS)
             with supply if self.is_durable else contextlib.nullcontext():
@@ -72,12 +75,14 @@ class Requests(Steady):
     partitions: int = 1
     listener: Listener = "plaintext"
     client: str = GENERATOR
+    overhead_seconds: float = Steady.overhead_seconds
 
     def run(self, turn: Slice) -> Sample:
         cluster = turn.cluster
         with cluster.fresh_topic(self.partitions) if self.partitions else contextlib.nullcontext("none") as topic:
             sample = turn.load(self.verb, "--topic", topic, "--partitions", max(1, self.partitions), "--group", cluster.new_name(),
-                               *self.options.split(), *listener_options(cluster, self.listener))
+                               *self.options.split(), *listener_options(cluster, self.listener),
+                               setup_seconds=120 + 10 * self.overhead_seconds)
         if not sample["requests"]:
             raise BenchmarkError(f"no request was completed in {turn.seconds:g} s")
         return sample
