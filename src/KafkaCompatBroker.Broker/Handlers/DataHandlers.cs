@@ -15,7 +15,7 @@ public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
     /// <summary>The fetches that wait for records.</summary>
-    public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers));
+    public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers), Environment.ProcessorCount);
 
     /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table

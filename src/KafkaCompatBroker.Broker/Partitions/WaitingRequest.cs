@@ -18,7 +18,7 @@ public abstract class WaitingRequest(TimerQueue timers) : TimerEntry, IValueTask
     public ValueTask WaitAsync(int timeoutMs)
     {
         // No timer is needed if no partition is waiting.
-        if (Volatile.Read(ref _pendingCount) > 1) timers.Add(this, timeoutMs);
+        if (Volatile.Read(ref _pendingCount) > 1) timers.AddOfRequest(this, timeoutMs);
         CompletePending();
         return new ValueTask(this, _source.Version);
     }

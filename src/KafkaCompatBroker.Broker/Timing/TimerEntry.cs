@@ -6,8 +6,9 @@ public abstract class TimerEntry
     internal const int NotQueued = -1;
 
     internal int Position = NotQueued;
+    internal int Shard;
     internal long DueMs;
 
-    /// <summary>Runs on the timer thread when the deadline has passed; must not block.</summary>
+    /// <summary>Runs on a timer thread when the deadline has passed; must not block.</summary>
     protected internal abstract void OnDue();
 }

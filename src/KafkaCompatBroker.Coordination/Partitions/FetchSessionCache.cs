@@ -1,19 +1,25 @@
+using System.Collections.Concurrent;
+
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
 /// A broker's bounded cache of fetch sessions (KIP-227). A new session takes a free slot, or evicts a session that has been unused for too
-/// long, or evicts an old enough session that is less privileged or smaller. Pure and not thread-safe: the caller holds a lock.
+/// long, or evicts an old enough session that is less privileged or smaller. Pure. The caller holds a lock, except for
+/// <see cref="Find"/> and <see cref="NeedsTouch"/>, which are all that most fetches need.
 /// </summary>
 /// <param name="slots"><c>max.incremental.fetch.session.cache.slots</c>; 0 turns sessions off.</param>
 /// <param name="evictionMs">A session may be replaced when it is older, or unused for longer, than this many milliseconds.</param>
 public sealed class FetchSessionCache(int slots, long evictionMs)
 {
-    private readonly Dictionary<int, FetchSession> _sessions = [];
+    // The time of the last use is kept to a hundredth of the eviction time.
+    private const int UsesNotedPerEviction = 100;
+
+    private readonly ConcurrentDictionary<int, FetchSession> _sessions = new(concurrencyLevel: 1, capacity: 0);
     private readonly SortedSet<FetchSession> _byLastUse = new(Comparer<FetchSession>.Create(CompareLastUse));
     private readonly SortedSet<FetchSession> _byRank = new(Comparer<FetchSession>.Create(CompareRank));
 
     /// <summary>Number of sessions.</summary>
-    public int Count => _sessions.Count;
+    public int Count => _byRank.Count;
 
     /// <summary>Number of partitions in all sessions.</summary>
     public long PartitionCount { get; private set; }
@@ -35,11 +41,11 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     public FetchSession? TryOpen(int id, IReadOnlyList<FetchedPartition> partitions, bool isPrivileged, bool usesTopicIds, long nowMs)
     {
         FetchSession session = new(id, isPrivileged, usesTopicIds, nowMs);
-        if (_sessions.Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs)) return null;
+        if (Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs)) return null;
 
         foreach (FetchedPartition partition in partitions) session.AddOrUpdate(partition);
         session.CachedCount = session.Count;
-        _sessions.Add(id, session);
+        _sessions[id] = session;
         Index(session);
         return session;
     }
@@ -47,6 +53,12 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <summary>Whether an id may be given to a new session.</summary>
     /// <param name="id">The id.</param>
     public bool IsFree(int id) => id > 0 && !_sessions.ContainsKey(id);
+
+    /// <summary>Whether a use of a session could change which one is evicted, so that it must be noted by <see cref="Touch"/>.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="nowMs">The time in milliseconds.</param>
+    public bool NeedsTouch(FetchSession session, long nowMs) =>
+        session.Count != session.CachedCount || nowMs - session.LastUsedMs >= evictionMs / UsesNotedPerEviction;
 
     /// <summary>Notes a use of a session, after its partitions were changed.</summary>
     /// <param name="session">The session.</param>
@@ -66,7 +78,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <returns>False when there is none of that id.</returns>
     public bool Close(int id)
     {
-        if (!_sessions.Remove(id, out FetchSession? session)) return false;
+        if (!_sessions.TryRemove(id, out FetchSession? session)) return false;
 
         Unindex(session);
         return true;

@@ -89,6 +89,33 @@ public sealed class TimerQueueTests : IDisposable
         Assert.Throws<InvalidOperationException>(() => _timers.Add(entry, 1));
     }
 
+    [Fact]
+    public void Deadlines_of_requests_run_while_another_shard_is_busy_and_are_cancelled_from_any_thread()
+    {
+        using ManualResetEventSlim released = new();
+        using TimerQueue timers = new(_clock, shardCount: 1_000);
+        try
+        {
+            timers.Add(new Blocker(released), 0);
+            Recorder cancelled = Entry(1);
+            Thread network = new(() =>
+            {
+                timers.AddOfRequest(cancelled, 3_600_000);
+                timers.AddOfRequest(Entry(2), 0);
+            });
+            network.Start();
+            network.Join();
+
+            Assert.Equal([2], Take(1));
+            Assert.Equal(1, timers.CountOf<Recorder>());
+            Assert.True(timers.Cancel(cancelled));
+        }
+        finally
+        {
+            released.Set();
+        }
+    }
+
     private Recorder Entry(int id) => new(id, _due);
 
     private List<int> Take(int count)
@@ -115,6 +142,11 @@ public sealed class TimerQueueTests : IDisposable
         public override long TimestampFrequency => 1000;
 
         public override long GetTimestamp() => Volatile.Read(ref _nowMs);
+    }
+
+    private sealed class Blocker(ManualResetEventSlim released) : TimerEntry
+    {
+        protected internal override void OnDue() => released.Wait();
     }
 
     private sealed class Recorder(int id, BlockingCollection<int> due) : TimerEntry

@@ -72,6 +72,17 @@ public sealed class FetchSessionCacheTests
     }
 
     [Fact]
+    public void Use_must_be_noted_only_after_some_time_or_a_change_of_size()
+    {
+        FetchSession session = Open(1, 1, 0)!;
+        Assert.False(_cache.NeedsTouch(session, 9));
+        Assert.True(_cache.NeedsTouch(session, 10));
+
+        session.AddOrUpdate(new FetchedPartition(new(Uuid.Zero, "other", 0)));
+        Assert.True(_cache.NeedsTouch(session, 0));
+    }
+
+    [Fact]
     public void Closed_session_frees_its_slot_and_id()
     {
         Open(1, 1, 0);

@@ -60,7 +60,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                         waiting.Reschedule(this, waitMsMax = parameters.HighWatermarkDelayMs);
                     }
 
-                    (parked ??= new ParkedFetch(Reads, parameters, wakeup)).Park();
+                    (parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup)).Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().ConfigureAwait(false);
                 }
                 else if (SizeBytes == 0 && findChanged?.Invoke() is { } changed)

@@ -15,7 +15,10 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 public readonly record struct FetchPlan(
     ErrorCode Error, FetchedPartition[] Partitions, FetchSession? Session = null, bool IsIncremental = false, int Epoch = 0);
 
-/// <summary>The broker's fetch sessions (KIP-227): one lock around the pure cache, one around each session.</summary>
+/// <summary>
+/// The broker's fetch sessions (KIP-227). A fetch takes the lock of its own session. The lock of the pure cache is taken only to open,
+/// close or resize a session, and about once a second for each session in use.
+/// </summary>
 public sealed class FetchSessions(int slots, long evictionMs, Random random)
 {
     /// <summary>A session may be evicted after this many milliseconds, as in Kafka.</summary>
@@ -49,6 +52,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
         if (request.SessionEpoch is not (SessionlessEpoch or FullFetchEpoch)) return Continue(request, usesTopicIds, nowMs);
 
         FetchedPartition[] requested = RequestedPartitions(request, usesTopicIds);
+        if (request is { SessionId: NoSession, SessionEpoch: SessionlessEpoch }) return new(ErrorCode.None, requested);
         lock (_lock)
         {
             if (request.SessionId != NoSession) _cache.Close(request.SessionId);
@@ -102,8 +106,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
 
     private FetchPlan Continue(FetchRequest request, bool usesTopicIds, long nowMs)
     {
-        FetchSession? session;
-        lock (_lock) session = _cache.Find(request.SessionId);
+        FetchSession? session = _cache.Find(request.SessionId);
         if (session is null) return new(ErrorCode.FetchSessionIdNotFound, []);
 
         FetchPlan plan;
@@ -120,6 +123,7 @@ public sealed class FetchSessions(int slots, long evictionMs, Random random)
 
             session.Advance();
             plan = new(ErrorCode.None, session.Partitions(), session, IsIncremental: true, session.NextEpoch);
+            if (!_cache.NeedsTouch(session, nowMs)) return plan;
         }
 
         lock (_lock)

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// changed, so a produce costs the same however many partitions the fetch has. Partitions wake it from any thread; all else is called by
 /// the fetch, one thread at a time.
 /// </summary>
-internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters, Wakeup wakeup)
+internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters, WaitingFetches waiting, Wakeup wakeup)
 {
     private readonly Part?[] _parts = new Part?[reads.Length];
     private Part? _changed;
@@ -85,8 +85,9 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
 
     private void Wake(Part part)
     {
+        int wokenBefore = part.WokenBefore;
         AddChanged(part);
-        wakeup.Signal();
+        waiting.Wake(wakeup, wokenBefore);
     }
 
     private sealed class Part(ParkedFetch owner, int index) : FetchWait

@@ -4,8 +4,15 @@ using KafkaCompatBroker.Broker.Timing;
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>Counts the waiting fetches and provides their timers and disk read threads.</summary>
-public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
+/// <param name="timers">Runs their deadlines.</param>
+/// <param name="disk">Reads what is not in the page cache.</param>
+/// <param name="processors">How many threads can run at once.</param>
+public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk, int processors = 1)
 {
+    // A hand-off costs about as much as the response to a fetch, so it pays only for many fetches and with processors to spare.
+    private const int InlineWakesMax = 8;
+    private const int ProcessorsForHandOffMin = 3;
+
     private int _count;
 
     public int Count => Volatile.Read(ref _count);
@@ -17,13 +24,20 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk)
     internal void Add(FetchOperation fetch, long waitMsMax)
     {
         Interlocked.Increment(ref _count);
-        if (waitMsMax > 0) timers.Add(fetch, waitMsMax);
+        if (waitMsMax > 0) timers.AddOfRequest(fetch, waitMsMax);
     }
 
     /// <summary>Replaces the deadline of a waiting fetch, unless it has passed.</summary>
     internal void Reschedule(FetchOperation fetch, long waitMsMax)
     {
         if (timers.Cancel(fetch)) timers.Add(fetch, waitMsMax);
+    }
+
+    /// <summary>Continues a fetch after a change of its partition: the first few on this thread, the others on the thread pool.</summary>
+    internal void Wake(Wakeup wakeup, int wokenBefore)
+    {
+        if (wokenBefore < InlineWakesMax || processors < ProcessorsForHandOffMin) wakeup.Signal();
+        else ThreadPool.UnsafeQueueUserWorkItem(wakeup, preferLocal: false);
     }
 
     internal void Remove(FetchOperation fetch)

@@ -44,7 +44,7 @@ internal sealed class ShareFetchOperation : TimerEntry
         {
             using CancellationTokenRegistration closing = closed.UnsafeRegister(
                 static candidate => ((ShareFetchOperation)candidate!).OnDue(), this);
-            timers.Add(this, waitMs);
+            timers.AddOfRequest(this, waitMs);
             bool isLast;
             do
             {

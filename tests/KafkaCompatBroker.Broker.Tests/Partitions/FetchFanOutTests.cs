@@ -1,0 +1,40 @@
+using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Broker.Tests.Partitions;
+
+public sealed class FetchFanOutTests
+{
+    [Theory]
+    [InlineData(2, 30)]
+    [InlineData(16, 8)]
+    public async Task With_processors_to_spare_an_append_serves_only_some_waiting_fetches_itself(int processors, int servedByAppender)
+    {
+        using FetchFixture broker = new();
+        using TimerQueue timers = new(broker, static _ => { });
+        WaitingFetches waiting = new(timers, new DiskReadThreads(timers), processors);
+        Task<(long Bytes, Thread Thread)>[] fetches = [.. Enumerable.Range(0, 30).Select(_ => FetchAsync(broker, waiting))];
+
+        Thread appender = new(() => broker.Append(0, Batches.Of("a")));
+        appender.Start();
+        (long Bytes, Thread Thread)[] results = await FetchFixture.WithinAsync(Task.WhenAll(fetches));
+        appender.Join();
+
+        Assert.All(results, static result => Assert.Equal(Batches.Of("a").Length, result.Bytes));
+        Assert.Equal(servedByAppender, results.Count(result => result.Thread == appender));
+    }
+
+    private static async Task<(long Bytes, Thread Thread)> FetchAsync(FetchFixture broker, WaitingFetches waiting)
+    {
+        FetchParameters parameters = new(FetchParameters.ConsumerId, ReadLimit.HighWatermark, true, BytesMin: 1, BytesMax: 1024, NowMs: 0);
+        FetchRead read = new() { Requested = new(new(Uuid.Zero, "t", 0)) { BytesMax = 1024 }, Partition = broker.Partition(0) };
+        FetchOperation fetch = new(waiting, parameters, [read]);
+        fetch.Read();
+        await fetch.WaitAsync(60_000, findChanged: null, CancellationToken.None).ConfigureAwait(false);
+        fetch.MoveLeases(static lease => lease.Dispose());
+        return (fetch.SizeBytes, Thread.CurrentThread);
+    }
+}
