@@ -39,6 +39,9 @@ public sealed record BrokerConfig
     /// <summary>What the node does about full disks and dead brokers.</summary>
     public required FailureConfig Failures { get; init; }
 
+    /// <summary>How the listeners use their sockets.</summary>
+    public required TransportConfig Transport { get; init; }
+
     /// <summary>The Schema Registry.</summary>
     public required RegistryConfig Registry { get; init; }
 
@@ -83,6 +86,7 @@ public sealed record BrokerConfig
         ObservationConfig observation = ObservationConfig.Take(given);
         DamageConfig damage = DamageConfig.Take(given);
         FailureConfig failures = FailureConfig.Take(given);
+        TransportConfig transport = TransportConfig.Take(given);
         RegistryConfig registry = RegistryConfig.Take(given);
         // KIP-1232: broker.id is the old name.
         if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId)) given["node.id"] = brokerId;
@@ -113,6 +117,7 @@ public sealed record BrokerConfig
             Observation = observation,
             Damage = damage,
             Failures = failures,
+            Transport = transport,
             Registry = registry,
             MetadataDirectory = values.Text("metadata.log.dir") is { Length: > 0 } own ? DirectoryPath.Of(own) : directories[0],
         };
@@ -147,6 +152,7 @@ public sealed record BrokerConfig
     private NetworkOptions NetworkOptions(ConfigValues values) => new()
     {
         Link = Link,
+        UsesPortableTransport = Transport.IsPortable,
         FrameBytesMax = Values.Int("socket.request.max.bytes"),
         ConnectionsMax = values.Int("max.connections"),
         ConnectionsPerAddressMax = values.Int("max.connections.per.ip"),

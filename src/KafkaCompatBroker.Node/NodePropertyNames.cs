@@ -12,7 +12,7 @@ public static class NodePropertyNames
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
         || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
-        || RegistryConfig.Owns(name)
+        || RegistryConfig.Owns(name) || TransportConfig.Owns(name)
         || TieringOptions.Owns(name)
         || name is InitialQuorum.Property;
 }
