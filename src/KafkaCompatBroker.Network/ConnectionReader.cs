@@ -250,7 +250,7 @@ internal sealed class ConnectionReader(
             await streamHandler.ServeAsync(connection, pipe.Reader).ConfigureAwait(false);
             connection.CloseWhenDrained(CloseReason.ClosedByHandler);
         }
-        catch (Exception exception)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
             Fail(exception);
         }

@@ -42,7 +42,8 @@ internal sealed class PipeTransport : ITransport
     public bool WaitReadable()
     {
         if (_input.IsReadable()) return true;
-        _wait = _input.WaitReadableAsync().ConfigureAwait(false).GetAwaiter();
+        ValueTask wait = _input.WaitReadableAsync();
+        _wait = wait.ConfigureAwait(false).GetAwaiter();
         _wait.UnsafeOnCompleted(_onReadable);
         return false;
     }

@@ -6,6 +6,8 @@ namespace KafkaCompatBroker.Network;
 /// <summary>A socket that is served by .NET's threads, on any system.</summary>
 internal sealed class PortableSocket(Socket socket) : IPipeSocket
 {
+    private const int WaitingBytesMax = 512;
+
     public void Start()
     {
         try
@@ -51,7 +53,10 @@ internal sealed class PortableSocket(Socket socket) : IPipeSocket
     {
         try
         {
-            return await socket.SendAsync(bytes).ConfigureAwait(false);
+            int sentBytes = socket.Send(bytes.Span, SocketFlags.None, out SocketError error);
+            if (error != SocketError.WouldBlock) return error == SocketError.Success ? sentBytes : 0;
+            // A socket keeps the buffer of its last asynchronous send alive, so it waits with a small copy instead of the segment.
+            return await socket.SendAsync(bytes[..Math.Min(bytes.Length, WaitingBytesMax)].ToArray().AsMemory()).ConfigureAwait(false);
         }
         catch (Exception cause) when (IsEnd(cause))
         {

@@ -185,7 +185,8 @@ internal sealed class TlsTransport : ITransport
     {
         try
         {
-            _wait = _stream.ReadAsync(Memory<byte>.Empty).ConfigureAwait(false).GetAwaiter();
+            ValueTask<int> wait = _stream.ReadAsync(Memory<byte>.Empty);
+            _wait = wait.ConfigureAwait(false).GetAwaiter();
         }
         catch (Exception cause) when (IsEnd(cause))
         {

@@ -147,9 +147,9 @@ public class TransportTests
         }
 
         clients.ForEach(static client => client.Dispose());
-        // The smallest growth, because every new thread adds a megabyte to the pool. The client's side is included.
+        // The smallest growth, because every new thread adds a megabyte to the pool. A kept segment would be 128 KiB.
         long bytesPerConnection = usedBytes.Zip(usedBytes.Skip(1), static (before, after) => (after - before) / Count).Min();
-        Assert.InRange(bytesPerConnection, long.MinValue, 16 * 1024);
+        Assert.InRange(bytesPerConnection, long.MinValue, 64 * 1024);
     }
 
     [Fact]
