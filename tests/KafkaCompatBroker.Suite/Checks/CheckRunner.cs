@@ -23,12 +23,10 @@ internal static class CheckRunner
     public static IEnumerable<Result> Unchecked(Target target, IEnumerable<Check> checks) =>
         from subject in target.Offered.SelectMany(api => ApiVersion.In(api.Key, api.Value))
             .Except(checks.Select(check => check.Subject).OfType<ApiVersion>())
-        let isProduce = subject.Api == ApiKey.Produce
+        let feature = subject.Api == ApiKey.Produce ? Feature.Producing : Feature.Cluster
         let reason = ApiTable.Find(subject.Api) is null ? "not an API of Apache Kafka 4.4"
             : "advertised, but not a version that Apache Kafka 4.4 serves"
-        select new Result(
-            isProduce ? Feature.Producing : Feature.Cluster, subject.ToString(), Outcome.Skipped, reason)
-        { Subject = subject };
+        select new Result(feature, subject.ToString(), Outcome.Skipped, reason) { Subject = subject };
 
     private static (Outcome, string) Play(Session session, Check check)
     {

@@ -67,8 +67,7 @@ internal sealed record ClientTest(string Client, string Feature, string Test, bo
         string name = testName[testName.IndexOf(Test, StringComparison.Ordinal)..].Split('.', 2)[1].Replace('_', ' ');
         bool usesNewGroups = name.Contains("protocol: Consumer", StringComparison.Ordinal)
             || name.Contains("protocol: \"consumer", StringComparison.Ordinal);
-        return new(
-            usesNewGroups ? Checks.Feature.ConsumerGroups : Feature, name.Length > 0 ? name : Test, outcome, detail)
-        { Client = Client };
+        string feature = usesNewGroups ? Checks.Feature.ConsumerGroups : Feature;
+        return new(feature, name.Length > 0 ? name : Test, outcome, detail) { Client = Client };
     }
 }
