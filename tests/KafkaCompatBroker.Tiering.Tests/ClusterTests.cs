@@ -62,10 +62,9 @@ public sealed class ClusterTests : IDisposable
     [Fact]
     public async Task The_objects_of_a_topic_are_deleted_although_its_leader_and_the_leader_of_its_metadata_are_down()
     {
-        // The killed broker stays the leader of both until the deletion has happened.
+        // The killed broker stays the leader of both until its session expires.
         await using TestCluster cluster = await TestCluster.StartAsync(3, _store.PropertiesWith(
-            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"), ("broker.session.timeout.ms", "3000"),
-            ("broker.heartbeat.interval.ms", "200")));
+            ("rlmm.config.remote.log.metadata.topic.num.partitions", "1"), ("broker.early.fencing.enable", "false")));
         (TestPartition leader, TestPartition other) = (new(cluster.Brokers[0]), new(cluster.Brokers[1]));
         await (leader with { Topic = RemoteLogRecords.Topic })
             .CreateAsync([1, 2, 3], ("remote.storage.enable", "false"), ("min.insync.replicas", "2"));
