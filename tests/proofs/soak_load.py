@@ -48,8 +48,9 @@ class Ledger:
         for group, counts in self.reads.items():
             pairs = list(zip(self.acknowledged, counts))
             yield counts == self.acknowledged and any(counts), (
-                f"group {group} read each of the {sum(self.acknowledged)} acknowledged records of {topic} once: {pairs.count((1, 0))} missing, "
-                f"{sum(reads > 1 for _, reads in pairs)} repeated, {pairs.count((0, 1))} read but aborted or not acknowledged")
+                f"group {group} read each of the {sum(self.acknowledged)} acknowledged records of {topic} once: "
+                f"{pairs.count((1, 0))} missing, {sum(reads > 1 for _, reads in pairs)} repeated, "
+                f"{pairs.count((0, 1))} read but aborted or not acknowledged")
 
 
 class Load:
