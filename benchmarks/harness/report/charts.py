@@ -34,7 +34,7 @@ def ratios(rows: Sequence[RowResult]) -> str:
         elements.append(svg.label(width - 12, 18, text.NOT_PUBLISHED, "end", "#c62828", is_bold=True))
     for tick in (quarter / 4 for quarter in range(int(axis_max * 4) + 1)):
         elements.append(svg.line([(x(tick), top - 4), (x(tick), bottom)], svg.KAFKA if tick == 1 else svg.GRID, 2 if tick == 1 else 1))
-        elements.append(svg.label(x(tick), top - 14, baseline if tick == 1 else f"{tick:g}", "middle"))
+        elements.append(svg.label(x(tick), top - 14, f"{tick:g}", "middle", is_bold=tick == 1))
     for place, (row, metric, ratio) in enumerate(bars):
         y = top + LINE_HEIGHT * (place + 0.5)
         if place == 0 or bars[place - 1][0] is not row:
