@@ -36,6 +36,23 @@ public class DamageDetectionTests
     }
 
     [Fact]
+    public void A_damaged_base_offset_is_found_whether_or_not_the_index_points_to_its_batch()
+    {
+        for (int offset = 4; offset < 8; offset++)
+        {
+            using TestLog test = TestLog.Create(Config);
+            Fill(test);
+            Flip(test.Path, offset, sizeof(long) - 1, 4);
+            for (int attempt = 0; attempt < 3; attempt++)
+            {
+                test.Log.Damage.NoteServed(replicaId: 2, offset, TestLog.NowMs + (attempt * 1_000));
+            }
+
+            Assert.Equal(ReadStatus.Corrupt, test.Log.Read(offset, 1, long.MaxValue, atLeastOneBatch: true).Status);
+        }
+    }
+
+    [Fact]
     public void A_reader_that_must_not_block_leaves_the_search_for_damage_to_another()
     {
         using var home = new TestDirectory();

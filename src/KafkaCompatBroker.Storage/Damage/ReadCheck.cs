@@ -17,8 +17,9 @@ internal static class ReadCheck
         Segment segment = walk.Segment;
         if (!isDoubted && segment.Verified.Covers(start, stop)) return true;
 
-        // From the index entry on: a batch whose base offset was damaged downwards may have been skipped on the way to the start.
-        int from = walk.IndexEntryFor(offset).Position;
+        // From an earlier batch on: no checksum covers a base offset, so only the batch before it shows that it is damaged. And a batch
+        // whose base offset was damaged downwards may have been skipped on the way to the start.
+        int from = walk.IndexEntryFor(Math.Max(offset - 1, segment.BaseOffset)).Position;
         from = from > start || segment.Damage.Skip(from) > from || segment.Damage.NextFrom(from) < start ? start : from;
         if (!walk.At(from).MoveNext()) return false;
 
