@@ -40,7 +40,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
             Await(load, cold);
         }
 
-        if (LoadRemote(reads, parameters) is { } remoteWaitMs) _timers.Add(this, remoteWaitMs);
+        if (LoadRemote(reads, parameters, waiting.Disk) is { } remoteWaitMs) _timers.Add(this, remoteWaitMs);
         else if (hasOthers) _timers.Add(this, WaitMsMax);
     }
 
@@ -88,7 +88,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     }
 
     // Returns how long to wait; null if nothing is remote. The reads run side by side, so each is assumed to use its whole budget.
-    private int? LoadRemote(FetchRead[] reads, in FetchParameters parameters)
+    private int? LoadRemote(FetchRead[] reads, in FetchParameters parameters, IDiskReads disk)
     {
         (long usedBytes, int count, int? waitMs) = (0, 0, null);
         for (int index = 0; index < reads.Length && count < RemoteReadsMax; index++)
@@ -105,8 +105,11 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
 
         return waitMs;
 
-        static async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, int bytesMax, CancellationToken cancellation) =>
+        async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, int bytesMax, CancellationToken cancellation)
+        {
+            await disk.SwitchThread();
             remote.Read = await RemoteFetch.ReadAsync(found, limit, bytesMax, cancellation).ConfigureAwait(false);
+        }
     }
 
     private static Dictionary<string, List<ColdRead>> ByDirectory(FetchRead[] reads)

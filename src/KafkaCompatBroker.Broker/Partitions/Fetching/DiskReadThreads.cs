@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Timing;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -14,6 +15,8 @@ internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
         _directories.GetOrAdd(logDirectory, static (_, clock) => new DirectoryThreads(clock), clock).Add(task);
         return task;
     }
+
+    public ConfiguredTaskAwaitable SwitchThread() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
 
     public bool IsStalled(string logDirectory) => _directories.GetValueOrDefault(logDirectory)?.IsStalled == true;
 

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
 /// <summary>Runs reads that may wait for a disk, so that no thread that serves sockets does.</summary>
@@ -6,6 +8,9 @@ public interface IDiskReads
     /// <param name="logDirectory">The entry of log.dirs that is read. A directory that stalls delays only its own reads.</param>
     /// <param name="read">May block.</param>
     Task<T> RunAsync<T>(string logDirectory, Func<T> read);
+
+    /// <summary>Continues on a thread that serves no sockets, for a read that needs no local disk.</summary>
+    ConfiguredTaskAwaitable SwitchThread();
 
     /// <summary>Whether a read of the directory would only queue behind others that make no progress.</summary>
     bool IsStalled(string logDirectory);

@@ -7,12 +7,12 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <summary>Completes a read that has found its records to be in the remote store.</summary>
 internal static class RemoteFetch
 {
-    /// <summary>Returns the read with its records or an error. After a cancellation it has neither.</summary>
+    /// <summary>
+    /// Returns the read with its records or an error. After a cancellation it has neither. Records that were read ahead are copied and
+    /// checked on the calling thread, which should therefore not be one that serves sockets.
+    /// </summary>
     public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, int bytesMax, CancellationToken cancellation)
     {
-        // Records that were read ahead are ready at once. Copying, checking and sending them would hold up the other connections of a
-        // socket thread for a millisecond at a time.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
         RemoteRead remote = await partition.Tier!.Reads

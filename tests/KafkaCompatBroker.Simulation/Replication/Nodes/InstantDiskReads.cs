@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
@@ -6,6 +7,8 @@ namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 internal sealed class InstantDiskReads : IDiskReads
 {
     public Task<T> RunAsync<T>(string logDirectory, Func<T> read) => Task.FromResult(read());
+
+    public ConfiguredTaskAwaitable SwitchThread() => Task.CompletedTask.ConfigureAwait(false);
 
     public bool IsStalled(string logDirectory) => false;
 }

@@ -102,6 +102,7 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
     private async Task<Loaded> LoadRemoteAsync(FetchRead found, int bytesMax)
     {
         long first = found.Requested.FetchOffset;
+        await disk.SwitchThread();
         found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, bytesMax, CancellationToken.None).ConfigureAwait(false);
 
         // Share consumers do not know this error, and retry the other.
