@@ -78,8 +78,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         return fixture;
     }
 
-    public static RequestContext Context(
-        ApiKey key, short version, ApiListeners kind = ApiListeners.Broker, long connectionId = 1) => new()
+    public static RequestContext Context(ApiKey key, short version, ApiListeners kind = ApiListeners.Broker, long connection = 1) => new()
     {
         ApiKey = key,
         ApiVersion = version,
@@ -87,7 +86,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         ClientId = "test",
         Session = new ClientSession(CancellationToken.None),
         Listener = new ListenerIdentity(kind == ApiListeners.Controller ? "CONTROLLER" : "PLAINTEXT", kind, "PLAINTEXT"),
-        ConnectionId = connectionId,
+        ConnectionId = connection,
         RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
         LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
         NowMs = 1_000_000,

@@ -109,7 +109,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     /// <summary>The response, of whose records only the length may be used.</summary>
     public async Task<FetchResponse> SendAsync(FetchRequest request, long connectionId = 1)
     {
-        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12, connectionId: connectionId);
+        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12, connection: connectionId);
         FetchResponse response = await _fetches.HandleAsync(context, request, CancellationToken.None).ConfigureAwait(false);
         context.DisposeLeases();
         return response;
