@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
@@ -57,7 +58,9 @@ public sealed class NodeCommandTests
         Assert.Contains("already has a replica", await RunAsync(first, "nodes drain 3", exitCode: 1));
 
         await quorum.Prepare(Properties).RunAsync();
-        Assert.Matches(@"""replicas"":\[[^]]*5", await RunAsync(first, "balance --dry-run"));
+
+        // The node that makes the plan learns of the new broker a moment after that broker is ready.
+        await Eventually.UntilAsync(async () => Regex.IsMatch(await RunAsync(first, "balance --dry-run"), @"""replicas"":\[[^]]*5"));
         await RunAsync(first, "balance");
 
         await UntilAsync(first, static partitions => partitions.Count(static partition => partition.Replicas.Contains(5)) == 9
