@@ -58,12 +58,15 @@ public sealed class FutureLogs
         return copy;
     }
 
-    /// <summary>Cancels a move and deletes the copy.</summary>
+    /// <summary>Cancels a move and deletes the copy. If the copy is being promoted, it waits and leaves the promoted log.</summary>
     public void Drop(TopicPartition topicPartition)
     {
-        if (_copies.TryRemove(topicPartition, out PartitionLog? copy))
+        if (Find(topicPartition) is not { } copy) return;
+
+        // Both this and a promotion rename the directory, and a rename that fails takes the log directory offline.
+        lock (copy)
         {
-            _deletions.Delete(copy);
+            if (_copies.TryRemove(KeyValuePair.Create(topicPartition, copy))) _deletions.Delete(copy);
         }
     }
 
@@ -72,9 +75,20 @@ public sealed class FutureLogs
     /// that nothing is appended. A crash leaves one of the two, or both with the same records.
     /// </summary>
     /// <exception cref="StorageException">The directory of the copy failed; the log stays where it is.</exception>
+    /// <exception cref="ObjectDisposedException">The copy has been dropped, for example with its topic.</exception>
     public PartitionLog Promote(PartitionLog source, LogDirectory directory, long nowMs)
     {
-        PartitionLog copy = _copies[source.TopicPartition];
+        PartitionLog? copy = Find(source.TopicPartition);
+        ObjectDisposedException.ThrowIf(copy is null, this);
+        lock (copy)
+        {
+            ObjectDisposedException.ThrowIf(Find(source.TopicPartition) != copy, this);
+            return Replace(source, copy, directory, nowMs);
+        }
+    }
+
+    private PartitionLog Replace(PartitionLog source, PartitionLog copy, LogDirectory directory, long nowMs)
+    {
         copy.Close(clean: true);
         string path = Path.Combine(directory.Path, source.TopicPartition.ToString());
         _deletions.Free(path);

@@ -29,6 +29,27 @@ public class FutureLogTests
     }
 
     [Fact]
+    public async Task A_deletion_during_a_promotion_leaves_no_log_and_no_failed_directory()
+    {
+        using var disks = new TwoDisks();
+        using LogStore store = disks.Open();
+        for (int round = 0; round < 30; round++)
+        {
+            PartitionLog source = TwoDisks.Fill(store, 1);
+            CopyAll(source, store.Futures.Begin(source, store.Directories[1], TestLog.NowMs));
+            Task<Exception?> promotion =
+                Task.Run(() => (Exception?)Record.Exception(() => store.Futures.Promote(source, store.Directories[1], TestLog.NowMs)));
+            Thread.SpinWait(round * 2_000);
+
+            store.Delete(TestLog.Partition);
+
+            Assert.True(await promotion is null or ObjectDisposedException);
+            Assert.Null(store.Find(TestLog.Partition));
+            Assert.DoesNotContain(store.Directories, static directory => directory.IsOffline);
+        }
+    }
+
+    [Fact]
     public void A_future_log_starts_where_the_log_starts()
     {
         using var disks = new TwoDisks();

@@ -37,7 +37,7 @@ internal sealed class ReplicaLogs(LogStore logs)
     /// <summary>Deletes a log. Returns false if that is deferred to a later <see cref="DeleteLeftovers"/>.</summary>
     public bool TryDelete(TopicPartition name)
     {
-        if (logs.Find(name) is { } log && !logs.DirectoryOf(log).IsResponsive())
+        if (IsUnresponsive(logs.Find(name)) || IsUnresponsive(logs.Futures.Find(name)))
         {
             _undeleted.Add(name);
             return false;
@@ -54,4 +54,6 @@ internal sealed class ReplicaLogs(LogStore logs)
         foreach (TopicPartition name in _undeleted.ToArray()) TryDelete(name);
         return _undeleted.Count == 0;
     }
+
+    private bool IsUnresponsive(PartitionLog? log) => log is not null && !logs.DirectoryOf(log).IsResponsive();
 }
