@@ -7,6 +7,9 @@ public sealed class ReplicationHistoryTests
 {
     private const ulong Seeds = 2_000;
 
+    // Only one history in some thousands reaches RetryBehindFiveBatches.
+    private const ulong SeedOfLateRetry = 3_185;
+
     [Fact]
     public void Every_history_keeps_what_was_acknowledged_and_heals()
     {
@@ -20,6 +23,9 @@ public sealed class ReplicationHistoryTests
             acknowledged += result.Acknowledged;
         }
 
+        ClusterResult lateRetry = ClusterSimulator.Run(SeedOfLateRetry);
+        Assert.Null(lateRetry.Violation);
+        missed.ExceptWith(lateRetry.Reached);
         Assert.Empty(missed);
         Assert.True(acknowledged > 15_000, $"{acknowledged} writes say little");
     }
