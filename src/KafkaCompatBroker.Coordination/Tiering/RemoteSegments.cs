@@ -9,11 +9,8 @@ namespace KafkaCompatBroker.Coordination.Tiering;
 /// </summary>
 public sealed class RemoteSegments(string topic)
 {
-    private static readonly EqualityComparer<RemoteSegment> ById = EqualityComparer<RemoteSegment>.Create(
-        static (left, right) => left?.Id == right?.Id, static segment => segment.Id.GetHashCode());
-
     private readonly List<RemoteSegment> _byStart = [];
-    private readonly HashSet<RemoteSegment> _byId = new(ById);
+    private readonly HashSet<RemoteSegment> _byId = new(ById.Instance);
     private long _longestOffsets;
 
     public string Topic => topic;
@@ -127,5 +124,15 @@ public sealed class RemoteSegments(string topic)
         }
 
         return low;
+    }
+
+    // Not EqualityComparer.Create: one call of it makes the native compiler add its delegates to the comparer of every reference type.
+    private sealed class ById : IEqualityComparer<RemoteSegment>
+    {
+        public static readonly ById Instance = new();
+
+        public bool Equals(RemoteSegment? left, RemoteSegment? right) => left?.Id == right?.Id;
+
+        public int GetHashCode(RemoteSegment segment) => segment.Id.GetHashCode();
     }
 }
