@@ -9,6 +9,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
@@ -146,7 +147,7 @@ public sealed class ControllerBalancer : IBalancer
     }
 
     private ReportDisksRequest[] Reports() =>
-        [.. _reports.Values.Where(received => NowMs - received.AtMs < ReportLifeMs).Select(static received => received.Report)];
+        _reports.Values.Where(received => NowMs - received.AtMs < ReportLifeMs).ToArray(static received => received.Report);
 
     private DiskReports Disks()
     {
@@ -160,8 +161,8 @@ public sealed class ControllerBalancer : IBalancer
         // The leader is always caught up, so the latest time is the present on its clock.
         long nowMs = quorum.Voters.Max(static voter => voter.LastCaughtUpMs);
         return new QuorumState(
-            [.. quorum.Voters.Select(static voter => voter.Key.Id)],
-            [.. quorum.Voters.Where(voter => nowMs - voter.LastCaughtUpMs <= VoterLagMsMax).Select(static voter => voter.Key.Id)],
+            quorum.Voters.ToArray(static voter => voter.Key.Id),
+            quorum.Voters.Where(voter => nowMs - voter.LastCaughtUpMs <= VoterLagMsMax).ToArray(static voter => voter.Key.Id),
             _log.KRaftVersion > 0);
     }
 }

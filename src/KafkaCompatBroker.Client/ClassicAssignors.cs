@@ -13,7 +13,7 @@ public static class ClassicAssignors
     /// <summary>The partitions assigned to each member, in member order.</summary>
     public static List<TopicPartition>[] Assign(string assignor, ClassicSubscription[] members, IEnumerable<TopicPartition> partitions)
     {
-        List<TopicPartition>[] shares = [.. members.Select(static _ => new List<TopicPartition>())];
+        List<TopicPartition>[] shares = members.ToArray(static _ => new List<TopicPartition>());
         bool isSticky = assignor is Sticky or CooperativeSticky;
         foreach (IGrouping<string, TopicPartition> topic in partitions.GroupBy(static partition => partition.Topic))
         {
@@ -37,8 +37,8 @@ public static class ClassicAssignors
 
         // A partition that another member still owns is not assigned in this rebalance.
         HashSet<TopicPartition> owned = [.. members.SelectMany(static subscription => subscription.Owned)];
-        return [.. shares.Select(
-            (share, i) => share.FindAll(partition => !owned.Contains(partition) || members[i].Owned.Contains(partition)))];
+        return shares.ToArray(
+            (share, i) => share.FindAll(partition => !owned.Contains(partition) || members[i].Owned.Contains(partition)));
     }
 
     private static int[] Readers(ClassicSubscription[] members, string topic) =>

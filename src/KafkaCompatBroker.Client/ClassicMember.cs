@@ -90,11 +90,11 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             MemberId = Id,
             GroupInstanceId = settings.InstanceId,
             ProtocolType = ProtocolType,
-            Protocols = [.. settings.Assignors.Select(name => new JoinGroupRequest.JoinGroupRequestProtocol
+            Protocols = settings.Assignors.ToArray(name => new JoinGroupRequest.JoinGroupRequestProtocol
             {
                 Name = name,
                 Metadata = ClassicMessages.WriteSubscription(name, new ClassicSubscription(_topics, Assigned, _lastAssigned), Epoch),
-            })],
+            }),
         };
         JoinGroupResponse joined = client.CallCoordinator<JoinGroupRequest, JoinGroupResponse>(
             "joinGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));
@@ -109,7 +109,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         JoinGroupResponse.JoinGroupResponseMember[] members =
             [.. joined.Members.OrderBy(static member => member.GroupInstanceId ?? member.MemberId, StringComparer.Ordinal)];
         ClassicSubscription[] subscriptions =
-            [.. members.Select(member => ClassicMessages.ReadSubscription(joined.ProtocolName!, member.Metadata))];
+            members.ToArray(member => ClassicMessages.ReadSubscription(joined.ProtocolName!, member.Metadata));
         _topicsOfAll = [.. subscriptions.SelectMany(static subscription => subscription.Topics).Distinct()];
         _assignedByLeader = client.Partitions(_topicsOfAll);
         List<TopicPartition>[] shares = joined.SkipAssignment ? []
@@ -122,11 +122,11 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             GroupInstanceId = settings.InstanceId,
             ProtocolType = ProtocolType,
             ProtocolName = joined.ProtocolName,
-            Assignments = [.. shares.Select((share, i) => new SyncGroupRequest.SyncGroupRequestAssignment
+            Assignments = shares.ToArray((share, i) => new SyncGroupRequest.SyncGroupRequestAssignment
             {
                 MemberId = members[i].MemberId,
                 Assignment = ClassicMessages.WriteAssignment(share),
-            })],
+            }),
         };
         SyncGroupResponse synced = client.CallCoordinator<SyncGroupRequest, SyncGroupResponse>(
             "syncGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));

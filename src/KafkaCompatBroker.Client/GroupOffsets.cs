@@ -53,24 +53,18 @@ public static class GroupOffsets
             MemberId = member?.Id ?? "",
             GenerationIdOrMemberEpoch = member?.Epoch ?? -1,
             GroupInstanceId = instanceId,
-            Topics =
-            [
-                .. offsets.GroupBy(static offset => offset.Key.Topic)
-                .Select(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
+            Topics = offsets.GroupBy(static offset => offset.Key.Topic)
+                .ToArray(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
                 {
                     Name = topic.Key,
-                    Partitions =
-                    [
-                        .. topic.Select(static offset => new OffsetCommitRequest.OffsetCommitRequestPartition
-                        {
-                            PartitionIndex = offset.Key.Partition,
-                            CommittedOffset = offset.Value.Offset,
-                            CommittedLeaderEpoch = offset.Value.LeaderEpoch,
-                            CommittedMetadata = "",
-                        }),
-                    ],
+                    Partitions = topic.ToArray(static offset => new OffsetCommitRequest.OffsetCommitRequestPartition
+                    {
+                        PartitionIndex = offset.Key.Partition,
+                        CommittedOffset = offset.Value.Offset,
+                        CommittedLeaderEpoch = offset.Value.LeaderEpoch,
+                        CommittedMetadata = "",
+                    }),
                 }),
-            ],
         };
         client.CallCoordinator<OffsetCommitRequest, OffsetCommitResponse>(
             "alterConsumerGroupOffsets", CoordinatorKind.Group, group, request,

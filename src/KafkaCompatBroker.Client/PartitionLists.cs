@@ -9,8 +9,8 @@ public static class PartitionLists
         numbers.Select(number => new TopicPartition(topic, number));
 
     public static T[] ByTopic<T>(this IEnumerable<TopicPartition> partitions, Func<string, int[], T> make) =>
-        [.. partitions.GroupBy(static partition => partition.Topic, static partition => partition.Partition)
-            .Select(topic => make(topic.Key, [.. topic]))];
+        partitions.GroupBy(static partition => partition.Topic, static partition => partition.Partition)
+            .ToArray(topic => make(topic.Key, [.. topic]));
 
     public static IEnumerable<TopicPartition> InOrder(this IEnumerable<TopicPartition> partitions) =>
         partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ThenBy(static partition => partition.Partition);

@@ -56,12 +56,12 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
         partitions.ByTopic((topic, numbers) => new FetchRequest.FetchTopic
         {
             Topic = topic,
-            Partitions = [.. numbers.Select(number => new FetchRequest.FetchPartition
+            Partitions = numbers.ToArray(number => new FetchRequest.FetchPartition
             {
                 Partition = number,
                 FetchOffset = offset(new TopicPartition(topic, number)),
                 PartitionMaxBytes = bytes,
-            })],
+            }),
         });
 
     /// <summary>Reads a partition from this offset on.</summary>

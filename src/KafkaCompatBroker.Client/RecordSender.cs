@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Client;
 
 /// <summary>A record that was not delivered: its partition, the sizes of its key and value (-1 for null), and the error.</summary>
@@ -181,7 +183,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     {
         if (leader < 0) return null;
         ProduceRequest.PartitionProduceData[] data =
-            [.. batches.Select(static batch => new ProduceRequest.PartitionProduceData { Index = batch.Partition, Records = batch.Built })];
+            batches.ToArray(static batch => new ProduceRequest.PartitionProduceData { Index = batch.Partition, Records = batch.Built });
         ProduceRequest request = new()
         {
             TransactionalId = settings.TransactionalId,
@@ -282,7 +284,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         if (found.ErrorCode != ErrorCode.None && !found.ErrorCode.IsRetriable()) throw KafkaErrors.OfTopic(found);
         if (found.Partitions.Length < Math.Max(1, _leaders.Length)) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
         _leaders =
-            [.. found.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => partition.LeaderId)];
+            found.Partitions.OrderBy(static partition => partition.PartitionIndex).ToArray(static partition => partition.LeaderId);
         _partitioner.Update(_leaders, metadata.Brokers);
         _nextRefreshMs = Environment.TickCount64 + settings.MetadataAgeMs;
     }

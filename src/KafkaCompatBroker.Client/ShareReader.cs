@@ -127,12 +127,12 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
         }
 
         if (!_sessions.TryGetValue(leader, out Session? session)) _sessions[leader] = session = new Session();
-        int[] wanted = [.. partitions.Select(static partition => partition.Partition)];
+        int[] wanted = partitions.ToArray(static partition => partition.Partition);
         int[] forgotten = [.. session.Partitions.Except(wanted)];
         session.Partitions = wanted;
         Uuid id = _member.IdOf(topic);
         ShareFetchRequest.FetchPartition[] requested =
-            [.. wanted.Select(number => new ShareFetchRequest.FetchPartition { PartitionIndex = number })];
+            wanted.ToArray(number => new ShareFetchRequest.FetchPartition { PartitionIndex = number });
         return new ShareFetchRequest
         {
             GroupId = group,

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Configuration;
@@ -133,7 +134,7 @@ public static class ConfigProviders
         string[] paths = (text ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         return paths.FirstOrDefault(static path => !Path.Exists(path)) is { } missing
             ? throw new BrokerConfigException($"Path {missing} does not exist")
-            : paths.Length == 0 ? null : [.. paths.Select(Path.GetFullPath)];
+            : paths.Length == 0 ? null : paths.ToArray(Path.GetFullPath);
     }
 
     private static bool IsAllowed(string path, string[]? allowed)

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -44,7 +45,7 @@ public static partial class JavaOptions
     {
         Dictionary<string, string> found = new(StringComparer.Ordinal);
         string?[] options =
-            [.. Variables.Where(name => isServer || name != ServerOnlyVariable).Select(name => environment[name] as string)];
+            Variables.Where(name => isServer || name != ServerOnlyVariable).ToArray(name => environment[name] as string);
         foreach (string name in SecurityNames)
         {
             if (Last(options, name) is { } value) found[name] = value;

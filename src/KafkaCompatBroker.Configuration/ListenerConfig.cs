@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -51,7 +52,7 @@ public sealed record ListenerConfig(
     {
         List<ListenerAddress> bound = Parse(values, "listeners", areBound: true);
         List<ListenerAddress> advertised = Parse(values, "advertised.listeners", areBound: false);
-        string[] controllerNames = [.. ConfigItems.Of(values, "controller.listener.names").Select(static name => name.ToUpperInvariant())];
+        string[] controllerNames = ConfigItems.Of(values, "controller.listener.names").ToArray(static name => name.ToUpperInvariant());
         Dictionary<string, string> protocols = ProtocolMap(values, properties, bound, controllerNames);
         foreach ((string property, List<ListenerAddress> listeners) in new[] { ("listeners", bound), ("advertised.listeners", advertised) })
         {
@@ -75,8 +76,8 @@ public sealed record ListenerConfig(
                 + $"{Names(advertised)}. The valid options based on the current configuration are {Names(bound)}");
         }
 
-        return [.. bound.Select(address => Combine(
-            address, advertised.Find(other => other.Name == address.Name), protocols, controllerNames, advertised.Count > 0))];
+        return bound.ToArray(address => Combine(
+            address, advertised.Find(other => other.Name == address.Name), protocols, controllerNames, advertised.Count > 0));
     }
 
     private static ListenerConfig Combine(
@@ -94,7 +95,7 @@ public sealed record ListenerConfig(
     /// <summary>The security protocol of a listener, which may be one that only other nodes bind. The default is PLAINTEXT.</summary>
     public static string ProtocolOf(ConfigValues values, IReadOnlyDictionary<string, string> properties, string listener) =>
         ProtocolMap(
-            values, properties, [], [.. ConfigItems.Of(values, "controller.listener.names").Select(static name => name.ToUpperInvariant())])
+            values, properties, [], ConfigItems.Of(values, "controller.listener.names").ToArray(static name => name.ToUpperInvariant()))
             .GetValueOrDefault(listener.ToUpperInvariant(), Plaintext);
 
     private static string OwnHostName()

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -92,8 +93,8 @@ public static class NodeRules
     private static string? CheckAdvertised(BrokerConfig node)
     {
         string[] advertised =
-            [.. node.Listeners.Where(static listener => listener is { IsController: false, IsAdvertised: true })
-                .Select(static listener => listener.Name)];
+            node.Listeners.Where(static listener => listener is { IsController: false, IsAdvertised: true })
+                .ToArray(static listener => listener.Name);
         if (advertised.Length == 0)
         {
             return "There must be at least one broker advertised listener. Perhaps all listeners appear in controller.listener.names?";

@@ -75,8 +75,8 @@ public sealed record RegistryConfig
         {
             ListenersProperty => this with
             {
-                Listeners = [.. value.Split(',', StringSplitOptions.TrimEntries).Select(url => ParseListener(url) ?? throw Expected(
-                    "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081"))],
+                Listeners = value.Split(',', StringSplitOptions.TrimEntries).ToArray(url => ParseListener(url) ?? throw Expected(
+                    "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081")),
             },
             AuthenticationProperty =>
                 this with { RequiresAuthentication = bool.TryParse(value, out bool isOn) ? isOn : throw Expected("true or false") },

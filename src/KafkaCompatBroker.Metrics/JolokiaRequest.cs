@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -53,7 +54,7 @@ internal sealed record JolokiaRequest(string Type, string Bean, string[] Attribu
         bool isSingle = named.ValueKind == JsonValueKind.String;
         string[] attributes = isSingle ? [Text("attribute")]
             : named.ValueKind == JsonValueKind.Array
-                ? [.. named.EnumerateArray().Select(static attribute => attribute.GetString() ?? "")] : [];
+                ? named.EnumerateArray().ToArray(static attribute => attribute.GetString() ?? "") : [];
         return new(Text("type").ToLowerInvariant(), Text("mbean"), attributes, isSingle);
 
         string Text(string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";

@@ -33,7 +33,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         }
 
         ListOffsetsResponse[] responses =
-            await Task.WhenAll(elsewhere.Select(leader => SendAsync(leader.Key, leader.Value))).ConfigureAwait(false);
+            await Task.WhenAll(elsewhere.ToArray(leader => SendAsync(leader.Key, leader.Value))).ConfigureAwait(false);
         foreach (ListedOffset end in responses.SelectMany(OffsetListing.Offsets))
         {
             found[end.Partition] = new PartitionEnd(end.Offset, null, nowMs);

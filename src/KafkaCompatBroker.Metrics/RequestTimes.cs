@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -51,7 +52,7 @@ internal sealed class RequestTimes(RequestMetrics requests) : IMetricsSource
     // The highest version is reported from the start, so that a panel shows 0 instead of nothing.
     private static void AddVersions(MetricsWriter writer, string request, IReadOnlyList<ApiMeasures> rows)
     {
-        long[][] counts = [.. rows.Select(static row => row.ByVersion)];
+        long[][] counts = rows.ToArray(static row => row.ByVersion);
         for (int version = 0; version < counts[0].Length; version++)
         {
             long count = counts.Sum(byVersion => byVersion[version]);

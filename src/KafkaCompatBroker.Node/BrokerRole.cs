@@ -138,7 +138,7 @@ internal sealed class BrokerRole
         AreLogsOpen = true;
         BrokerRegistrationRequest registration = _lifecycle.Describe(
             _node.IncarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
-        registration.Features = [.. registration.Features, .. (await ownSockets.ConfigureAwait(false)).Select(DirectListeners.Declare)];
+        registration.Features = [.. registration.Features, .. (await ownSockets.ConfigureAwait(false)).ToArray(DirectListeners.Declare)];
         TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);

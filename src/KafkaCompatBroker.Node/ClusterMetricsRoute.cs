@@ -68,7 +68,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
     {
         foreach (GroupSummary[] some in coordinated.Chunk(GroupsAtOnce))
         {
-            GroupProgress?[] responses = await Task.WhenAll(some.Select(summary => SendAsync(link, summary))).ConfigureAwait(false);
+            GroupProgress?[] responses = await Task.WhenAll(some.ToArray(summary => SendAsync(link, summary))).ConfigureAwait(false);
 
             // If a coordinator does not respond, skip its remaining groups instead of waiting for each chunk.
             if (responses.All(static progress => progress is null)) return;
@@ -82,6 +82,6 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
         return members is null ? null : new(
             group.Name, Enum.TryParse(group.Type, ignoreCase: true, out GroupKind kind) ? kind : GroupKind.Classic, group.State,
             members.Value,
-            [.. group.Positions.Select(static at => new CommittedPosition(at.Partition.Topic, at.Partition.Index, at.Committed))]);
+            group.Positions.ToArray(static at => new CommittedPosition(at.Partition.Topic, at.Partition.Index, at.Committed)));
     }
 }

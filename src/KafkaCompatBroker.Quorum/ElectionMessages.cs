@@ -79,11 +79,11 @@ internal static class ElectionMessages
             ClusterId = clusterId,
             VoterId = request.Voter?.Id ?? AnyVoter,
             Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
-            LeaderEndpoints = [.. leader.Select(static endpoint =>
+            LeaderEndpoints = leader.ToArray(static endpoint =>
                 new BeginQuorumEpochRequest.LeaderEndpoint
                 {
                     Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port,
-                })],
+                }),
         };
     }
 
@@ -118,22 +118,19 @@ internal static class ElectionMessages
         {
             LeaderId = request.Source,
             LeaderEpoch = request.Epoch,
-            PreferredSuccessors = [.. request.PreferredSuccessors.Select(static key => key.Id)],
-            PreferredCandidates =
-            [
-                .. request.PreferredSuccessors.Select(static key => new EndQuorumEpochRequest.ReplicaInfo
-                {
-                    CandidateId = key.Id,
-                    CandidateDirectoryId = VoterRecords.ToUuid(key.DirectoryId),
-                }),
-            ],
+            PreferredSuccessors = request.PreferredSuccessors.ToArray(static key => key.Id),
+            PreferredCandidates = request.PreferredSuccessors.ToArray(static key => new EndQuorumEpochRequest.ReplicaInfo
+            {
+                CandidateId = key.Id,
+                CandidateDirectoryId = VoterRecords.ToUuid(key.DirectoryId),
+            }),
         };
         return new()
         {
             ClusterId = clusterId,
             Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [partition] }],
-            LeaderEndpoints = [.. leader.Select(static endpoint =>
-                new EndQuorumEpochRequest.LeaderEndpoint { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
+            LeaderEndpoints = leader.ToArray(static endpoint =>
+                new EndQuorumEpochRequest.LeaderEndpoint { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port }),
         };
     }
 
@@ -161,9 +158,9 @@ internal static class ElectionMessages
             : null;
 
     private static ReplicaKey[] Successors(EndQuorumEpochRequest.PartitionData partition) => partition.PreferredCandidates.Length > 0
-        ? [.. partition.PreferredCandidates.Select(static replica =>
-            new ReplicaKey(replica.CandidateId, VoterRecords.ToDirectoryId(replica.CandidateDirectoryId)))]
-        : [.. partition.PreferredSuccessors.Select(static id => new ReplicaKey(id, DirectoryId.Zero))];
+        ? partition.PreferredCandidates.ToArray(static replica =>
+            new ReplicaKey(replica.CandidateId, VoterRecords.ToDirectoryId(replica.CandidateDirectoryId)))
+        : partition.PreferredSuccessors.ToArray(static id => new ReplicaKey(id, DirectoryId.Zero));
 
     private static ReplicaKey? TargetVoter(int voterId, Uuid directoryId) => voterId == AnyVoter
         ? null : new ReplicaKey(voterId, VoterRecords.ToDirectoryId(directoryId));

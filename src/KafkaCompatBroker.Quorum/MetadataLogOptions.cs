@@ -57,7 +57,7 @@ public sealed record MetadataLogOptions
             Raft = standard.Raft with
             {
                 BootstrapIds =
-                    [.. Enumerable.Range(0, values.List("controller.quorum.bootstrap.servers").Count).Select(QuorumEndpoints.BootstrapId)],
+                    Enumerable.Range(0, values.List("controller.quorum.bootstrap.servers").Count).ToArray(QuorumEndpoints.BootstrapId),
                 ElectionTimeoutMs = values.Int("controller.quorum.election.timeout.ms"),
                 ElectionBackoffMaxMs = values.Int("controller.quorum.election.backoff.max.ms"),
                 FetchTimeoutMs = values.Int("controller.quorum.fetch.timeout.ms"),

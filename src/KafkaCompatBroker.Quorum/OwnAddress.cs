@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 
 namespace KafkaCompatBroker.Quorum;
@@ -50,8 +51,8 @@ internal static class OwnAddress
     {
         if (own.All(static endpoint => endpoint.Host.Length > 0)) return own;
         var guess = new Lazy<string>(() => OwnName() ?? AddressTowards(others) ?? Loopback);
-        return [.. own.Select(
-            endpoint => endpoint.Host.Length > 0 ? endpoint : endpoint with { Host = RecordedHost(endpoint, recorded) ?? guess.Value })];
+        return own.ToArray(
+            endpoint => endpoint.Host.Length > 0 ? endpoint : endpoint with { Host = RecordedHost(endpoint, recorded) ?? guess.Value });
     }
 
     private static string? RecordedHost(VoterEndpoint own, IReadOnlyList<VoterEndpoint> recorded) =>

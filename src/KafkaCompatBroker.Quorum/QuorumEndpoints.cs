@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security;
 
@@ -97,7 +98,7 @@ public sealed class QuorumEndpoints
     {
         get
         {
-            lock (_gate) return [.. Enumerable.Range(0, _bootstrapServers).Select(index => _byId[BootstrapId(index)])];
+            lock (_gate) return Enumerable.Range(0, _bootstrapServers).ToArray(index => _byId[BootstrapId(index)]);
         }
     }
 

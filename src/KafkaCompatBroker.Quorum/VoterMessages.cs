@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Metadata;
 
@@ -17,8 +18,8 @@ internal static class VoterMessages
         VoterId = request.Replica.Id,
         VoterDirectoryId = VoterRecords.ToUuid(request.Replica.DirectoryId),
         Listeners =
-            [.. request.Endpoints.Select(static endpoint =>
-                new AddRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
+            request.Endpoints.ToArray(static endpoint =>
+                new AddRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port }),
         AckWhenCommitted = request.AckWhenCommitted,
     };
 
@@ -27,7 +28,7 @@ internal static class VoterMessages
         Client,
         localId,
         new ReplicaKey(request.VoterId, VoterRecords.ToDirectoryId(request.VoterDirectoryId)),
-        [.. request.Listeners.Select(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port))],
+        request.Listeners.ToArray(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port)),
         request.AckWhenCommitted);
 
     public static AddRaftVoterResponse ToWire(AddVoterResponse response) =>
@@ -62,8 +63,8 @@ internal static class VoterMessages
         VoterId = request.Voter.Key.Id,
         VoterDirectoryId = VoterRecords.ToUuid(request.Voter.Key.DirectoryId),
         Listeners =
-            [.. request.Voter.Endpoints.Select(static endpoint =>
-                new UpdateRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port })],
+            request.Voter.Endpoints.ToArray(static endpoint =>
+                new UpdateRaftVoterRequest.Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port }),
         KRaftVersionFeature = new UpdateRaftVoterRequest.KRaftVersionFeatureData
         {
             MinSupportedVersion = request.Voter.KRaftVersionMin,
@@ -78,7 +79,7 @@ internal static class VoterMessages
         request.CurrentLeaderEpoch,
         new Voter(
             new ReplicaKey(request.VoterId, VoterRecords.ToDirectoryId(request.VoterDirectoryId)),
-            [.. request.Listeners.Select(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port))],
+            request.Listeners.ToArray(static listener => new VoterEndpoint(listener.Name, listener.Host, listener.Port)),
             request.KRaftVersionFeature.MinSupportedVersion,
             request.KRaftVersionFeature.MaxSupportedVersion));
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage.Metadata;
 
@@ -59,7 +60,7 @@ internal sealed record ProposedBatch(byte[] Bytes, IReadOnlyList<IMessage> Recor
             batches.Add(
                 new ProposedBatch(
                     MetadataBatches.Records(frames, 0, -1, timestampMs),
-                    [.. frames.Select(static frame => MetadataRecordFrame.Read(frame))], timestampMs));
+                    frames.ToArray(static frame => MetadataRecordFrame.Read(frame)), timestampMs));
             frames.Clear();
             bytes = 0;
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 
@@ -15,7 +16,7 @@ public sealed class LogProducers
     {
         lock (_log.MemoryLock)
         {
-            return [.. _log.Producers.States.Producers.Select(producer => producer.ToRecord())];
+            return _log.Producers.States.Producers.ToArray(producer => producer.ToRecord());
         }
     }
 

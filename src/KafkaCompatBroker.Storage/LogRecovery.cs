@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
@@ -71,7 +72,7 @@ internal sealed class LogRecovery
         _unflushed.Found(files.Unflushed);
         _indexed = files.Indexed;
         _epochs.Load();
-        _segments.Replace([.. files.BaseOffsets.Select(OpenSegment)]);
+        _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
         long logStartOffset = Math.Max(checkpoint.LogStartOffset, MayHaveRemotePart(files) ? 0 : files.BaseOffsets.FirstOrDefault());
         if (files.BaseOffsets.Length == 0)
         {
@@ -339,7 +340,7 @@ internal sealed class LogRecovery
             Segment[] empty = all[count..].ToArray();
             Array.ForEach(empty, segment => segment.Dispose());
             _segments.Replace(all[..count].ToArray());
-            Drop([.. empty.Select(segment => segment.BaseOffset)]);
+            Drop(empty.ToArray(segment => segment.BaseOffset));
         }
     }
 

@@ -132,7 +132,7 @@ public sealed class TieredStorage : IAsyncDisposable
             if (_partitions.TryRemove(gone, out TieredPartition? partition)) _ = partition.StopAsync();
         }
 
-        _inOrder = [.. replicas.Select(replica => _partitions.GetOrAdd(replica, added => new TieredPartition(_services, added)))];
+        _inOrder = replicas.ToArray(replica => _partitions.GetOrAdd(replica, added => new TieredPartition(_services, added)));
         _cache.DropIdle();
     }
 }

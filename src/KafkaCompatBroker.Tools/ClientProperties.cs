@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools;
@@ -118,7 +119,7 @@ internal static class ClientProperties
         try
         {
             IPAddress[] addresses = Dns.GetHostAddresses(server.Host);
-            return [.. addresses.Select(address => new DnsEndPoint(Dns.GetHostEntry(address).HostName, server.Port))];
+            return addresses.ToArray(address => new DnsEndPoint(Dns.GetHostEntry(address).HostName, server.Port));
         }
         catch (SocketException)
         {

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Tools;
 
 /// <summary>A column of a table.</summary>
@@ -54,8 +56,8 @@ internal sealed class TextTable(params Column[] columns)
 
     private IEnumerable<string> Lines(char between, Func<int, int> width)
     {
-        int[] widths = [.. columns.Select((_, i) => width(i))];
-        return _rows.Prepend([.. columns.Select(static column => column.Head)])
+        int[] widths = columns.ToArray((_, i) => width(i));
+        return _rows.Prepend(columns.ToArray(static column => column.Head))
             .Select(row => string.Join(between, _shown.Select(i => row[i].PadRight(widths[i]))));
     }
 

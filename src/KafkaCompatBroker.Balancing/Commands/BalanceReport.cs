@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Commands;
 
@@ -14,7 +15,7 @@ public static class BalanceReport
     {
         bool isInUse = BalanceView.IsInUse(view.Image, view.Context.Resolver);
         BalancePlan plan = isInUse ? engine.Plan : BalancePlan.Empty;
-        Move[] running = [.. view.Running.Select(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) })];
+        Move[] running = view.Running.ToArray(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) });
         Move[] left = [.. running, .. plan.Moves];
         return new DescribeBalanceResponse
         {
@@ -31,7 +32,7 @@ public static class BalanceReport
                 target.Sum(static move => move.Bytes) / MoveThrottles.RateOf(view.Image, target.Key, engine.BytesPerSecond(view)))
                 .DefaultIfEmpty().Max(),
             Obstacles = [.. Hints(view, isInUse ? engine.Waiting : null), .. Sentences(plan.Obstacles)],
-            Nodes = [.. new ClusterSurvey(view).Nodes.Select(node => DescribeNode(engine, view, quorum, node.Key, node.Value))],
+            Nodes = new ClusterSurvey(view).Nodes.ToArray(node => DescribeNode(engine, view, quorum, node.Key, node.Value)),
             Moves = Array.ConvertAll(running, static move => new DescribeBalanceResponse.MoveData
             {
                 Topic = move.Topic,

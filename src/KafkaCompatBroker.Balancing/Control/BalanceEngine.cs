@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Configs.Definitions;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Control;
 
@@ -61,7 +62,7 @@ public sealed class BalanceEngine
         if (plans)
         {
             Plan = BalancePlanner.Plan(_reader.Read(view, survey, disks), lastGoal, _isEvening || view.IsOnce);
-            Move[] running = [.. view.Running.Select(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) })];
+            Move[] running = view.Running.ToArray(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) });
             if (lastGoal >= BalanceGoal.EvenReplicas) _isEvening = Plan.Moves.Concat(running).Any(IsEvening);
             if (!view.IsPaused) wave = Wave.Next(Plan, running);
             (_plannedFor, _plannedWith, _plannedAtMs, _isPlanUsed) = (view, (lastGoal, brokers), nowMs, wave.Count > 0);

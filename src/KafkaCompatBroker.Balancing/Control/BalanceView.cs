@@ -17,7 +17,7 @@ public sealed class BalanceView
     {
         Context = context;
         Notes = OwnNotes.Of(context.Image);
-        OwnMoves = [.. NotesOf(BalanceNotes.Move).Select(note => OwnMove.Read(this, note.Key, note.Value))];
+        OwnMoves = NotesOf(BalanceNotes.Move).ToArray(note => OwnMove.Read(this, note.Key, note.Value));
     }
 
     public MetadataImage Image => Context.Image;

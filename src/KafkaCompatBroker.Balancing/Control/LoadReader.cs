@@ -24,15 +24,15 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
     {
         string excluded = (string)view.Setting(BalanceDefinitions.ExcludedTopics);
         if (excluded != _excluded.Text) _excluded = (excluded, excluded.Length == 0 ? null : new NamePattern(excluded));
-        NodeLoad[] nodes = [.. survey.Nodes.Keys.Select(id => ReadNode(view.Image, id, disks))];
+        NodeLoad[] nodes = survey.Nodes.Keys.ToArray(id => ReadNode(view.Image, id, disks));
         int staying = view.Repairs ? nodes.Count(static node => node.Condition is NodeCondition.Up or NodeCondition.Unavailable) : 0;
         HashSet<string> taken = [.. view.NotesOf(BalanceNotes.Taken).Select(static note => note.Key)];
         HashSet<PartitionImage> own = new(view.Running.Select(static move => move.Partition!), ReferenceEqualityComparer.Instance);
         TopicLoad[] topics =
-            [.. view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).Select(ReadTopic)];
+            view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).ToArray(ReadTopic);
         return new ClusterLoad(nodes, topics, (int)view.Setting(BalanceDefinitions.DiskPercent));
 
-        TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, [.. topic.Partitions.Select((_, index) => ReadPartition(topic, index))])
+        TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, topic.Partitions.ToArray((_, index) => ReadPartition(topic, index)))
         {
             MinInSyncReplicas = view.MinInSync(topic),
             ReplicasMin = view.WishedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Balancing.Planning;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Control;
 
@@ -47,7 +48,7 @@ internal sealed class MoveHistory
         {
             Bytes = disks.SizeOf(own.Move.Topic, own.Move.Partition, own.Partition!.Replicas),
         });
-        Move[] ended = [.. _running.Where(before => !running.ContainsKey(before.Key)).Select(static before => before.Value)];
+        Move[] ended = _running.Where(before => !running.ContainsKey(before.Key)).ToArray(static before => before.Value);
         foreach (Move move in ended) _ended.Enqueue((move, nowMs));
         while (_ended.TryPeek(out var oldest) && nowMs - oldest.AtMs > DeletionMs) _ended.Dequeue();
         while (_started.TryPeek(out var oldest) && nowMs - oldest.AtMs > SettledMs)

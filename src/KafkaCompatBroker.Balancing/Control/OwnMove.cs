@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Control;
 
@@ -32,7 +33,7 @@ internal sealed record OwnMove(string Key, TopicImage? Topic, Move Move, string[
         }
 
         string[][] throttled =
-            [.. new[] { leaders, followers }.Select(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries))];
+            new[] { leaders, followers }.ToArray(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries));
         return new OwnMove(key, topic, new Move(topic.Name, index, goal, from, to, 0), throttled)
         {
             IsTaken = view.Notes.ContainsKey(BalanceNotes.Taken + key),

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Balancing.Planning;
 
 /// <summary>The goals in order of priority. A move improves one goal and harms none before it.</summary>
@@ -32,7 +34,7 @@ public readonly record struct Move(string Topic, int Partition, BalanceGoal Goal
         return Goal == BalanceGoal.EvenLeaders ? [to, .. replicas.Where(id => id != to)]
             : from == NoBroker ? [.. replicas, to]
             : to == NoBroker ? [.. replicas.Where(id => id != from)]
-            : [.. replicas.Select(id => id == from ? to : id)];
+            : replicas.ToArray(id => id == from ? to : id);
     }
 }
 

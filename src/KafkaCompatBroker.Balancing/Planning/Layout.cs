@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Balancing.Planning;
 
 /// <summary>The planner's working copy of a cluster. Every change is recorded as a step of the plan.</summary>
@@ -6,10 +8,10 @@ internal sealed class Layout
     public Layout(ClusterLoad load)
     {
         List<string?> racks = [.. load.Nodes.Select(static node => node.Rack).Distinct()];
-        Nodes = [.. load.Nodes.OrderBy(static node => node.Id)
-            .Select((node, index) => new PlannedNode(node, index, racks.IndexOf(node.Rack), load.DiskPercent))];
+        Nodes = load.Nodes.OrderBy(static node => node.Id)
+            .ToArray((node, index) => new PlannedNode(node, index, racks.IndexOf(node.Rack), load.DiskPercent));
         Dictionary<int, PlannedNode> byId = Nodes.ToDictionary(static node => node.Id);
-        Topics = [.. load.Topics.Select(topic => Read(topic, byId))];
+        Topics = load.Topics.ToArray(topic => Read(topic, byId));
         Partitions = [.. Topics.SelectMany(static topic => topic.Partitions)];
         foreach (PlannedNode node in Nodes) node.PeakBytes += node.Bytes;
     }

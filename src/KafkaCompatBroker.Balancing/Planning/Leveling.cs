@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Balancing.Planning;
 
 /// <summary>
@@ -12,7 +14,7 @@ internal sealed class Leveling(PlannedNode[] nodes, int nodeCount)
     private const int SearchedWholeMax = 96;
     private const int SampleSize = 6;
 
-    private readonly List<PlannedPartition>[] _held = [.. Enumerable.Range(0, nodeCount).Select(static _ => new List<PlannedPartition>())];
+    private readonly List<PlannedPartition>[] _held = Enumerable.Range(0, nodeCount).ToArray(static _ => new List<PlannedPartition>());
     private readonly Dictionary<int, int> _cursors = [];
     private readonly HashSet<int> _exhaustedPairs = [];
     private readonly double[] _amounts = new double[nodeCount];

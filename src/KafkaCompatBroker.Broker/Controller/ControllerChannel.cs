@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 
@@ -66,7 +67,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     /// <summary>Whether so many voters are known to be down that no controller can be active.</summary>
     public async Task<bool> IsQuorumGoneAsync()
     {
-        bool[] areDown = await Task.WhenAll(endpoints.VoterIds.Select(IsDownAsync)).ConfigureAwait(false);
+        bool[] areDown = await Task.WhenAll(endpoints.VoterIds.ToArray(IsDownAsync)).ConfigureAwait(false);
         return areDown.Length > 0 && 2 * areDown.Count(static isDown => isDown) >= areDown.Length;
     }
 

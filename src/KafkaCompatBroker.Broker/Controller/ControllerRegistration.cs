@@ -34,12 +34,12 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
         ControllerId = cluster.NodeId,
         IncarnationId = incarnationId,
         Listeners =
-            [.. endpoints.Select(static endpoint => new ControllerRegistrationRequest.Listener
+            endpoints.ToArray(static endpoint => new ControllerRegistrationRequest.Listener
             {
                 Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
-            })],
+            }),
         Features =
-            [.. cluster.Supported.Select(static feature => new ControllerRegistrationRequest.Feature
+            [.. cluster.Supported.ToArray(static feature => new ControllerRegistrationRequest.Feature
             {
                 Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
             }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],

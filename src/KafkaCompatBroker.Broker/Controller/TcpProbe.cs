@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -38,7 +39,7 @@ internal static class TcpProbe
 
     /// <summary>Whether there is at least one port and all of them refuse connections.</summary>
     public static async Task<bool> AllRefuseAsync(IEnumerable<IPEndPoint> ports) =>
-        await Task.WhenAll(ports.Select(ProbeAsync)).ConfigureAwait(false) is { Length: > 0 } results
+        await Task.WhenAll(ports.ToArray(ProbeAsync)).ConfigureAwait(false) is { Length: > 0 } results
         && results.All(static response => response == ProbeResult.Refused);
 
     /// <summary>Resolves a host to one endpoint per address; empty if the name cannot be resolved.</summary>
@@ -46,7 +47,7 @@ internal static class TcpProbe
     {
         try
         {
-            return [.. (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).Select(address => new IPEndPoint(address, port))];
+            return (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).ToArray(address => new IPEndPoint(address, port));
         }
         catch (Exception cause) when (cause is SocketException or ArgumentException)
         {

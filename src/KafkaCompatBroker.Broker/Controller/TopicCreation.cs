@@ -40,7 +40,7 @@ public sealed class TopicCreation(
         try
         {
             ConfigValues values = cluster.BrokerValues();
-            await Task.WhenAll(Begin([.. names.Select(name => Describe(name, values))], client)).WaitAsync(WaitMax, time, token)
+            await Task.WhenAll(Begin(names.ToArray(name => Describe(name, values)), client)).WaitAsync(WaitMax, time, token)
                 .ConfigureAwait(false);
         }
         catch (TimeoutException)
@@ -160,6 +160,6 @@ public sealed class TopicCreation(
             NumPartitions = partitions,
             ReplicationFactor = replicationFactor,
             Configs =
-            [.. configs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
+            configs.ToArray(static config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value }),
         };
 }

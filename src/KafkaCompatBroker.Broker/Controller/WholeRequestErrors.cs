@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -10,17 +11,17 @@ internal static class WholeRequestErrors
     public static CreateTopicsResponse To(CreateTopicsRequest request, ErrorCode code, string text) => new()
     {
         Topics =
-            [.. request.Topics.Select(topic =>
-                new CreateTopicsResponse.CreatableTopicResult { Name = topic.Name, ErrorCode = code, ErrorMessage = text })],
+            request.Topics.ToArray(topic =>
+                new CreateTopicsResponse.CreatableTopicResult { Name = topic.Name, ErrorCode = code, ErrorMessage = text }),
     };
 
     public static DeleteTopicsResponse To(DeleteTopicsRequest request, ErrorCode code, string text) => new()
     {
         Responses =
         [
-            .. request.TopicNames.Select(name =>
+            .. request.TopicNames.ToArray(name =>
                 new DeleteTopicsResponse.DeletableTopicResult { Name = name, ErrorCode = code, ErrorMessage = text }),
-            .. request.Topics.Select(topic =>
+            .. request.Topics.ToArray(topic =>
                 new DeleteTopicsResponse.DeletableTopicResult
                 {
                     Name = topic.Name, TopicId = topic.TopicId, ErrorCode = code, ErrorMessage = text,
@@ -31,55 +32,43 @@ internal static class WholeRequestErrors
     public static CreatePartitionsResponse To(CreatePartitionsRequest request, ErrorCode code, string text) => new()
     {
         Results =
-            [.. request.Topics.Select(topic =>
-                new CreatePartitionsResponse.CreatePartitionsTopicResult { Name = topic.Name, ErrorCode = code, ErrorMessage = text })],
+            request.Topics.ToArray(topic =>
+                new CreatePartitionsResponse.CreatePartitionsTopicResult { Name = topic.Name, ErrorCode = code, ErrorMessage = text }),
     };
 
     public static AlterConfigsResponse To(AlterConfigsRequest request, ErrorCode code, string text) => new()
     {
-        Responses =
-        [
-            .. request.Resources.Select(resource => new AlterConfigsResponse.AlterConfigsResourceResponse
-            {
-                ErrorCode = code,
-                ErrorMessage = text,
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
-            }),
-        ],
+        Responses = request.Resources.ToArray(resource => new AlterConfigsResponse.AlterConfigsResourceResponse
+        {
+            ErrorCode = code,
+            ErrorMessage = text,
+            ResourceType = resource.ResourceType,
+            ResourceName = resource.ResourceName,
+        }),
     };
 
     public static IncrementalAlterConfigsResponse To(IncrementalAlterConfigsRequest request, ErrorCode code, string text) => new()
     {
-        Responses =
-        [
-            .. request.Resources.Select(resource => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
-            {
-                ErrorCode = code,
-                ErrorMessage = text,
-                ResourceType = resource.ResourceType,
-                ResourceName = resource.ResourceName,
-            }),
-        ],
+        Responses = request.Resources.ToArray(resource => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+        {
+            ErrorCode = code,
+            ErrorMessage = text,
+            ResourceType = resource.ResourceType,
+            ResourceName = resource.ResourceName,
+        }),
     };
 
     public static ElectLeadersResponse To(ElectLeadersRequest request, ErrorCode code, string text) => new()
     {
         ErrorCode = code,
-        ReplicaElectionResults =
-        [
-            .. (request.TopicPartitions ?? []).Select(topic => new ElectLeadersResponse.ReplicaElectionResult
+        ReplicaElectionResults = (request.TopicPartitions ?? []).ToArray(topic => new ElectLeadersResponse.ReplicaElectionResult
+        {
+            Topic = topic.Topic,
+            PartitionResult = topic.Partitions.ToArray(index => new ElectLeadersResponse.PartitionResultData
             {
-                Topic = topic.Topic,
-                PartitionResult =
-                [
-                    .. topic.Partitions.Select(index => new ElectLeadersResponse.PartitionResultData
-                    {
-                        PartitionId = index, ErrorCode = code, ErrorMessage = text,
-                    }),
-                ],
+                PartitionId = index, ErrorCode = code, ErrorMessage = text,
             }),
-        ],
+        }),
     };
 
     public static CreateDelegationTokenResponse To(CreateDelegationTokenRequest request, ErrorCode code, string text) =>
@@ -94,33 +83,27 @@ internal static class WholeRequestErrors
     public static CreateAclsResponse To(CreateAclsRequest request, ErrorCode code, string text) => new()
     {
         Results =
-            [.. request.Creations.Select(_ => new CreateAclsResponse.AclCreationResult { ErrorCode = code, ErrorMessage = text })],
+            request.Creations.ToArray(_ => new CreateAclsResponse.AclCreationResult { ErrorCode = code, ErrorMessage = text }),
     };
 
     public static DeleteAclsResponse To(DeleteAclsRequest request, ErrorCode code, string text) => new()
     {
         FilterResults =
-            [.. request.Filters.Select(_ => new DeleteAclsResponse.DeleteAclsFilterResult { ErrorCode = code, ErrorMessage = text })],
+            request.Filters.ToArray(_ => new DeleteAclsResponse.DeleteAclsFilterResult { ErrorCode = code, ErrorMessage = text }),
     };
 
     public static AlterPartitionReassignmentsResponse To(AlterPartitionReassignmentsRequest request, ErrorCode code, string text) => new()
     {
         ErrorCode = code,
         ErrorMessage = text,
-        Responses =
-        [
-            .. request.Topics.Select(topic => new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
+        Responses = request.Topics.ToArray(topic => new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
+        {
+            Name = topic.Name,
+            Partitions = topic.Partitions.ToArray(partition => new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
             {
-                Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(partition => new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
-                    {
-                        PartitionIndex = partition.PartitionIndex, ErrorCode = code, ErrorMessage = text,
-                    }),
-                ],
+                PartitionIndex = partition.PartitionIndex, ErrorCode = code, ErrorMessage = text,
             }),
-        ],
+        }),
     };
 
     public static UnregisterBrokerResponse To(UnregisterBrokerRequest request, ErrorCode code, string text) =>
@@ -150,31 +133,25 @@ internal static class WholeRequestErrors
 
     public static AlterClientQuotasResponse To(AlterClientQuotasRequest request, ErrorCode code, string text) => new()
     {
-        Entries =
-        [
-            .. request.Entries.Select(entry => new AlterClientQuotasResponse.EntryData
-            {
-                ErrorCode = code,
-                ErrorMessage = text,
-                Entity =
-                    [.. entry.Entity.Select(part =>
-                        new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName })],
-            }),
-        ],
+        Entries = request.Entries.ToArray(entry => new AlterClientQuotasResponse.EntryData
+        {
+            ErrorCode = code,
+            ErrorMessage = text,
+            Entity =
+                entry.Entity.ToArray(part =>
+                    new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName }),
+        }),
     };
 
     public static AlterUserScramCredentialsResponse To(AlterUserScramCredentialsRequest request, ErrorCode code, string text) => new()
     {
-        Results =
-        [
-            .. request.Deletions.Select(static deletion => deletion.Name)
-                .Concat(request.Upsertions.Select(static upsertion => upsertion.Name))
-            .Distinct(StringComparer.Ordinal)
-                .Select(user =>
-                    new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult
-                    {
-                        User = user, ErrorCode = code, ErrorMessage = text,
-                    }),
-        ],
+        Results = request.Deletions.Select(static deletion => deletion.Name)
+            .Concat(request.Upsertions.Select(static upsertion => upsertion.Name))
+        .Distinct(StringComparer.Ordinal)
+            .ToArray(user =>
+                new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult
+                {
+                    User = user, ErrorCode = code, ErrorMessage = text,
+                }),
     };
 }

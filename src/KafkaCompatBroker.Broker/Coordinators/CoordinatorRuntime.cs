@@ -77,7 +77,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     /// <summary>Runs a read-only query on every shard that this broker leads. The results reflect committed state.</summary>
     public Task<ShardResult<TResponse>[]> ReadAllAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query)
         where TResponse : class =>
-        Task.WhenAll(_assigned.Hosts.Where(host => host.IsLed).Select(host => host.ReadAsync(query)));
+        Task.WhenAll(_assigned.Hosts.Where(host => host.IsLed).ToArray(host => host.ReadAsync(query)));
     /// <summary>
     /// Appends a transaction marker to one partition and applies it to the shard. Completes when the marker is committed.
     /// </summary>

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
@@ -59,7 +60,7 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     /// <summary>Applies the records of a step and adds them to a batch. Does nothing if they do not all fit.</summary>
     public bool TryGather(OpenBatch batch, ShardStep step)
     {
-        (byte[] Key, byte[]? Value)[] encoded = [.. step.Records.Select(Encode)];
+        (byte[] Key, byte[]? Value)[] encoded = step.Records.ToArray(Encode);
         long sizeMax = batch.Records.SizeInBytes
             + encoded.Sum(record => (long)record.Key.Length + (record.Value?.Length ?? 0) + RecordOverheadMax);
         if (sizeMax > Math.Min(partition.Log.Config.MessageBytesMax, partition.Log.Config.SegmentBytes)) return false;

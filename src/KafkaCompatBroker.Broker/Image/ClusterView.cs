@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Policies;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Broker.Image;
@@ -71,7 +72,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     /// </summary>
     public int AnyLiveBroker()
     {
-        int[] live = [.. Image.Brokers.Values.Where(static broker => !broker.IsFenced).Select(static broker => broker.Id)];
+        int[] live = Image.Brokers.Values.Where(static broker => !broker.IsFenced).ToArray(static broker => broker.Id);
         return live.Length == 0 ? -1 : live[(uint)Interlocked.Increment(ref _turns) % (uint)live.Length];
     }
 
@@ -113,11 +114,8 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     private static SupportedFeature[] SupportedBy(ConfigResolver configs)
     {
         bool hasUnstable = configs.BrokerValues(DynamicBrokerConfigs.None).Boolean("unstable.feature.versions.enable");
-        return
-        [
-            .. (hasUnstable ? FeatureCatalog.SupportedWithUnstable : FeatureCatalog.Supported)
-                .Select(static feature => new SupportedFeature(feature.Key, feature.Value.Lowest, feature.Value.Highest)),
-        ];
+        return (hasUnstable ? FeatureCatalog.SupportedWithUnstable : FeatureCatalog.Supported)
+            .ToArray(static feature => new SupportedFeature(feature.Key, feature.Value.Lowest, feature.Value.Highest));
     }
 
     private sealed record Correction(MetadataImage Published, MetadataImage Image);

@@ -80,12 +80,12 @@ public sealed class BrokerLifecycle(
             ClusterId = cluster.ClusterId,
             IncarnationId = incarnationId,
             Listeners =
-                [.. endpoints.Select(static endpoint => new BrokerRegistrationRequest.Listener
+                endpoints.ToArray(static endpoint => new BrokerRegistrationRequest.Listener
                 {
                     Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
-                })],
+                }),
             Features =
-                [.. cluster.Supported.Select(static feature => new BrokerRegistrationRequest.Feature
+                [.. cluster.Supported.ToArray(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
                 }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],

@@ -43,8 +43,8 @@ public sealed class DirectoryFailures
 
     /// <summary>Ids of the directories that failed; those that failed before they could be identified have none.</summary>
     public IReadOnlyList<Uuid> Ids =>
-        [.. _logs.Directories.Where(static directory => directory.IsOffline && directory.Id != Uuid.Zero)
-            .Select(static directory => directory.Id)];
+        _logs.Directories.Where(static directory => directory.IsOffline && directory.Id != Uuid.Zero)
+            .ToArray(static directory => directory.Id);
 
     /// <summary>Records the failed directories that the controller has acknowledged; null if the heartbeat failed.</summary>
     public void MarkReported(IReadOnlyList<Uuid>? ids)

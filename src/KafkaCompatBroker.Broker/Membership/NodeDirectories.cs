@@ -18,15 +18,12 @@ internal sealed record NodeDirectories(
     LogStore Logs, IReadOnlyList<LogDirectory> Data, LogDirectory Metadata, string ClusterId, TieredLogs Tiered)
 {
     /// <summary>Ids of the online directories.</summary>
-    public IReadOnlyList<Uuid> Ids => [.. Logs.Directories.Where(directory => !directory.IsOffline).Select(directory => directory.Id)];
+    public IReadOnlyList<Uuid> Ids => Logs.Directories.Where(directory => !directory.IsOffline).ToArray(directory => directory.Id);
 
     /// <summary>Ids of the online directories with the given paths; <c>*</c> matches all.</summary>
-    public IReadOnlyList<Uuid> IdsOf(IReadOnlyList<string> paths) =>
-    [
-        .. Logs.Directories.Where(directory =>
-            !directory.IsOffline && (paths.Contains("*") || paths.Any(path => DirectoryPath.Of(path) == directory.Path)))
-            .Select(static directory => directory.Id),
-    ];
+    public IReadOnlyList<Uuid> IdsOf(IReadOnlyList<string> paths) => Logs.Directories.Where(directory =>
+        !directory.IsOffline && (paths.Contains("*") || paths.Any(path => DirectoryPath.Of(path) == directory.Path)))
+        .ToArray(static directory => directory.Id);
 
     /// <summary>
     /// The previous broker epoch if no directory has lost anything written in that epoch, otherwise -1 (KIP-966). Valid once the logs are

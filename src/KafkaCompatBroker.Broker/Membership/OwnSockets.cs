@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Membership;
 
@@ -14,7 +15,7 @@ internal static class OwnSockets
     /// <summary>The names of those listeners; see <see cref="DirectListeners"/>.</summary>
     public static async Task<string[]> FindAsync(IEnumerable<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound)
     {
-        string?[] names = await Task.WhenAll(advertised.Select(async endpoint =>
+        string?[] names = await Task.WhenAll(advertised.ToArray(async endpoint =>
             await IsOwnAsync(endpoint, bound[endpoint.Listener]).ConfigureAwait(false) ? endpoint.Listener : null)).ConfigureAwait(false);
         return [.. names.OfType<string>()];
     }

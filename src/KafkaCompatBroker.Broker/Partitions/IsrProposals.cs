@@ -121,11 +121,11 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         {
             BrokerId = brokerId,
             BrokerEpoch = epoch,
-            Topics = [.. batch.GroupBy(static entry => entry.Key.TopicId).Select(topic => new AlterPartitionRequest.TopicData
+            Topics = batch.GroupBy(static entry => entry.Key.TopicId).ToArray(topic => new AlterPartitionRequest.TopicData
             {
                 TopicId = topic.Key,
-                Partitions = [.. topic.Select(entry => ToPartitionData(entry.Key.Partition, entry.Value.Proposal, brokerId, epoch))],
-            })],
+                Partitions = topic.ToArray(entry => ToPartitionData(entry.Key.Partition, entry.Value.Proposal, brokerId, epoch)),
+            }),
         };
     }
 
@@ -134,11 +134,11 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         PartitionIndex = index,
         LeaderEpoch = proposal.LeaderEpoch,
         PartitionEpoch = proposal.PartitionEpoch,
-        NewIsrWithEpochs = [.. proposal.Members.Select(member => new AlterPartitionRequest.BrokerState
+        NewIsrWithEpochs = proposal.Members.ToArray(member => new AlterPartitionRequest.BrokerState
         {
             BrokerId = member.BrokerId,
             BrokerEpoch = member.BrokerId == brokerId ? epoch : member.BrokerEpoch,
-        })],
+        }),
     };
 
     private void RecordIsrChange(Partition partition, IReadOnlyList<int> before, AlterPartitionResponse.PartitionData now)

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 
@@ -202,7 +203,7 @@ internal static class PartitionReader
 
     /// <summary>Ordered by their markers. As in Kafka, a few may begin after the slice; clients pick those they need.</summary>
     private static FetchResponse.AbortedTransaction[] AbortedIn(in FetchRead read, in LogSlice slice, in FetchParameters parameters) =>
-        [.. read.Partition!.Log.AbortedTransactions(read.Requested.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
-            .Select(aborted =>
-                new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset })];
+        read.Partition!.Log.AbortedTransactions(read.Requested.FetchOffset, slice.UpperBound(onlyCached: !parameters.MayBlock))
+            .ToArray(aborted =>
+                new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset });
 }

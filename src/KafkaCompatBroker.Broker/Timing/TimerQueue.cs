@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Broker.Timing;
 
 /// <summary>
@@ -17,7 +19,7 @@ public sealed class TimerQueue : IDisposable
     internal TimerQueue(TimeProvider time, int shardCount)
     {
         Time = time;
-        _shards = [.. Enumerable.Range(0, shardCount).Select(_ => new TimerShard(time, wakeIn: null))];
+        _shards = Enumerable.Range(0, shardCount).ToArray(_ => new TimerShard(time, wakeIn: null));
     }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Configs;
 
 /// <summary>
@@ -27,15 +29,13 @@ public sealed class ConfigResolver
         }
 
         foreach (string name in _static.Keys.Concat(dynamic.OfCluster.Keys).Concat(dynamic.OfBroker.Keys)) names.Add(name);
-        return [.. names.Select(name => DescribeBrokerProperty(name, dynamic, _ => true, BrokerValue(name, dynamic)))];
+        return names.ToArray(name => DescribeBrokerProperty(name, dynamic, _ => true, BrokerValue(name, dynamic)));
     }
 
     /// <summary>The properties that are set for all brokers.</summary>
     public IReadOnlyList<EffectiveConfig> DescribeClusterDefault(DynamicBrokerConfigs dynamic) =>
-    [
-        .. dynamic.OfCluster.OrderBy(static pair => pair.Key, StringComparer.Ordinal).Select(pair =>
-            DescribeBrokerProperty(pair.Key, dynamic, static synonym => synonym.Source == ConfigSource.DynamicDefaultBroker, pair.Value)),
-    ];
+        dynamic.OfCluster.OrderBy(static pair => pair.Key, StringComparer.Ordinal).ToArray(pair =>
+            DescribeBrokerProperty(pair.Key, dynamic, static synonym => synonym.Source == ConfigSource.DynamicDefaultBroker, pair.Value));
 
     /// <summary>Every property of a topic with its value, source and synonyms.</summary>
     public IReadOnlyList<EffectiveConfig> DescribeTopic(IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic)

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Configs;
 
@@ -63,7 +64,7 @@ public static class ConfigText
     public static string[] SplitList(string text)
     {
         string trimmed = text.Trim();
-        return trimmed.Length == 0 ? [] : [.. trimmed.Split(',').Select(static part => part.Trim())];
+        return trimmed.Length == 0 ? [] : trimmed.Split(',').ToArray(static part => part.Trim());
     }
 
     /// <summary>The text that DescribeConfigs shows for a parsed value.</summary>

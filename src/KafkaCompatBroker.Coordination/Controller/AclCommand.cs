@@ -54,7 +54,7 @@ internal static class AclCommand
 
             AccessControlEntryRecord[] matching = [.. context.Image.Acls.Values.Where(filter.Matches)];
             foreach (AccessControlEntryRecord acl in matching) removed.Add(acl.Id);
-            results.Add(new DeleteAclsResponse.DeleteAclsFilterResult { MatchingAcls = [.. matching.Select(Matched)] });
+            results.Add(new DeleteAclsResponse.DeleteAclsFilterResult { MatchingAcls = matching.ToArray(Matched) });
         }
 
         if (removed.Count > RecordsMax)
@@ -62,7 +62,7 @@ internal static class AclCommand
             string text = $"Cannot remove more than {RecordsMax} acls in a single delete operation.";
             return new Decision<DeleteAclsResponse>([], new DeleteAclsResponse
             {
-                FilterResults = [.. results.Select(_ => Refuse(text))],
+                FilterResults = results.ToArray(_ => Refuse(text)),
             });
         }
 

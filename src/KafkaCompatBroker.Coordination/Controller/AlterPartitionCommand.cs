@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
@@ -15,16 +16,13 @@ internal static class AlterPartitionCommand
         }
 
         var records = new List<IMessage>();
-        AlterPartitionResponse.TopicData[] topics =
-        [
-            .. request.Topics.Select(topic => new AlterPartitionResponse.TopicData
-            {
-                TopicId = topic.TopicId,
-                Partitions =
-                    [.. topic.Partitions.Select(partition =>
-                        DecideOne(context, request.BrokerId, context.Image.Topic(topic.TopicId), partition, records))],
-            }),
-        ];
+        AlterPartitionResponse.TopicData[] topics = request.Topics.ToArray(topic => new AlterPartitionResponse.TopicData
+        {
+            TopicId = topic.TopicId,
+            Partitions =
+                topic.Partitions.ToArray(partition =>
+                    DecideOne(context, request.BrokerId, context.Image.Topic(topic.TopicId), partition, records)),
+        });
         return new Decision<AlterPartitionResponse>(records, new AlterPartitionResponse { Topics = topics }) { IsAtomic = false };
     }
 
@@ -40,7 +38,7 @@ internal static class AlterPartitionCommand
         PartitionChangeRecord? record = new PartitionTransition(
             context.Image, topic.Id, proposal.PartitionIndex, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
         {
-            TargetIsr = [.. members.Select(static member => member.Id)],
+            TargetIsr = members.ToArray(static member => member.Id),
             TargetRecoveryState = proposal.LeaderRecoveryState,
             Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
         }.Build();

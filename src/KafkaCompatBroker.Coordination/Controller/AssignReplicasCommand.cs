@@ -25,13 +25,11 @@ internal static class AssignReplicasCommand
 
         var records = new List<IMessage>();
         AssignReplicasToDirsResponse.DirectoryData[] directories =
-        [
-            .. request.Directories.Select(directory => new AssignReplicasToDirsResponse.DirectoryData
+            request.Directories.ToArray(directory => new AssignReplicasToDirsResponse.DirectoryData
             {
                 Id = directory.Id,
-                Topics = [.. directory.Topics.Select(topic => AssignTopic(context, broker, directory.Id, topic, records))],
-            }),
-        ];
+                Topics = directory.Topics.ToArray(topic => AssignTopic(context, broker, directory.Id, topic, records)),
+            });
         return new Decision<AssignReplicasToDirsResponse>(
             records, new AssignReplicasToDirsResponse { Directories = directories })
         { IsAtomic = false };
@@ -41,14 +39,11 @@ internal static class AssignReplicasCommand
         ControllerContext context, BrokerImage broker, Uuid directory, TopicData request, List<IMessage> records) => new()
         {
             TopicId = request.TopicId,
-            Partitions =
-        [
-            .. request.Partitions.Select(partition => new AssignReplicasToDirsResponse.PartitionData
-            {
-                PartitionIndex = partition.PartitionIndex,
-                ErrorCode = Assign(context, broker, directory, context.Image.Topic(request.TopicId), partition.PartitionIndex, records),
-            }),
-        ],
+            Partitions = request.Partitions.ToArray(partition => new AssignReplicasToDirsResponse.PartitionData
+        {
+            PartitionIndex = partition.PartitionIndex,
+            ErrorCode = Assign(context, broker, directory, context.Image.Topic(request.TopicId), partition.PartitionIndex, records),
+        }),
         };
 
     private static ErrorCode Assign(

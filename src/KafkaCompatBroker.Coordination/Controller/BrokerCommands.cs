@@ -82,16 +82,16 @@ internal static class BrokerCommands
             IncarnationId = request.IncarnationId,
             BrokerEpoch = epoch,
             EndPoints =
-                [.. request.Listeners.Select(static listener => new RegisterBrokerRecord.BrokerEndpoint
+                request.Listeners.ToArray(static listener => new RegisterBrokerRecord.BrokerEndpoint
                 {
                     Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
-                })],
+                }),
             Features =
-                [.. request.Features.Select(static feature => new RegisterBrokerRecord.BrokerFeature
+                request.Features.ToArray(static feature => new RegisterBrokerRecord.BrokerFeature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
                         feature.MaxSupportedVersion,
-                })],
+                }),
             Rack = request.Rack,
             Fenced = true,
             LogDirs = RecordVersions.KeepsDirectories(context.Image.MetadataVersion) ? request.LogDirs : [],
@@ -217,16 +217,16 @@ internal static class BrokerCommands
             ControllerId = request.ControllerId,
             IncarnationId = request.IncarnationId,
             EndPoints =
-                [.. request.Listeners.Select(static listener => new RegisterControllerRecord.ControllerEndpoint
+                request.Listeners.ToArray(static listener => new RegisterControllerRecord.ControllerEndpoint
                 {
                     Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
-                })],
+                }),
             Features =
-                [.. request.Features.Select(static feature => new RegisterControllerRecord.ControllerFeature
+                request.Features.ToArray(static feature => new RegisterControllerRecord.ControllerFeature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
                         feature.MaxSupportedVersion,
-                })],
+                }),
         };
         return new Decision<ControllerRegistrationResponse>([record], new ControllerRegistrationResponse { ErrorMessage = null });
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using static KafkaCompatBroker.Protocol.Messages.AlterClientQuotasRequest;
 
@@ -35,15 +36,15 @@ internal static class ClientQuotasCommand
         foreach (EntryData entry in request.Entries)
         {
             EntityData[] entity =
-                [.. entry.Entity.GroupBy(static part => part.EntityType, StringComparer.Ordinal).Select(static parts => parts.Last())];
+                entry.Entity.GroupBy(static part => part.EntityType, StringComparer.Ordinal).ToArray(static parts => parts.Last());
             CommandError? error = DecideOne(context, entity, entry.Ops, unknownHosts, records);
             responses.Add(new AlterClientQuotasResponse.EntryData
             {
                 ErrorCode = error?.Code ?? ErrorCode.None,
                 ErrorMessage = error?.Message,
                 Entity =
-                    [.. entity.Select(static part =>
-                        new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName })],
+                    entity.ToArray(static part =>
+                        new AlterClientQuotasResponse.EntityData { EntityType = part.EntityType, EntityName = part.EntityName }),
             });
         }
 
@@ -68,8 +69,8 @@ internal static class ClientQuotasCommand
             changes.Add(new ClientQuotaRecord
             {
                 Entity =
-                    [.. entity.Select(static part =>
-                        new ClientQuotaRecord.EntityData { EntityType = part.EntityType, EntityName = part.EntityName })],
+                    entity.ToArray(static part =>
+                        new ClientQuotaRecord.EntityData { EntityType = part.EntityType, EntityName = part.EntityName }),
                 Key = operation.Key,
                 Value = operation.Remove ? 0 : operation.Value,
                 Remove = operation.Remove,

@@ -90,7 +90,7 @@ internal static class CreatePartitionsCommand
                 context.Image, JavaHash.Of(topic.Name), topic.Partitions.Length, additional, (short)replicationFactor, out replicas);
         }
 
-        replicas = [.. request.Assignments.Select(static assignment => assignment.BrokerIds.ToArray())];
+        replicas = request.Assignments.ToArray(static assignment => assignment.BrokerIds.ToArray());
         foreach (int[] list in replicas)
         {
             if (ReplicaPlacement.CheckManual(context.Image, list, replicationFactor) is { } problem) return problem;

@@ -90,7 +90,7 @@ internal static class CreateTopicsCommand
             ErrorMessage = null,
             NumPartitions = partitions.Count,
             ReplicationFactor = (short)partitions[0].Replicas.Length,
-            Configs = [.. context.Resolver.CreatedTopicConfigs(configs, context.Dynamic).Select(Describe)],
+            Configs = context.Resolver.CreatedTopicConfigs(configs, context.Dynamic).ToArray(Describe),
         };
     }
 

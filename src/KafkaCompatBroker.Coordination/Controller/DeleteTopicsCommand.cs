@@ -54,16 +54,13 @@ internal static class DeleteTopicsCommand
 
     private static DeleteTopicsResponse Disabled(DeleteTopicsRequest request) => new()
     {
-        Responses =
-        [
-            .. All(request).Select(static state => new DeletableTopicResult
-            {
-                Name = state.Name,
-                TopicId = state.TopicId,
-                ErrorCode = ErrorCode.TopicDeletionDisabled,
-                ErrorMessage = "Topic deletion is disabled.",
-            }),
-        ],
+        Responses = All(request).ToArray(static state => new DeletableTopicResult
+        {
+            Name = state.Name,
+            TopicId = state.TopicId,
+            ErrorCode = ErrorCode.TopicDeletionDisabled,
+            ErrorMessage = "Topic deletion is disabled.",
+        }),
     };
 
     private static IEnumerable<DeleteTopicState> All(DeleteTopicsRequest request) =>

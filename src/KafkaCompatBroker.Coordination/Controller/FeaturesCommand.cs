@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using static KafkaCompatBroker.Protocol.Messages.UpdateFeaturesRequest;
 
@@ -44,8 +45,8 @@ internal static class FeaturesCommand
         {
             ErrorMessage = null,
             Results = version > 1
-                ? [] : [.. request.FeatureUpdates.Select(static update =>
-                    new UpdateFeaturesResponse.UpdatableFeatureResult { Feature = update.Feature, ErrorMessage = "NONE" })],
+                ? [] : request.FeatureUpdates.ToArray(static update =>
+                    new UpdateFeaturesResponse.UpdatableFeatureResult { Feature = update.Feature, ErrorMessage = "NONE" }),
         });
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Controller;
 
@@ -20,16 +21,14 @@ public static class OngoingReassignments
         foreach ((TopicImage topic, IEnumerable<int> partitions) in targets)
         {
             ListPartitionReassignmentsResponse.OngoingPartitionReassignment[] ongoing =
-            [
-                .. partitions.Where(index => topic.Partition(index) is { IsReassigning: true }).Select(index =>
+                partitions.Where(index => topic.Partition(index) is { IsReassigning: true }).ToArray(index =>
                     new ListPartitionReassignmentsResponse.OngoingPartitionReassignment
                     {
                         PartitionIndex = index,
                         Replicas = topic.Partitions[index].Replicas,
                         AddingReplicas = topic.Partitions[index].AddingReplicas,
                         RemovingReplicas = topic.Partitions[index].RemovingReplicas,
-                    }),
-            ];
+                    });
             if (ongoing.Length > 0)
             {
                 topics.Add(new ListPartitionReassignmentsResponse.OngoingTopicReassignment { Name = topic.Name, Partitions = ongoing });

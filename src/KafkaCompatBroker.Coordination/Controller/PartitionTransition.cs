@@ -185,13 +185,10 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         return (PartitionImage.NoLeader, isr, false);
     }
 
-    private Uuid[] DirectoriesFor(int[] replicas) =>
-    [
-        .. replicas.Select(broker =>
-        {
-            int at = Array.IndexOf(partition.Replicas, broker);
-            return at >= 0 && at < partition.Directories.Length
-                ? partition.Directories[at] : ReplicaPlacement.DefaultDirectoryOf(image, broker);
-        }),
-    ];
+    private Uuid[] DirectoriesFor(int[] replicas) => replicas.ToArray(broker =>
+    {
+        int at = Array.IndexOf(partition.Replicas, broker);
+        return at >= 0 && at < partition.Directories.Length
+            ? partition.Directories[at] : ReplicaPlacement.DefaultDirectoryOf(image, broker);
+    });
 }

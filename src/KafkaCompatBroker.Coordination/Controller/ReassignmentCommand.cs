@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
@@ -12,25 +13,20 @@ internal static class ReassignmentCommand
     {
         var records = new List<IMessage>();
         AlterPartitionReassignmentsResponse.ReassignableTopicResponse[] topics =
-        [
-            .. request.Topics.Select(topic => new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
+            request.Topics.ToArray(topic => new AlterPartitionReassignmentsResponse.ReassignableTopicResponse
             {
                 Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(partition =>
+                Partitions = topic.Partitions.ToArray(partition =>
+                {
+                    CommandError? error = DecideOne(context, topic.Name, partition, request.AllowReplicationFactorChange, records);
+                    return new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
                     {
-                        CommandError? error = DecideOne(context, topic.Name, partition, request.AllowReplicationFactorChange, records);
-                        return new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
-                        {
-                            PartitionIndex = partition.PartitionIndex,
-                            ErrorCode = error?.Code ?? ErrorCode.None,
-                            ErrorMessage = error?.Message,
-                        };
-                    }),
-                ],
-            }),
-        ];
+                        PartitionIndex = partition.PartitionIndex,
+                        ErrorCode = error?.Code ?? ErrorCode.None,
+                        ErrorMessage = error?.Message,
+                    };
+                }),
+            });
         AlterPartitionReassignmentsResponse response = new()
         {
             AllowReplicationFactorChange = request.AllowReplicationFactorChange,

@@ -91,7 +91,7 @@ internal static class ReplicaPlacement
             TopicId = topicId,
             Replicas = replicas,
             Directories = RecordVersions.KeepsDirectories(image.MetadataVersion)
-                ? [.. replicas.Select(id => DefaultDirectoryOf(image, id))] : [],
+                ? replicas.ToArray(id => DefaultDirectoryOf(image, id)) : [],
             Isr = isr,
             Leader = isr.Length > 0 ? isr.FirstOrDefault(id => !image.IsInMaintenance(id), isr[0]) : PartitionImage.NoLeader,
             LeaderEpoch = 0,
@@ -123,11 +123,9 @@ internal static class ReplicaPlacement
     private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };
 
     private static int[][] RacksOf(IEnumerable<BrokerImage> brokers) =>
-    [
-        .. brokers.GroupBy(static broker => broker.Rack ?? "", StringComparer.Ordinal)
+        brokers.GroupBy(static broker => broker.Rack ?? "", StringComparer.Ordinal)
             .OrderBy(static rack => rack.Key, StringComparer.Ordinal)
-            .Select(static rack => rack.Select(static broker => broker.Id).Order().ToArray()),
-    ];
+            .ToArray(static rack => rack.Select(static broker => broker.Id).Order().ToArray());
 
     /// <summary>Yields every broker once, each from a different rack than the previous one while that is possible.</summary>
     private static IEnumerable<int> Spread(int[][] racks, int turn)

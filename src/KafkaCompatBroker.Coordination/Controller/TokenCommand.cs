@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Controller;
@@ -28,7 +29,7 @@ internal static class TokenCommand
         {
             Owner = owner,
             Requester = requester,
-            Renewers = [.. request.Renewers.Select(static renewer => UserPrefix + renewer.PrincipalName)],
+            Renewers = request.Renewers.ToArray(static renewer => UserPrefix + renewer.PrincipalName),
             IssueTimestamp = nowMs,
             MaxTimestamp = After(nowMs, lifetimeMs),
             ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Long("delegation.token.expiry.time.ms"))),

@@ -85,9 +85,9 @@ public abstract class Group(string groupId)
     public virtual void LeaveGroup(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply) =>
         step.Respond(reply, new LeaveGroupResponse
         {
-            Members = [.. request.Members.Select(static member => new LeaveGroupResponse.MemberResponse
+            Members = request.Members.ToArray(static member => new LeaveGroupResponse.MemberResponse
             {
                 MemberId = member.MemberId, GroupInstanceId = member.GroupInstanceId, ErrorCode = ErrorCode.UnknownMemberId,
-            })],
+            }),
         });
 }

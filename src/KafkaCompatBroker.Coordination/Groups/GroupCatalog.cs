@@ -54,17 +54,17 @@ internal sealed class GroupCatalog
         HashSet<string> types = request.TypesFilter.ToHashSet(StringComparer.OrdinalIgnoreCase);
         step.Respond(reply, new ListGroupsResponse
         {
-            Groups = [.. _table.Groups
+            Groups = _table.Groups
                 .Where(group =>
                     (states.Count == 0 || states.Contains(group.StateName)) && (types.Count == 0 || types.Contains(TypeName(group))))
                 .OrderBy(group => KafkaOrder(group.GroupId))
-                .Select(group => new ListGroupsResponse.ListedGroup
+                .ToArray(group => new ListGroupsResponse.ListedGroup
                 {
                     GroupId = group.GroupId,
                     ProtocolType = group.ProtocolType,
                     GroupState = group.StateName,
                     GroupType = TypeName(group),
-                })],
+                }),
         });
     }
 

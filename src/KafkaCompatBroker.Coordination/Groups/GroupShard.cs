@@ -244,8 +244,8 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Returns the state and committed offsets of every group, for monitoring.</summary>
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
-        step.Respond(reply, [.. _table.Groups.Select(group => new GroupProgress(
-            group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId)))]);
+        step.Respond(reply, _table.Groups.ToArray(group => new GroupProgress(
+            group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId))));
 
     private static OffsetCommitValue? Modern(LegacyOffsetCommitValue? value) =>
         value is null

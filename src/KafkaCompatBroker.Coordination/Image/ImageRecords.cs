@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Image;
@@ -40,10 +41,10 @@ public static class ImageRecords
                         Name = point.Listener, Host = point.Host, Port = point.Port, SecurityProtocol = point.SecurityProtocol,
                     })],
                 Features =
-                    [.. broker.Features.Select(static feature => new RegisterBrokerRecord.BrokerFeature
+                    broker.Features.ToArray(static feature => new RegisterBrokerRecord.BrokerFeature
                     {
                         Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
-                    })],
+                    }),
                 Rack = broker.Rack,
                 Fenced = broker.IsFenced,
                 InControlledShutdown = broker.IsInControlledShutdown,
@@ -65,10 +66,10 @@ public static class ImageRecords
                             Name = point.Listener, Host = point.Host, Port = point.Port, SecurityProtocol = point.SecurityProtocol,
                         })],
                 Features =
-                    [.. controller.Features.Select(static feature => new RegisterControllerRecord.ControllerFeature
+                    controller.Features.ToArray(static feature => new RegisterControllerRecord.ControllerFeature
                     {
                         Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
-                    })],
+                    }),
             };
         }
     }
@@ -134,8 +135,8 @@ public static class ImageRecords
                 yield return new ClientQuotaRecord
                 {
                     Entity =
-                        [.. entity.Parts.Select(static part =>
-                            new ClientQuotaRecord.EntityData { EntityType = part.Type, EntityName = part.Name })],
+                        entity.Parts.ToArray(static part =>
+                            new ClientQuotaRecord.EntityData { EntityType = part.Type, EntityName = part.Name }),
                     Key = key,
                     Value = value,
                 };

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Partitions;
 
 /// <summary>
@@ -149,8 +151,8 @@ internal sealed class InSyncReplicas(int localId)
         _proposal = new(
             _assignment.LeaderEpoch,
             _assignment.PartitionEpoch,
-            [.. members.Order()
-                .Select(id => new IsrMember(id, _followers.TryGetValue(id, out ReplicaProgress? follower) ? follower.BrokerEpoch : -1))])
+            members.Order()
+                .ToArray(id => new IsrMember(id, _followers.TryGetValue(id, out ReplicaProgress? follower) ? follower.BrokerEpoch : -1)))
         {
             Before = _assignment.Isr,
         };

@@ -198,15 +198,12 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             MaxBytes = limits.BytesMax,
             SessionId = _session.Id,
             SessionEpoch = _session.Epoch,
-            Topics = [.. requested.Values.Select(Topic)],
-            ForgottenTopicsData =
-            [
-                .. _forgotten.GroupBy(static gone => gone.TopicId).Select(static topic => new FetchRequest.ForgottenTopic
-                {
-                    TopicId = topic.Key,
-                    Partitions = [.. topic.Select(static gone => gone.Partition)],
-                }),
-            ],
+            Topics = requested.Values.ToArray(Topic),
+            ForgottenTopicsData = _forgotten.GroupBy(static gone => gone.TopicId).ToArray(static topic => new FetchRequest.ForgottenTopic
+            {
+                TopicId = topic.Key,
+                Partitions = topic.ToArray(static gone => gone.Partition),
+            }),
         };
         _forgotten.Clear();
         return request;
@@ -215,17 +212,14 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private FetchRequest.FetchTopic Topic(List<FollowingReplica> replicas) => new()
     {
         TopicId = replicas[0].Id.TopicId,
-        Partitions =
-        [
-            .. replicas.Select(replica => new FetchRequest.FetchPartition
-            {
-                Partition = replica.Id.Partition,
-                CurrentLeaderEpoch = replica.LeaderEpoch,
-                FetchOffset = replica.RequestedPosition!.Value.LogEndOffset,
-                LastFetchedEpoch = replica.RequestedPosition.Value.LastEpoch,
-                LogStartOffset = replica.RequestedPosition.Value.LogStartOffset,
-                PartitionMaxBytes = limits.PartitionBytesMax,
-            }),
-        ],
+        Partitions = replicas.ToArray(replica => new FetchRequest.FetchPartition
+        {
+            Partition = replica.Id.Partition,
+            CurrentLeaderEpoch = replica.LeaderEpoch,
+            FetchOffset = replica.RequestedPosition!.Value.LogEndOffset,
+            LastFetchedEpoch = replica.RequestedPosition.Value.LastEpoch,
+            LogStartOffset = replica.RequestedPosition.Value.LogStartOffset,
+            PartitionMaxBytes = limits.PartitionBytesMax,
+        }),
     };
 }

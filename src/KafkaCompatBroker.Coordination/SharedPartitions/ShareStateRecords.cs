@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.SharedPartitions;
 
@@ -19,13 +20,13 @@ internal static class ShareStateRecords
             DeliveryCompleteCount = state.DeliveryCompleteCount,
             CreateTimestamp = madeMs ?? nowMs,
             WriteTimestamp = nowMs,
-            StateBatches = [.. state.Batches.Select(static batch => new ShareSnapshotValue.StateBatch
+            StateBatches = state.Batches.ToArray(static batch => new ShareSnapshotValue.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
                 DeliveryState = batch.DeliveryState,
                 DeliveryCount = batch.DeliveryCount,
-            })],
+            }),
         });
 
     /// <summary>What is new since the last record.</summary>
@@ -37,13 +38,13 @@ internal static class ShareStateRecords
             LeaderEpoch = state.LeaderEpoch,
             StartOffset = state.StartOffset,
             DeliveryCompleteCount = state.DeliveryCompleteCount,
-            StateBatches = [.. state.Batches.Select(static batch => new ShareUpdateValue.StateBatch
+            StateBatches = state.Batches.ToArray(static batch => new ShareUpdateValue.StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
                 DeliveryState = batch.DeliveryState,
                 DeliveryCount = batch.DeliveryCount,
-            })],
+            }),
         });
 
     public static CoordinatorRecord Tombstone(SharePartitionKey key) => CoordinatorRecord.Tombstone(SnapshotKey(key));

@@ -143,8 +143,8 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     public void Write(
         ShardStep step, SharePartitionKey key, WriteShareGroupStateRequest.PartitionData request, Reply<ShareStateResult> reply)
     {
-        ShareStateBatch[] batches = [.. request.StateBatches.Select(static batch =>
-            new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount))];
+        ShareStateBatch[] batches = request.StateBatches.ToArray(static batch =>
+            new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount));
         ShareStateResult? refusal = CheckLeader(key, request.LeaderEpoch, request.StateEpoch, "Write")
             ?? (batches.All(static batch => batch.IsValid) ? null : ShareStateResult.Refused(ErrorCode.InvalidRequest));
         if (refusal is null)

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Tiering;
 
 /// <summary>A leader epoch and the first offset that was written in it.</summary>
@@ -34,12 +36,9 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
     }
 
     /// <summary>The epochs of a range of offsets. The first one begins no earlier than the range.</summary>
-    public EpochEntry[] Between(long startOffset, long endOffset) =>
-    [
-        .. Epochs.Where(
-        (entry, at) => entry.StartOffset < endOffset && (at + 1 == Epochs.Count || Epochs[at + 1].StartOffset > startOffset))
-            .Select(entry => entry with { StartOffset = Math.Max(entry.StartOffset, startOffset) }),
-    ];
+    public EpochEntry[] Between(long startOffset, long endOffset) => Epochs.Where(
+    (entry, at) => entry.StartOffset < endOffset && (at + 1 == Epochs.Count || Epochs[at + 1].StartOffset > startOffset))
+        .ToArray(entry => entry with { StartOffset = Math.Max(entry.StartOffset, startOffset) });
 
     /// <summary>Whether the epoch of an offset is known.</summary>
     public bool Reaches(long offset) => Epochs.Count > 0 && Epochs[0].StartOffset <= offset;

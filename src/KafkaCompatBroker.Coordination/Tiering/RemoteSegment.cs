@@ -71,11 +71,8 @@ public sealed class RemoteSegment
         BrokerId = BrokerId,
         MaxTimestampMs = MaxTimestampMs,
         EventTimestampMs = StartedMs,
-        SegmentLeaderEpochs =
-        [
-            .. Epochs.ToArray().Select(static entry =>
-                new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry { LeaderEpoch = entry.Epoch, Offset = entry.StartOffset }),
-        ],
+        SegmentLeaderEpochs = Epochs.ToArray().ToArray(static entry =>
+            new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry { LeaderEpoch = entry.Epoch, Offset = entry.StartOffset }),
         SegmentSizeInBytes = SizeBytes,
         RemoteLogSegmentState = (sbyte)State,
         TxnIndexEmpty = !MayHaveAbortedTransactions,

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Transactions;
 
 /// <summary>When each open transaction times out. The times are monotonic, so changing the wall clock aborts no transaction.</summary>
@@ -24,7 +26,7 @@ internal sealed class TransactionDeadlines
 
     public string[] TakeDue(long nowMs)
     {
-        string[] due = [.. _byTime.TakeWhile(entry => entry.DueMs <= nowMs).Select(static entry => entry.TransactionalId)];
+        string[] due = _byTime.TakeWhile(entry => entry.DueMs <= nowMs).ToArray(static entry => entry.TransactionalId);
         foreach (string transactionalId in due) Remove(transactionalId);
         return due;
     }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Transactions;
 
@@ -20,11 +21,11 @@ internal static class TransactionDescription
             TransactionStartTimeMs = state.StartedMs,
             ProducerId = state.ProducerId,
             ProducerEpoch = state.ProducerEpoch,
-            Topics = [.. state.Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).Select(static topic =>
+            Topics = state.Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new DescribeTransactionsResponse.TopicData
                 {
-                    Topic = topic.Key, Partitions = [.. topic.Select(static partition => partition.Partition)],
-                })],
+                    Topic = topic.Key, Partitions = topic.ToArray(static partition => partition.Partition),
+                }),
         };
 
     public static ListTransactionsResponse.TransactionStateData InList(TransactionState state) =>

@@ -234,7 +234,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         step.Respond(reply, new ListTransactionsResponse
         {
             TransactionStates =
-                [.. _states.Values.Where(state => filter.Matches(state, step.WallClockMs)).Select(TransactionDescription.InList)],
+                _states.Values.Where(state => filter.Matches(state, step.WallClockMs)).ToArray(TransactionDescription.InList),
         });
 
     private static void Respond(ShardStep step, Reply<ProducerResult> reply, ErrorCode error) =>

@@ -114,11 +114,11 @@ public sealed record TransactionState
             TransactionTimeoutMs = TimeoutMs,
             TransactionStatus = (sbyte)Status,
             TransactionPartitions = Status == TransactionStatus.Empty
-                ? null : [.. Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).Select(static topic =>
+                ? null : Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new TransactionLogValue.PartitionsSchema
                 {
-                    Topic = topic.Key, PartitionIds = [.. topic.Select(static partition => partition.Partition)],
-                })],
+                    Topic = topic.Key, PartitionIds = topic.ToArray(static partition => partition.Partition),
+                }),
             TransactionLastUpdateTimestampMs = UpdatedMs,
             TransactionStartTimestampMs = StartedMs,
         };

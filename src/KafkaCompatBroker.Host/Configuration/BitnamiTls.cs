@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Host.Configuration;
 
 /// <summary>Bitnami's KAFKA_TLS_* variables and its certs directory, as properties. By default clients need a certificate.</summary>
@@ -13,9 +15,7 @@ internal static class BitnamiTls
         BitnamiVariables variables, Dictionary<string, string> properties, IReadOnlySet<string> explicitNames, Findings findings)
     {
         string[] listeners =
-        [
-            .. ListenerNames.Of(properties).Where(pair => pair.Value.EndsWith("SSL", StringComparison.Ordinal)).Select(pair => pair.Key),
-        ];
+            ListenerNames.Of(properties).Where(pair => pair.Value.EndsWith("SSL", StringComparison.Ordinal)).ToArray(pair => pair.Key);
         if (listeners.Length == 0) return;
         bool isUsed = variables.IsInUse | SetClientAuth("KAFKA_TLS_CLIENT_AUTH", ClientAuth);
         foreach (string listener in listeners)

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
@@ -23,9 +24,7 @@ internal sealed class BitnamiUsers(BitnamiVariables variables, Dictionary<string
     private IEnumerable<User> Clients => _names.Zip(_passwords, (name, password) => new User(name, password));
 
     private string[] Listeners =>
-    [
-        .. ListenerNames.Of(properties).Where(pair => pair.Value.StartsWith("SASL_", StringComparison.Ordinal)).Select(pair => pair.Key),
-    ];
+        ListenerNames.Of(properties).Where(pair => pair.Value.StartsWith("SASL_", StringComparison.Ordinal)).ToArray(pair => pair.Key);
 
     /// <summary>Adds the JAAS entries that the properties lack.</summary>
     public void Apply(Findings findings)

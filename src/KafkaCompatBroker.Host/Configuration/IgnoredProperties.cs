@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Host.Configuration;
 
@@ -45,7 +46,7 @@ internal static class IgnoredProperties
         }
 
         // The HTTP port takes its TLS properties as a listener named HTTP.
-        string[] listeners = [.. ListenerNames.Of(properties).Keys.Append("http").Select(name => $"{ListenerNames.Prefix}{name}.")];
+        string[] listeners = ListenerNames.Of(properties).Keys.Append("http").ToArray(name => $"{ListenerNames.Prefix}{name}.");
         foreach (string name in names.Where(name => name.StartsWith(ListenerNames.Prefix, StringComparison.Ordinal)))
         {
             if (KnownProperties.Contains(name) && !listeners.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))

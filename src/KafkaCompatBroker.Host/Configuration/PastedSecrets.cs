@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Host.Configuration;
 
 /// <summary>
@@ -10,7 +12,7 @@ internal static class PastedSecrets
 
     public static void Remove(Dictionary<string, string> properties, Findings findings)
     {
-        string[] lines = [.. properties.Where(pair => IsLineOfText(pair.Key, pair.Value)).Select(pair => pair.Key)];
+        string[] lines = properties.Where(pair => IsLineOfText(pair.Key, pair.Value)).ToArray(pair => pair.Key);
         if (lines.Length == 0) return;
         foreach (string line in lines) properties.Remove(line);
         findings.Warnings.Add(

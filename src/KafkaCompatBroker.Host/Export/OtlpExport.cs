@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Logging;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
@@ -53,7 +54,7 @@ internal sealed class OtlpExport : IDisposable
     }
 
     public void Dispose() => Task.WaitAll(
-        [.. _providers.Select(static provider => Task.Factory.StartNew(provider.Dispose, TaskCreationOptions.LongRunning))],
+        _providers.ToArray(static provider => Task.Factory.StartNew(provider.Dispose, TaskCreationOptions.LongRunning)),
         FinalFlushTimeout);
 
     private static ResourceBuilder Describe(BrokerConfig config)

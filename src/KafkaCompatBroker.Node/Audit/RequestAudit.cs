@@ -31,7 +31,7 @@ internal static class RequestAudit
             Offsets(commit, committed, image),
         (OffsetDeleteRequest deletion, OffsetDeleteResponse { ErrorCode: ErrorCode.None } deleted) =>
             from topic in deleted.Topics
-            let partitions = topic.Partitions.Where(IsDeleted).Select(static partition => partition.PartitionIndex).ToArray()
+            let partitions = topic.Partitions.Where(IsDeleted).ToArray(static partition => partition.PartitionIndex)
             where partitions.Length > 0
             select new AuditedAction("delete-offsets", $"group:{deletion.GroupId}", ("topic", topic.Name), ("partitions", partitions)),
         (AlterShareGroupOffsetsRequest change, AlterShareGroupOffsetsResponse { ErrorCode: ErrorCode.None } changed) =>

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -93,15 +94,12 @@ internal sealed record AivenManifest(IReadOnlyList<(int Position, int Size)?> In
             BrokerId = segment.GetProperty("brokerId").GetInt32(),
             MaxTimestampMs = segment.GetProperty("maxTimestampMs").GetInt64(),
             EventTimestampMs = segment.GetProperty("eventTimestampMs").GetInt64(),
-            SegmentLeaderEpochs =
-            [
-                .. segment.GetProperty("segmentLeaderEpochs").EnumerateObject().Select(
-                    static epoch => new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry
-                    {
-                        LeaderEpoch = int.Parse(epoch.Name, CultureInfo.InvariantCulture),
-                        Offset = epoch.Value.GetInt64(),
-                    }),
-            ],
+            SegmentLeaderEpochs = segment.GetProperty("segmentLeaderEpochs").EnumerateObject().ToArray(
+                static epoch => new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry
+                {
+                    LeaderEpoch = int.Parse(epoch.Name, CultureInfo.InvariantCulture),
+                    Offset = epoch.Value.GetInt64(),
+                }),
             SegmentSizeInBytes = logBytes,
             TxnIndexEmpty = hasNoAborts,
         };

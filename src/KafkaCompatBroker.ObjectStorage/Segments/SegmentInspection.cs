@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 
@@ -36,14 +37,11 @@ internal static class SegmentInspection
             BrokerId = -1,
             MaxTimestampMs = maxTimestampMs >= 0 ? maxTimestampMs : segment.ModifiedMs,
             EventTimestampMs = segment.ModifiedMs,
-            SegmentLeaderEpochs =
-            [
-                .. epochs.Skip(first).Select(epoch => new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry
-                {
-                    LeaderEpoch = epoch.Epoch,
-                    Offset = Math.Max(epoch.StartOffset, key.StartOffset),
-                }),
-            ],
+            SegmentLeaderEpochs = epochs.Skip(first).ToArray(epoch => new RemoteLogSegmentMetadataRecord.SegmentLeaderEpochEntry
+            {
+                LeaderEpoch = epoch.Epoch,
+                Offset = Math.Max(epoch.StartOffset, key.StartOffset),
+            }),
             SegmentSizeInBytes = (int)segment.LogBytes,
             TxnIndexEmpty = await HasNoAbortedTransactionsAsync(store, key, cancellation).ConfigureAwait(false),
         };

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
 
@@ -100,7 +101,7 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
     {
         if (state.Find(SubjectName.Qualify(reference.Subject, context), reference.Version) is not { } found) return null;
         SchemaSource source = found.Content.Source;
-        return found.Context == context ? source : source with { References = [.. source.References.Select(Qualified)] };
+        return found.Context == context ? source : source with { References = source.References.ToArray(Qualified) };
 
         SchemaReference Qualified(SchemaReference indirect)
         {

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.Registry.State;
@@ -19,7 +20,7 @@ internal sealed record SchemaContent(SchemaSource Source, string? Metadata, stri
     /// <summary>Reads the properties that requests and records have in common. A missing schema becomes an empty text.</summary>
     public static SchemaContent Read(JsonObject json) => new(
         new((string?)json["schemaType"] is { Length: > 0 } type ? type : SchemaTypes.Avro, (string?)json["schema"] ?? "",
-            [.. (json["references"]?.AsArray() ?? []).Select(ReadReference)]),
+            (json["references"]?.AsArray() ?? []).ToArray(ReadReference)),
         JsonText.Canonical(json["metadata"]?.AsObject())?.Text(), JsonText.Canonical(json["ruleSet"]?.AsObject())?.Text());
 
     /// <summary>Adds the properties in Confluent's order, omitting those that have their default value.</summary>

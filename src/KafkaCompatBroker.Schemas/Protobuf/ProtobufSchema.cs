@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Schemas.Protobuf.Codec;
 using KafkaCompatBroker.Schemas.Protobuf.Text;
 using KafkaCompatBroker.Schemas.Values;
@@ -33,7 +34,7 @@ internal sealed class ProtobufSchema : ParsedSchema
         }
 
         if (CanonicalText == "") throw new InvalidSchemaException("The schema is empty.");
-        MessageNames = [.. _messages.Where(static message => !message.IsMapEntry).Select(static message => message.FullName)];
+        MessageNames = _messages.Where(static message => !message.IsMapEntry).ToArray(static message => message.FullName);
     }
 
     public override string Type => SchemaTypes.Protobuf;

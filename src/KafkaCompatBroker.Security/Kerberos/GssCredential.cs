@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Security.Kerberos;
@@ -28,9 +29,9 @@ internal sealed class GssCredential() : SafeHandleZeroOrMinusOneIsInvalid(ownsHa
     private static unsafe GssCredential Acquire(string? principal, int usage, params (string Name, string? Value)[] store)
     {
         using GssName name = principal is null ? new() : GssName.OfPrincipal(principal);
-        nint[] texts = [.. store.Where(static entry => entry.Value is not null)
+        nint[] texts = store.Where(static entry => entry.Value is not null)
             .SelectMany(static entry => new[] { entry.Name, entry.Value })
-            .Select(Marshal.StringToCoTaskMemUTF8)];
+            .ToArray(Marshal.StringToCoTaskMemUTF8);
         fixed (nint* pairs = texts)
         {
             uint status = NativeGss.AcquireCredential(

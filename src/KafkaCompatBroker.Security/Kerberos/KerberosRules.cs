@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Patterns;
 
 namespace KafkaCompatBroker.Security.Kerberos;
@@ -18,7 +19,7 @@ public sealed partial class KerberosRules
 
     /// <exception cref="FormatException">A rule cannot be read.</exception>
     public KerberosRules(IEnumerable<string> rules, string defaultRealm) => _rules =
-        [.. rules.Select(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Read(rule))];
+        rules.ToArray(rule => rule == "DEFAULT" ? parts => parts[0] == defaultRealm ? parts[1] : null : Read(rule));
 
     /// <summary>The name from the first matching rule; null when no rule matches, or the result still contains a host or a realm.</summary>
     public string? NameOf(string principal)

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
@@ -77,10 +78,8 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 
     /// <summary>The listeners that accept unauthenticated clients from other machines.</summary>
     public IReadOnlyList<string> FindUnauthenticatedListeners() =>
-    [
-        .. config.Listeners.Where(listener => !IsLoopback(listener.Host) && !RequiresAuthentication(listener))
-            .Select(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}"),
-    ];
+        config.Listeners.Where(listener => !IsLoopback(listener.Host) && !RequiresAuthentication(listener))
+            .ToArray(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}");
 
     /// <summary>Logs <see cref="FindWarnings"/> now and once a day, until the result is disposed.</summary>
     public IDisposable WatchCertificates()

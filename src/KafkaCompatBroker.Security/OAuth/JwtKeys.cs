@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -18,7 +19,7 @@ public sealed class JwtKeys
     public static JwtKeys Parse(string json) =>
         JsonText.ObjectOf(Encoding.UTF8.GetBytes(json)).TryGetProperty("keys", out JsonElement keys)
             && keys.ValueKind == JsonValueKind.Array
-            ? new JwtKeys([.. keys.EnumerateArray().Where(static key => key.ValueKind == JsonValueKind.Object).Select(Read)])
+            ? new JwtKeys(keys.EnumerateArray().Where(static key => key.ValueKind == JsonValueKind.Object).ToArray(Read))
             : throw new FormatException("this is no set of JSON web keys");
 
     /// <summary>Whether the set has the key that a token names, usable or not.</summary>

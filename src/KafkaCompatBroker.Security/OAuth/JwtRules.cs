@@ -1,4 +1,5 @@
 using System.Text.Json;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, long SkewMs, string SubjectClaim)
 {
     // What Java's String.trim removes.
-    private static readonly char[] Blanks = [.. Enumerable.Range(0, ' ' + 1).Select(static code => (char)code)];
+    private static readonly char[] Blanks = Enumerable.Range(0, ' ' + 1).ToArray(static code => (char)code);
 
     /// <summary>Without <see cref="Audiences"/>, a token that names an audience is refused unless this is set.</summary>
     public bool TakesAnyAudience { get; init; }

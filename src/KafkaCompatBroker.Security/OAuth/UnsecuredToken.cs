@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.OAuth;
@@ -16,7 +17,7 @@ public static class UnsecuredToken
         // A list begins with the character that separates its items.
         foreach ((string name, string text) in module.OptionsUnder("unsecuredLoginListClaim_"))
         {
-            claims[name] = new JsonArray(text.Length < 2 ? [] : [.. text[1..].Split(text[0]).Select(static item => (JsonNode)item)]);
+            claims[name] = new JsonArray(text.Length < 2 ? [] : text[1..].Split(text[0]).ToArray(static item => (JsonNode)item));
         }
 
         string subject = module.Option("unsecuredLoginPrincipalClaimName") ?? "sub";

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using KafkaCompatBroker.Protocol.Types;
 using static System.Globalization.UnicodeCategory;
 
 namespace KafkaCompatBroker.Security.Patterns;
@@ -72,7 +73,7 @@ internal static class JavaCharacterSets
     private static Predicate<char>? Category(string name)
     {
         bool[] isIncluded =
-            [.. Categories.Chunk(2).Select(category => name.Length > 0 && category.AsSpan().StartsWith(name))];
+            Categories.Chunk(2).ToArray(category => name.Length > 0 && category.AsSpan().StartsWith(name));
         return isIncluded.Contains(true) ? next => isIncluded[(int)char.GetUnicodeCategory(next)] : null;
     }
 

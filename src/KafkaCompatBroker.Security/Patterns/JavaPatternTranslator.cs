@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.Patterns;
 
@@ -184,7 +185,7 @@ internal sealed partial class JavaPatternTranslator(string pattern)
             else operands[^1].Add(Take("[") ? CharacterClass(depth + 1) : ClassMember());
         }
 
-        Predicate<char>[] unions = [.. operands.Where(static members => members.Count > 0).Select(Union)];
+        Predicate<char>[] unions = operands.Where(static members => members.Count > 0).ToArray(Union);
         Predicate<char> anyLacks = Union([.. unions.Select(static union => (Predicate<char>)(next => !union(next)))]);
         return next => anyLacks(next) == isNegated;
     }

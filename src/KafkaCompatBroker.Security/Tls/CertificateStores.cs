@@ -2,6 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -39,7 +40,7 @@ internal static class CertificateStores
     public static IReadOnlyList<OwnCertificate> FromPem(string certificates, string key, string? keyPassword) => Parse(() =>
     {
         IReadOnlyList<byte[]> chain = PemText.Certificates(certificates);
-        return Pair([.. PemText.Keys(key, keyPassword).Select(pkcs8 => new StoredKey(pkcs8, chain))]);
+        return Pair(PemText.Keys(key, keyPassword).ToArray(pkcs8 => new StoredKey(pkcs8, chain)));
     });
 
     /// <summary>The certificates that Java would trust; a JKS or PKCS#12 store may have none.</summary>

@@ -1,6 +1,7 @@
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -15,11 +16,8 @@ internal static partial class PemText
     public static IReadOnlyList<byte[]> Certificates(string pem)
     {
         // OpenSSL appends its trust settings to a TRUSTED CERTIFICATE.
-        byte[][] certificates =
-        [
-            .. Blocks(pem, "CERTIFICATE")
-                .Select(static block => new AsnReader(Body(block), AsnEncodingRules.BER).ReadEncodedValue().ToArray()),
-        ];
+        byte[][] certificates = Blocks(pem, "CERTIFICATE")
+            .ToArray(static block => new AsnReader(Body(block), AsnEncodingRules.BER).ReadEncodedValue().ToArray());
         return certificates.Length > 0 ? certificates : throw new FormatException("there is no CERTIFICATE");
     }
 

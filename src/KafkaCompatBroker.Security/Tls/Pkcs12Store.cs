@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.Pkcs;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -50,12 +51,9 @@ internal sealed class Pkcs12Store
     public IReadOnlyList<byte[]> Trusted()
     {
         bool marksOwners = _certificates.Exists(static bag => Has(bag, LocalKeyId));
-        return
-        [
-            .. _certificates
-                .Where((bag, index) => _keys.Count == 0 || Has(bag, JavaTrustedUsage) || (marksOwners ? Has(bag, LocalKeyId) : index == 0))
-                .Select(Der),
-        ];
+        return _certificates
+            .Where((bag, index) => _keys.Count == 0 || Has(bag, JavaTrustedUsage) || (marksOwners ? Has(bag, LocalKeyId) : index == 0))
+            .ToArray(Der);
     }
 
     /// <param name="keyPassword">Tried before the password of the store.</param>
@@ -63,8 +61,8 @@ internal sealed class Pkcs12Store
     public IReadOnlyList<StoredKey> OpenKeys(string? keyPassword)
     {
         // A key may have an older certificate among the trusted ones; its own has an id.
-        byte[][] certificates = [.. _certificates.OrderByDescending(static bag => Has(bag, LocalKeyId)).Select(Der)];
-        return [.. _keys.Select(bag => new StoredKey(Pkcs8Of(bag, keyPassword), certificates))];
+        byte[][] certificates = _certificates.OrderByDescending(static bag => Has(bag, LocalKeyId)).ToArray(Der);
+        return _keys.ToArray(bag => new StoredKey(Pkcs8Of(bag, keyPassword), certificates));
     }
 
     private static bool Has(Pkcs12SafeBag bag, string attribute) =>

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -18,7 +19,7 @@ internal sealed record TlsAlgorithms(SslProtocols Protocols, CipherSuitesPolicy?
         if (OperatingSystem.IsMacOS()) protocols = WithoutTls13(protocols);
         // Java lists this signalling value among the cipher suites.
         TlsCipherSuite[] suites =
-            [.. properties.Items(SuitesProperty).Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf)];
+            properties.Items(SuitesProperty).Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").ToArray(SuiteOf);
         if (suites.Length == 0) return new TlsAlgorithms(protocols, null);
         if (OperatingSystem.IsWindows()) throw new BrokerConfigException($"{SuitesProperty}: on Windows the system decides.");
         SslProtocols ofSuites = suites.Aggregate(SslProtocols.None, static (versions, suite) => versions | VersionOf(suite));

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Storage.Files;
 
@@ -33,7 +34,7 @@ internal static unsafe partial class FileIdentity
         string boot = File.ReadAllText(BootIdFile).Trim();
         string?[] mounts = [InstanceOf(status), (status.Mask & UniqueMountId) == 0 ? null : $"{status.MountId}"];
         string file = $"{status.Inode} {status.BirthSeconds}.{status.BirthNanoseconds}";
-        return [.. mounts.OfType<string>().Select(mount => $"{boot} {mount} {file}")];
+        return mounts.OfType<string>().ToArray(mount => $"{boot} {mount} {file}");
     }
 
     // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 
@@ -33,8 +34,8 @@ public static class MetadataBatches
         var message = new LeaderChangeMessage
         {
             LeaderId = change.LeaderId,
-            Voters = [.. change.Voters.Select(static id => new LeaderChangeMessage.Voter { VoterId = id })],
-            GrantingVoters = [.. change.GrantingVoters.Select(static id => new LeaderChangeMessage.Voter { VoterId = id })],
+            Voters = change.Voters.ToArray(static id => new LeaderChangeMessage.Voter { VoterId = id }),
+            GrantingVoters = change.GrantingVoters.ToArray(static id => new LeaderChangeMessage.Voter { VoterId = id }),
         };
         var records = new List<(ControlRecordType, IMessage)> { (ControlRecordType.LeaderChange, message) };
         if (change.BootstrapVoters is { } voters) AddQuorum(records, DynamicVotersVersion, voters);

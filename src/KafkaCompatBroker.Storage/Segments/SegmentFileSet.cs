@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
@@ -20,7 +21,7 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
 
     public void Rename(string life)
     {
-        string[] before = [.. Kinds.Select(PathOf)];
+        string[] before = Kinds.ToArray(PathOf);
         (_life, _notRenamed) = (life, before);
         foreach ((string from, string kind) in before.Zip(Kinds))
         {

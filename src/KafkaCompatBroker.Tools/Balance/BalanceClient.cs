@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -55,7 +56,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
     public AlterBalanceResponse Alter(BalanceOperation operation, AlterBalanceRequest request, bool needsSizes = false)
     {
         request.Operation = (sbyte)operation;
-        if (needsSizes) request.Disks = [.. ReadDisks().Select(DiskReports.Encode)];
+        if (needsSizes) request.Disks = ReadDisks().ToArray(DiskReports.Encode);
         string? shown = null;
         while (true)
         {

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Balance;
@@ -116,7 +117,7 @@ internal static class BalanceTool
                },
         ];
         NodeLoad[] up =
-            [.. metadata.Brokers.Select(broker => new NodeLoad(broker.NodeId, broker.Rack, NodeCondition.Up, disks.DiskOf(broker.NodeId)))];
+            metadata.Brokers.ToArray(broker => new NodeLoad(broker.NodeId, broker.Rack, NodeCondition.Up, disks.DiskOf(broker.NodeId)));
         int[] down =
             [.. topics.SelectMany(static topic => topic.Partitions).SelectMany(static partition => partition.Replicas)
                 .Except(up.Select(static node => node.Id))];

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Formatting;
 
@@ -76,8 +77,8 @@ internal static class FeaturesTool
         {
             ValidateOnly = isDry,
             TimeoutMs = client.Settings.RequestTimeoutMs,
-            FeatureUpdates = [.. levels.Select(feature =>
-                new UpdateFeaturesRequest.FeatureUpdateKey { Feature = feature.Key, MaxVersionLevel = feature.Value, UpgradeType = type })],
+            FeatureUpdates = levels.ToArray(feature =>
+                new UpdateFeaturesRequest.FeatureUpdateKey { Feature = feature.Key, MaxVersionLevel = feature.Value, UpgradeType = type }),
         };
         UpdateFeaturesResponse response = client.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(
             "updateFeatures", request, static response => response.ErrorCode == ErrorCode.NotController ? (response.ErrorCode, null)

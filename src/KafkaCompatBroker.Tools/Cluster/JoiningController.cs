@@ -58,8 +58,8 @@ internal sealed record JoiningController(int Id, Uuid DirectoryId, AddRaftVoterR
             }
         }
 
-        return [.. names.Split(',', StringSplitOptions.TrimEntries)
-            .Select(name => found.TryGetValue(name, out AddRaftVoterRequest.Listener? listener)
-            ? listener : throw new ToolFailure($"Cannot find information about controller listener name: {name}"))];
+        return names.Split(',', StringSplitOptions.TrimEntries)
+            .ToArray(name => found.TryGetValue(name, out AddRaftVoterRequest.Listener? listener)
+            ? listener : throw new ToolFailure($"Cannot find information about controller listener name: {name}"));
     }
 }

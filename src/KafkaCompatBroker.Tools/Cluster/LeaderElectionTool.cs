@@ -50,10 +50,10 @@ internal static class LeaderElectionTool
             ElectionType = type == "UNCLEAN" ? (sbyte)1 : (sbyte)0,
             TimeoutMs = client.Settings.RequestTimeoutMs,
             TopicPartitions = wanted is null ? null
-                : [.. wanted.GroupBy(static partition => partition.Topic).Select(static topic => new ElectLeadersRequest.TopicPartitionsData
+                : wanted.GroupBy(static partition => partition.Topic).ToArray(static topic => new ElectLeadersRequest.TopicPartitionsData
                 {
-                    Topic = topic.Key, Partitions = [.. topic.Select(static partition => partition.Partition)],
-                })],
+                    Topic = topic.Key, Partitions = topic.ToArray(static partition => partition.Partition),
+                }),
         };
         try
         {
@@ -100,8 +100,8 @@ internal static class LeaderElectionTool
         return failed == 0 ? 0 : throw new ToolFailure($"{failed} replica(s) could not be elected");
 
         string[] Names(ErrorCode code) =>
-            [.. results.Where(election => election.Result.ErrorCode == code).Select(static election => election.Partition).InHashOrder()
-                .Select(static partition => partition.ToString())];
+            results.Where(election => election.Result.ErrorCode == code).Select(static election => election.Partition).InHashOrder()
+                .ToArray(static partition => partition.ToString());
     }
 
     private static List<TopicPartition> Read(string file)
@@ -110,8 +110,8 @@ internal static class LeaderElectionTool
             [.. Json.ReadFile(file).Field("partitions").Items()
                 .Select(static element => new TopicPartition(element.Field("topic").Text(), element.Field("partition").Int()))];
         string[] repeated =
-            [.. partitions.GroupBy(static partition => partition).Where(static same => same.Count() > 1)
-                .Select(static same => same.Key.ToString())];
+            partitions.GroupBy(static partition => partition).Where(static same => same.Count() > 1)
+                .ToArray(static same => same.Key.ToString());
         return repeated.Length == 0 ? partitions
             : throw new ToolFailure($"Replica election data contains duplicate partitions: {string.Join(',', repeated)}");
     }

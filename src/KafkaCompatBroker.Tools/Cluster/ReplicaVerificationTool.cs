@@ -98,7 +98,7 @@ internal static class ReplicaVerificationTool
     /// <summary>The offset up to which all copies are compared; null when they do not even have the same offsets.</summary>
     private static long? Compare(ToolContext context, TopicPartition partition, Copy[] copies, long next)
     {
-        List<(long Last, long Checksum)>[] batches = [.. copies.Select(static copy => copy.Batches())];
+        List<(long Last, long Checksum)>[] batches = copies.ToArray(static copy => copy.Batches());
         int count = batches.Min(static replicaBatches => replicaBatches.Count);
         for (int at = 0; at < count; at++)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.CommandLine;
 
@@ -20,7 +21,7 @@ internal sealed class GivenOptions(OptionTable table, List<KeyValuePair<string, 
     }
 
     public IReadOnlyList<string> Values(string name) =>
-        [.. given.Where(pair => pair.Key == name && pair.Value is not null).Select(static pair => pair.Value!)];
+        given.Where(pair => pair.Key == name && pair.Value is not null).ToArray(static pair => pair.Value!);
 
     /// <exception cref="UsageException">It was not given.</exception>
     public string Required(string name) => Value(name) ?? throw Missing(name);

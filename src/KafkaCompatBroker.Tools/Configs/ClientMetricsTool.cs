@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -101,7 +102,7 @@ internal static class ClientMetricsTool
 
     private static void Delete(ToolContext context, ClusterClient client, string name)
     {
-        string[] keys = [.. ResourceConfigs.Values(client, ConfigEntities.Metrics, name).Select(static pair => pair.Key)];
+        string[] keys = ResourceConfigs.Values(client, ConfigEntities.Metrics, name).ToArray(static pair => pair.Key);
         ResourceConfigs.Change(client, Entity(name), new ConfigChange(new Dictionary<string, string>(), keys));
         context.Out.WriteLine($"Deleted client metrics config for {name}.");
     }

@@ -86,16 +86,16 @@ internal static class ClientQuotas
             [
                 new AlterClientQuotasRequest.EntryData
                 {
-                    Entity = [.. entities.Types.Select((type, i) => new AlterClientQuotasRequest.EntityData
+                    Entity = entities.Types.ToArray((type, i) => new AlterClientQuotasRequest.EntityData
                     {
                         EntityType = WireType(type), EntityName = entities.Names[i].Length == 0 ? null : entities.Names[i],
-                    })],
+                    }),
                     Ops =
                     [
                         .. change.Added
-                            .Select(static pair =>
+                            .ToArray(static pair =>
                                 new AlterClientQuotasRequest.OpData { Key = pair.Key, Value = ReadValue(pair.Key, pair.Value) }),
-                        .. change.Removed.Select(static name => new AlterClientQuotasRequest.OpData { Key = name, Remove = true }),
+                        .. change.Removed.ToArray(static name => new AlterClientQuotasRequest.OpData { Key = name, Remove = true }),
                     ],
                 },
             ],
@@ -109,7 +109,7 @@ internal static class ClientQuotas
         DescribeClientQuotasRequest request = new()
         {
             Strict = true,
-            Components = [.. entities.Types.Select((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null))],
+            Components = entities.Types.ToArray((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null)),
         };
         DescribeClientQuotasResponse response = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
             "describeClientQuotas", request, static response => (response.ErrorCode, response.ErrorMessage));

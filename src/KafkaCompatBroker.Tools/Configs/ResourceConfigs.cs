@@ -64,12 +64,12 @@ internal static class ResourceConfigs
         {
             ResourceType = (sbyte)TypeOf(type),
             ResourceName = name,
-            Configs = [.. configs.Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
+            Configs = configs.ToArray(static config => new IncrementalAlterConfigsRequest.AlterableConfig
             {
                 Name = config.Name,
                 ConfigOperation = config.Value is null ? Remove : Set,
                 Value = config.Value ?? "",
-            })],
+            }),
         };
         Send<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
             client, "incrementalAlterConfigs", type, name, new() { Resources = [resource] },

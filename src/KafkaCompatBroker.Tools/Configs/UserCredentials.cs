@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Configs;
 
@@ -22,7 +23,7 @@ internal static class UserCredentials
         DescribeUserScramCredentialsRequest request = new()
         {
             Users = users.Count == 0 ? null
-                : [.. users.Select(static name => new DescribeUserScramCredentialsRequest.UserName { Name = name })],
+                : users.ToArray(static name => new DescribeUserScramCredentialsRequest.UserName { Name = name }),
         };
         DescribeUserScramCredentialsResponse response =
             client.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
@@ -41,11 +42,11 @@ internal static class UserCredentials
     {
         AlterUserScramCredentialsRequest request = new()
         {
-            Deletions = [.. change.Removed.Select(name => new AlterUserScramCredentialsRequest.ScramCredentialDeletion
+            Deletions = change.Removed.ToArray(name => new AlterUserScramCredentialsRequest.ScramCredentialDeletion
             {
                 Name = user, Mechanism = ScramHash.Of(name)!.Number,
-            })],
-            Upsertions = [.. change.Added.Select(pair => Hash(user, pair.Key, pair.Value))],
+            }),
+            Upsertions = change.Added.ToArray(pair => Hash(user, pair.Key, pair.Value)),
         };
         client.Call<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
             "alterUserScramCredentials", request,

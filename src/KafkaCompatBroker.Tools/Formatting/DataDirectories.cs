@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Tools.Formatting;
@@ -43,7 +44,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         string[] arguments =
         [
             "format", "--ignore-formatted", "--cluster-id=" + ClusterId(requestedClusterId), "--config=-", .. quorumOptions,
-            .. (scramCredentials ?? []).Select(credential => "--add-scram=" + credential),
+            .. (scramCredentials ?? []).ToArray(credential => "--add-scram=" + credential),
         ];
         if (storage.Run(arguments) != 0)
         {

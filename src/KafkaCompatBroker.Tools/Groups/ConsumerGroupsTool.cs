@@ -64,7 +64,7 @@ internal static class ConsumerGroupsTool
     private static void List(GroupCommand command)
     {
         (ToolContext context, ClusterClient client, GivenOptions given, _) = command;
-        string[] types = [.. given.Items("type").Select(static word => word.ToLowerInvariant())];
+        string[] types = given.Items("type").ToArray(static word => word.ToLowerInvariant());
         if (types.Any(static type => type is not ("classic" or "consumer")))
         {
             throw given.Refuse($"Invalid types list '{given.Value("type")}'. Valid types are: Consumer, Classic");

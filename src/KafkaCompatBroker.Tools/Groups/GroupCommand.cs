@@ -94,10 +94,8 @@ internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, G
 
     /// <summary>The states that --state names.</summary>
     public string[] States(string[] valid) =>
-    [
-        .. Given.Items("state").Select(word => Array.Find(valid, state => state.Equals(word, StringComparison.OrdinalIgnoreCase))
-            ?? throw Given.Refuse($"Invalid state list '{Given.Value("state")}'. Valid states are: {string.Join(", ", valid)}")),
-    ];
+        Given.Items("state").ToArray(word => Array.Find(valid, state => state.Equals(word, StringComparison.OrdinalIgnoreCase))
+            ?? throw Given.Refuse($"Invalid state list '{Given.Value("state")}'. Valid states are: {string.Join(", ", valid)}"));
 
     /// <summary>--list of share and streams groups.</summary>
     public void List(string[] validStates)

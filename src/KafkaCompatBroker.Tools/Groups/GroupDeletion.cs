@@ -48,7 +48,7 @@ internal static class GroupDeletion
                 {
                     Name = topic,
                     Partitions =
-                        [.. numbers.Select(number => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = number })],
+                        numbers.ToArray(number => new OffsetDeleteRequest.OffsetDeleteRequestPartition { PartitionIndex = number }),
                 }),
         };
         Dictionary<TopicPartition, ErrorCode> results;

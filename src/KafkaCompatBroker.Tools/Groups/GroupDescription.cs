@@ -44,13 +44,13 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
             .CallCoordinator<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
                 "describeConsumerGroups", CoordinatorKind.Group, group, new ConsumerGroupDescribeRequest { GroupIds = [group] },
                 static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
-        return new GroupDescription(group, found.GroupState, found.AssignorName, [.. found.Members.Select(static member =>
+        return new GroupDescription(group, found.GroupState, found.AssignorName, found.Members.ToArray(static member =>
             new DescribedMember(member.MemberId, member.InstanceId ?? "", member.ClientHost, member.ClientId, Partitions(member.Assignment))
             {
                 Target = Partitions(member.TargetAssignment),
                 Epoch = member.MemberEpoch,
                 IsUpgraded = member.MemberType < 0 ? null : member.MemberType == 1,
-            })])
+            }))
         {
             Epoch = found.GroupEpoch,
             TargetEpoch = found.AssignmentEpoch,
@@ -68,10 +68,10 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
                 $"java.lang.IllegalArgumentException: GroupId {group} is not a consumer group ({found.ProtocolType}).");
         }
 
-        return new GroupDescription(group, found.GroupState, found.ProtocolData, [.. found.Members.Select(static member =>
+        return new GroupDescription(group, found.GroupState, found.ProtocolData, found.Members.ToArray(static member =>
             new DescribedMember(
                 member.MemberId, member.GroupInstanceId ?? "", member.ClientHost, member.ClientId,
-                ClassicMessages.ReadAssignment(member.MemberAssignment)))]);
+                ClassicMessages.ReadAssignment(member.MemberAssignment))));
     }
 
     private static List<TopicPartition> Partitions(ConsumerGroupDescribeResponse.AssignmentData assignment) =>

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Groups;
@@ -45,7 +46,7 @@ internal static class GroupOptionRules
 
     private static void CheckDeletion(GivenOptions given, string action, string kind, string topic)
     {
-        given.Exclude(action, ["dry-run", .. OffsetTargets.Options.Select(static option => option.Name)]);
+        given.Exclude(action, ["dry-run", .. OffsetTargets.Options.ToArray(static option => option.Name)]);
         if (action == "delete" && (given.Has(topic) || (kind != GroupCommand.Consumer && given.Has($"all-{topic}s"))))
         {
             throw given.Refuse($"Option [delete] does not support topic-specific offset deletion: use [delete-offsets] with [{topic}]");

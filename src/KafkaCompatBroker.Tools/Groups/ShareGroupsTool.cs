@@ -128,11 +128,11 @@ internal static class ShareGroupsTool
             Topics = offsets.Keys.ByTopic((topic, numbers) => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
             {
                 TopicName = topic,
-                Partitions = [.. numbers.Select(number => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+                Partitions = numbers.ToArray(number => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
                 {
                     PartitionIndex = number,
                     StartOffset = offsets[new TopicPartition(topic, number)],
-                })],
+                }),
             }),
         };
         if (command.Given.Has("execute") && offsets.Count > 0)
@@ -154,8 +154,8 @@ internal static class ShareGroupsTool
         DeleteShareGroupOffsetsRequest request = new()
         {
             GroupId = group,
-            Topics = [.. topics.Select(
-                topic => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = topic })],
+            Topics = topics.ToArray(
+                topic => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = topic }),
         };
         Dictionary<string, ServerErrorException> errors;
         try

@@ -138,11 +138,11 @@ internal static partial class StreamsResetTool
         LeaveGroupRequest request = new()
         {
             GroupId = group,
-            Members = [.. members.Select(static member => new LeaveGroupRequest.MemberIdentity
+            Members = members.ToArray(static member => new LeaveGroupRequest.MemberIdentity
             {
                 MemberId = member.Id,
                 GroupInstanceId = member.InstanceId is "" ? null : member.InstanceId,
-            })],
+            }),
         };
         client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>(
             "removeMembersFromConsumerGroup", CoordinatorKind.Group, group, request,
@@ -156,8 +156,8 @@ internal static partial class StreamsResetTool
         if (intermediates.Length > 0) output.WriteLine($"WARN: `--{Intermediates}` is deprecated and will be removed in a future release");
         if (inputs.Length > 0) output.WriteLine($"Reset-offsets for input topics {JavaText.List(inputs)}");
         if (intermediates.Length > 0) output.WriteLine($"Seek-to-end for intermediate topics {JavaText.List(intermediates)}");
-        Skip("input", [.. inputs.Except(topics).Select(static topic => $"Topic: {topic}")]);
-        Skip("intermediate", [.. intermediates.Except(topics).Select(static topic => $"Topic:{topic}")]);
+        Skip("input", inputs.Except(topics).ToArray(static topic => $"Topic: {topic}"));
+        Skip("intermediate", intermediates.Except(topics).ToArray(static topic => $"Topic:{topic}"));
 
         void Skip(string kind, string[] lines)
         {

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Logs;
 
@@ -25,7 +26,7 @@ internal sealed class MetadataShell(TextWriter output, ShellNode root)
             output.Write(">> ");
             output.Flush();
             string line = input.ReadLine() ?? "exit";
-            string[] words = [.. line.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(static word => word.Trim('"', '\''))];
+            string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries).ToArray(static word => word.Trim('"', '\''));
             if (words.Length == 0) continue;
             history.Add(line);
             switch (words[0])

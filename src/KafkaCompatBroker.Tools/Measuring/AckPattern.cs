@@ -13,7 +13,7 @@ internal sealed class AckPattern
     /// <exception cref="UsageFailure">The pattern is invalid.</exception>
     public AckPattern(string words)
     {
-        _types = [.. words.Split(',').Select(Read)];
+        _types = words.Split(',').ToArray(Read);
         if (_types.All(static type => type == AcknowledgeType.Renew))
         {
             throw new UsageFailure("argument --ack-pattern: with renew alone no record would ever be done");

@@ -88,9 +88,9 @@ internal static class EndToEndLatencyTool
 
     private static void Measure(ToolContext context, GivenOptions given, RecordSender sender, RecordFetcher fetcher, double[] latencies)
     {
-        RecordHeader[] headers = [.. Enumerable.Range(0, Size(given, "num-headers")).Select(_ => new RecordHeader(
+        RecordHeader[] headers = Enumerable.Range(0, Size(given, "num-headers")).ToArray(_ => new RecordHeader(
             Letters(given, "record-header-key-size")!.Value,
-            given.Int("record-header-size") == -1 ? null : Letters(given, "record-header-size")))];
+            given.Int("record-header-size") == -1 ? null : Letters(given, "record-header-size")));
         for (int i = 0; i < latencies.Length; i++)
         {
             ReadOnlyMemory<byte>? key = given.Has("record-key-size") ? Letters(given, "record-key-size") : null;

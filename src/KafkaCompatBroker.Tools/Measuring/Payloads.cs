@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Measuring;
@@ -36,7 +37,7 @@ internal static class Payloads
             ?? throw new UsageFailure("one of the arguments --record-size --payload-file --payload-monotonic is required");
         context.Out.WriteLine($"Reading payloads from: {Path.GetFullPath(file)}");
         string text = File.Exists(file) ? File.ReadAllText(file) : "";
-        byte[][] values = [.. Split(text, given.Value("payload-delimiter") ?? "\n").Select(Encoding.UTF8.GetBytes)];
+        byte[][] values = Split(text, given.Value("payload-delimiter") ?? "\n").ToArray(Encoding.UTF8.GetBytes);
         if (values.Length == 0) throw new ToolFailure("File does not exist or empty file provided.");
         context.Out.WriteLine($"Number of records read: {values.Length}");
         return _ => values[random.Next(values.Length)];

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Records;
 
@@ -37,7 +38,7 @@ internal static class ShareConsumerPerfTool
         FetchStatistics[] statistics = new FetchStatistics[threads];
         if (!given.Has("hide-header")) context.Say(Heads);
         Tally[] each = Task.WhenAll(Enumerable.Range(1, threads)
-            .Select(number => Task.Factory.StartNew(() => Read(number), TaskCreationOptions.LongRunning))).GetAwaiter().GetResult();
+            .ToArray(number => Task.Factory.StartNew(() => Read(number), TaskCreationOptions.LongRunning))).GetAwaiter().GetResult();
         Tally total =
             new(each.Max(static tally => tally.AtMs), each.Sum(static tally => tally.Records), each.Sum(static tally => tally.Bytes));
         IEnumerable<string> members = (given.Has("show-consumer-stats") ? each : []).Select((tally, i) =>

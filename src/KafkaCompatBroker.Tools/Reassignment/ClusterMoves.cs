@@ -57,11 +57,11 @@ internal sealed class ClusterMoves(ClusterClient client)
             DescribeLogDirsRequest request = new()
             {
                 Topics =
-                    [.. broker.GroupBy(static replica => replica.Partition.Topic)
-                        .Select(static topic => new DescribeLogDirsRequest.DescribableLogDirTopic
+                    broker.GroupBy(static replica => replica.Partition.Topic)
+                        .ToArray(static topic => new DescribeLogDirsRequest.DescribableLogDirTopic
                 {
-                    Topic = topic.Key, Partitions = [.. topic.Select(static replica => replica.Partition.Partition)],
-                })],
+                    Topic = topic.Key, Partitions = topic.ToArray(static replica => replica.Partition.Partition),
+                }),
             };
             foreach (
                 DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker<DescribeLogDirsRequest,
@@ -92,15 +92,15 @@ internal sealed class ClusterMoves(ClusterClient client)
             TimeoutMs = client.Settings.RequestTimeoutMs,
             AllowReplicationFactorChange = mayChangeFactor,
             Topics =
-                [.. partitions.GroupBy(static assignment => assignment.Key.Topic)
-                    .Select(static topic => new AlterPartitionReassignmentsRequest.ReassignableTopic
+                partitions.GroupBy(static assignment => assignment.Key.Topic)
+                    .ToArray(static topic => new AlterPartitionReassignmentsRequest.ReassignableTopic
             {
                 Name = topic.Key,
-                Partitions = [.. topic.Select(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
+                Partitions = topic.ToArray(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
                 {
                     PartitionIndex = assignment.Key.Partition, Replicas = assignment.Value,
-                })],
-            })],
+                }),
+            }),
         };
         return client.Call<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
             "alterPartitionReassignments", request, static response => (response.ErrorCode, response.ErrorMessage))
@@ -119,16 +119,16 @@ internal sealed class ClusterMoves(ClusterClient client)
         {
             AlterReplicaLogDirsRequest request = new()
             {
-                Dirs = [.. broker.GroupBy(static move => move.Value)
-                    .Select(static directory => new AlterReplicaLogDirsRequest.AlterReplicaLogDir
+                Dirs = broker.GroupBy(static move => move.Value)
+                    .ToArray(static directory => new AlterReplicaLogDirsRequest.AlterReplicaLogDir
                 {
                     Path = directory.Key,
-                    Topics = [.. directory.GroupBy(static move => move.Key.Partition.Topic).Select(static topic =>
+                    Topics = directory.GroupBy(static move => move.Key.Partition.Topic).ToArray(static topic =>
                         new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic
                         {
-                            Name = topic.Key, Partitions = [.. topic.Select(static move => move.Key.Partition.Partition)],
-                        })],
-                })],
+                            Name = topic.Key, Partitions = topic.ToArray(static move => move.Key.Partition.Partition),
+                        }),
+                }),
             };
             foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult topic in
                 client.CallBroker<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>("alterReplicaLogDirs", broker.Key,

@@ -13,14 +13,14 @@ internal static class PlanProposal
 
     public static void Print(ToolContext context, ClusterMoves moves, string file, GivenOptions given)
     {
-        int[] brokers = [.. given.Required("broker-list").Split(',', StringSplitOptions.TrimEntries).Select(text =>
-            int.TryParse(text, out int id) ? id : throw new ToolFailure($"For input string: \"{text}\""))];
+        int[] brokers = given.Required("broker-list").Split(',', StringSplitOptions.TrimEntries).ToArray(text =>
+            int.TryParse(text, out int id) ? id : throw new ToolFailure($"For input string: \"{text}\""));
         if (brokers.Distinct().Count() < brokers.Length)
         {
             throw new ToolFailure($"Broker list contains duplicate entries: [{string.Join(", ", Repeated(brokers))}]");
         }
 
-        string[] topics = [.. (Json.ReadList(file, "topics") ?? []).Select(static element => element.Field("topic").Text())];
+        string[] topics = (Json.ReadList(file, "topics") ?? []).ToArray(static element => element.Field("topic").Text());
         if (topics.Distinct().Count() < topics.Length)
         {
             throw new ToolFailure($"List of topics to reassign contains duplicate entries: [{string.Join(", ", Repeated(topics))}]");

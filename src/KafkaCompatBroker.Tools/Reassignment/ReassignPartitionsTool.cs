@@ -275,7 +275,7 @@ internal static class ReassignPartitionsTool
 
     private static void ClearThrottles(ToolContext context, ClusterClient client, ClusterMoves moves, ReassignmentPlan plan)
     {
-        int[] alive = [.. moves.Brokers().Select(static broker => broker.NodeId)];
+        int[] alive = moves.Brokers().ToArray(static broker => broker.NodeId);
         new Throttles(context, client).Clear(alive, plan.Partitions.Select(static assignment => assignment.Key.Topic));
 
         // Exit code 0 would mean to a script that no throttle is left.

@@ -25,10 +25,10 @@ internal sealed record ReassignmentPlan(
         foreach (JsonElement element in items)
         {
             TopicPartition partition = new(element.Field("topic").Text(), element.Field("partition").Int());
-            int[] replicas = [.. element.Field("replicas").Items().Select(static id => id.Int())];
+            int[] replicas = element.Field("replicas").Items().ToArray(static id => id.Int());
             string[] places = element.TryGetProperty("log_dirs", out JsonElement given)
-                ? [.. given.Items().Select(static place => place.Text())]
-                : [.. replicas.Select(static _ => AnyDirectory)];
+                ? given.Items().ToArray(static place => place.Text())
+                : replicas.ToArray(static _ => AnyDirectory);
             if (places.Length != replicas.Length)
             {
                 throw new ToolFailure(
@@ -57,21 +57,18 @@ internal sealed record ReassignmentPlan(
         }
 
         TopicPartition[] repeated =
-            [.. Partitions.GroupBy(static assignment => assignment.Key).Where(static same => same.Count() > 1)
-                .Select(static same => same.Key)];
+            Partitions.GroupBy(static assignment => assignment.Key).Where(static same => same.Count() > 1)
+                .ToArray(static same => same.Key);
         if (repeated.Length > 0)
         {
             throw new ToolFailure($"Partition reassignment contains duplicate topic partitions: {string.Join(',', repeated)}");
         }
 
-        string[] twice =
-        [
-            .. Partitions.Where(static assignment => assignment.Value.Distinct().Count() < assignment.Value.Length)
-            .Select(static assignment =>
+        string[] twice = Partitions.Where(static assignment => assignment.Value.Distinct().Count() < assignment.Value.Length)
+            .ToArray(static assignment =>
                 $"{assignment.Key} contains multiple entries for "
                 + string.Join(
-                    ',', assignment.Value.GroupBy(static id => id).Where(static id => id.Count() > 1).Select(static id => id.Key))),
-        ];
+                    ',', assignment.Value.GroupBy(static id => id).Where(static id => id.Count() > 1).Select(static id => id.Key)));
         if (twice.Length > 0)
         {
             throw new ToolFailure($"Partition replica lists may not contain duplicate entries: {string.Join(". ", twice)}");

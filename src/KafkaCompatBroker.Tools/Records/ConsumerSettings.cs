@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Records;
 
@@ -101,7 +102,7 @@ internal static class ConsumerSettings
             SessionTimeoutMs = ClientProperties.Whole(properties, "session.timeout.ms") ?? standard.SessionTimeoutMs,
             RebalanceTimeoutMs = ClientProperties.Whole(properties, "max.poll.interval.ms") ?? standard.RebalanceTimeoutMs,
             HeartbeatMs = ClientProperties.Whole(properties, "heartbeat.interval.ms") ?? standard.HeartbeatMs,
-            Assignors = properties.GetValueOrDefault("partition.assignment.strategy")?.Split(',').Select(AssignorOf).ToArray()
+            Assignors = properties.GetValueOrDefault("partition.assignment.strategy")?.Split(',').ToArray(AssignorOf)
                 ?? standard.Assignors,
         };
     }

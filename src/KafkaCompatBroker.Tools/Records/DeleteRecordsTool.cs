@@ -92,8 +92,8 @@ internal static class DeleteRecordsTool
                 Topics = own.ByTopic((topic, numbers) => new DeleteRecordsRequest.DeleteRecordsTopic
                 {
                     Name = topic,
-                    Partitions = [.. numbers.Select(number =>
-                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = number, Offset = offsets[new(topic, number)] })],
+                    Partitions = numbers.ToArray(number =>
+                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = number, Offset = offsets[new(topic, number)] }),
                 }),
             };
             foreach (var topic in leader.Call<DeleteRecordsRequest, DeleteRecordsResponse>(request).Topics)

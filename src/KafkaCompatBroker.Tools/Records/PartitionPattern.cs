@@ -20,7 +20,7 @@ internal static class PartitionPattern
     /// <exception cref="ToolFailure">The text is not such a list.</exception>
     public static Func<TopicPartition, bool> Read(string text)
     {
-        Func<TopicPartition, bool>[] rules = [.. text.Split(',').Select(ReadRule)];
+        Func<TopicPartition, bool>[] rules = text.Split(',').ToArray(ReadRule);
         return partition => Array.Exists(rules, rule => rule(partition));
     }
 

@@ -2,6 +2,7 @@ using System.Text;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Security;
@@ -164,12 +165,12 @@ internal static class AclsTool
                 $"Adding ACLs for resource `{resource}`: \n {string.Join('\n', fresh.Select(static line => $"\t{line}"))}\n");
             CreateAclsRequest request = new()
             {
-                Creations = [.. fresh.Select(line => new CreateAclsRequest.AclCreation
+                Creations = fresh.ToArray(line => new CreateAclsRequest.AclCreation
                 {
                     ResourceType = (sbyte)resource.Type, ResourceName = resource.Name!, ResourcePatternType = (sbyte)resource.Pattern,
                         Principal = line.Principal,
                     Host = line.Host, Operation = (sbyte)line.Operation, PermissionType = (sbyte)line.Permission,
-                })],
+                }),
             };
             client.Call<CreateAclsRequest, CreateAclsResponse>(
                 "createAcls", request,
@@ -198,14 +199,14 @@ internal static class AclsTool
             DeleteAclsRequest request = new()
             {
                 Filters =
-                    [.. (lines.Length == 0 ? [null] : lines.Select(static line => (AclLine?)line))
-                        .Select(line => new DeleteAclsRequest.DeleteAclsFilter
+                    (lines.Length == 0 ? [null] : lines.Select(static line => (AclLine?)line))
+                        .ToArray(line => new DeleteAclsRequest.DeleteAclsFilter
                 {
                     ResourceTypeFilter = (sbyte)resource.Type, ResourceNameFilter = resource.Name,
                     PatternTypeFilter = (sbyte)resource.Pattern,
                     PrincipalFilter = line?.Principal, HostFilter = line?.Host, Operation = (sbyte)(line?.Operation ?? AclOperation.Any),
                     PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
-                })],
+                }),
             };
             client.Call<DeleteAclsRequest, DeleteAclsResponse>(
                 "deleteAcls", request,
@@ -231,6 +232,6 @@ internal static class AclsTool
         return client.Call<DescribeAclsRequest, DescribeAclsResponse>(
             "describeAcls", request, static response => (response.ErrorCode, response.ErrorMessage)).Resources.Select(static resource =>
                 (new AclResource((AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType),
-                    resource.Acls.Select(AclLine.Of).ToArray()));
+                    resource.Acls.ToArray(AclLine.Of)));
     }
 }

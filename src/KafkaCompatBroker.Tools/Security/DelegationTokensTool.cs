@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 using Token = KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenResponse.DescribedDelegationToken;
 
@@ -49,15 +50,15 @@ internal static class DelegationTokensTool
 
     private static void Create(ToolContext context, ClusterClient client, GivenOptions given)
     {
-        PrincipalName[] renewers = [.. given.Values(Renewer).Select(PrincipalName.Read)];
+        PrincipalName[] renewers = given.Values(Renewer).ToArray(PrincipalName.Read);
         PrincipalName? owner = given.Value(Owner) is { } text ? PrincipalName.Read(text) : null;
         CreateDelegationTokenRequest request = new()
         {
             OwnerPrincipalType = owner?.Type,
             OwnerPrincipalName = owner?.Name,
             MaxLifetimeMs = given.Long(Lifetime) ?? throw given.Missing(Lifetime),
-            Renewers = [.. renewers.Select(static principal =>
-                new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = principal.Type, PrincipalName = principal.Name })],
+            Renewers = renewers.ToArray(static principal =>
+                new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = principal.Type, PrincipalName = principal.Name }),
         };
         context.Say($"Calling create token operation with renewers :{JavaText.List(renewers)} , {Lifetime} :{request.MaxLifetimeMs}");
         CreateDelegationTokenResponse made = client.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(
@@ -73,16 +74,16 @@ internal static class DelegationTokensTool
 
     private static void Describe(ToolContext context, ClusterClient client, GivenOptions given)
     {
-        PrincipalName[] owners = [.. given.Values(Owner).Select(PrincipalName.Read)];
+        PrincipalName[] owners = given.Values(Owner).ToArray(PrincipalName.Read);
         context.Say($"Calling describe token operation for {(owners.Length == 0 ? "current user." : $"owners: {JavaText.List(owners)}")}");
         DescribeDelegationTokenRequest request = new()
         {
-            Owners = owners.Length == 0 ? null : [.. owners.Select(static principal =>
+            Owners = owners.Length == 0 ? null : owners.ToArray(static principal =>
                 new DescribeDelegationTokenRequest.DescribeDelegationTokenOwner
                 {
                     PrincipalType = principal.Type,
                     PrincipalName = principal.Name,
-                })],
+                }),
         };
         Token[] tokens = client.Call<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(
             "describeDelegationToken", request, static response => (response.ErrorCode, null)).Tokens;

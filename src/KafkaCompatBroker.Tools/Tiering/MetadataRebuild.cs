@@ -88,7 +88,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         int count = 0;
         foreach (StoredSegment[] chunk in segments.Chunk(SegmentsPerBatch))
         {
-            Task<RemoteLogSegmentMetadataRecord>[] reads = [.. chunk.Select(segment => store.DescribeAsync(segment, context.Stop))];
+            Task<RemoteLogSegmentMetadataRecord>[] reads = chunk.ToArray(segment => store.DescribeAsync(segment, context.Stop));
             RemoteLogSegmentMetadataRecord[] records = [.. reads.Select(Wait).OfType<RemoteLogSegmentMetadataRecord>().Where(Fits)];
             if (records.Length > 0 && !isDryRun) Produce(target, Batch(records));
             count += records.Length;

@@ -70,8 +70,8 @@ internal static class TopicDescriptions
         {
             ResponsePartitionLimit = partitionsMax,
             Topics =
-                [.. names.Order(StringComparer.Ordinal)
-                    .Select(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name })],
+                names.Order(StringComparer.Ordinal)
+                    .ToArray(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name }),
         };
         while (true)
         {
@@ -96,16 +96,13 @@ internal static class TopicDescriptions
         {
             Name = topic.Name,
             TopicId = topic.TopicId,
-            Partitions =
-            [
-                .. topic.Partitions.OrderBy(static partition => partition.PartitionIndex).Select(static partition => new Partition
-                {
-                    PartitionIndex = partition.PartitionIndex,
-                    LeaderId = partition.LeaderId,
-                    ReplicaNodes = partition.ReplicaNodes,
-                    IsrNodes = partition.IsrNodes,
-                }),
-            ],
+            Partitions = topic.Partitions.OrderBy(static partition => partition.PartitionIndex).ToArray(static partition => new Partition
+            {
+                PartitionIndex = partition.PartitionIndex,
+                LeaderId = partition.LeaderId,
+                ReplicaNodes = partition.ReplicaNodes,
+                IsrNodes = partition.IsrNodes,
+            }),
         };
 
     private static Uuid ReadId(string text) => Uuid.TryParse(text, out Uuid id) ? id : throw new ToolFailure(text.Length switch
@@ -127,10 +124,10 @@ internal static class TopicDescriptions
     {
         DescribeConfigsRequest request = new()
         {
-            Resources = [.. names.Select(static name => new DescribeConfigsRequest.DescribeConfigsResource
+            Resources = names.ToArray(static name => new DescribeConfigsRequest.DescribeConfigsResource
             {
                 ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = name, ConfigurationKeys = null,
-            })],
+            }),
         };
         return client.Call<DescribeConfigsRequest, DescribeConfigsResponse>(
             "describeConfigs", request,

@@ -144,7 +144,7 @@ internal static class TopicsTool
         string name = given.Required("topic");
         int? partitions = given.Int("partitions");
         int? replicas = given.Int("replication-factor");
-        CreateTopicsRequest.CreatableTopicConfig[] configs = [.. given.Values("config").Select(ReadConfig)];
+        CreateTopicsRequest.CreatableTopicConfig[] configs = given.Values("config").ToArray(ReadConfig);
         int[][] assignment = ReadAssignment(given.Value("replica-assignment"));
         if (name.AsSpan().ContainsAny('.', '_'))
         {
@@ -161,9 +161,9 @@ internal static class TopicsTool
             Name = name,
             NumPartitions = partitions ?? -1,
             ReplicationFactor = (short)(replicas ?? -1),
-            Configs = [.. configs.GroupBy(static config => config.Name).Select(static same => same.Last())],
-            Assignments = [.. assignment.Select(static (brokers, index) =>
-                new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
+            Configs = configs.GroupBy(static config => config.Name).ToArray(static same => same.Last()),
+            Assignments = assignment.ToArray(static (brokers, index) =>
+                new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers }),
         };
         try
         {
@@ -187,17 +187,14 @@ internal static class TopicsTool
         CreatePartitionsRequest request = new()
         {
             TimeoutMs = client.Settings.RequestTimeoutMs,
-            Topics =
-            [
-                .. names.Select(name => new CreatePartitionsRequest.CreatePartitionsTopic
-                {
-                    Name = name,
-                    Count = count,
-                    Assignments = assignment.Length == 0 ? null
-                        : [.. assignment.Skip(present[name]).Select(static brokers =>
-                            new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers })],
-                }),
-            ],
+            Topics = names.ToArray(name => new CreatePartitionsRequest.CreatePartitionsTopic
+            {
+                Name = name,
+                Count = count,
+                Assignments = assignment.Length == 0 ? null
+                    : assignment.Skip(present[name]).ToArray(static brokers =>
+                        new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers }),
+            }),
         };
         client.Call<CreatePartitionsRequest, CreatePartitionsResponse>(
             "createPartitions", request,
@@ -211,7 +208,7 @@ internal static class TopicsTool
         DeleteTopicsRequest request = new()
         {
             TimeoutMs = client.Settings.RequestTimeoutMs,
-            Topics = [.. names.Select(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name })],
+            Topics = names.ToArray(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }),
         };
         client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
             "deleteTopics", request,
@@ -236,11 +233,11 @@ internal static class TopicsTool
     private static int[][] ReadAssignment(string? text)
     {
         if (string.IsNullOrEmpty(text)) return [];
-        int[][] partitions = [.. text.Split(',').Select(static item => item.Split(':').Select(ReadBroker).ToArray())];
+        int[][] partitions = text.Split(',').ToArray(static item => item.Split(':').ToArray(ReadBroker));
         for (int i = 0; i < partitions.Length; i++)
         {
             int[] repeated =
-                [.. partitions[i].GroupBy(static number => number).Where(static same => same.Count() > 1).Select(static same => same.Key)];
+                partitions[i].GroupBy(static number => number).Where(static same => same.Count() > 1).ToArray(static same => same.Key);
             if (repeated.Length > 0)
             {
                 throw new ToolFailure($"Partition replica lists may not contain duplicate entries: {string.Join(',', repeated)}");

@@ -78,11 +78,11 @@ internal static class TransactionsTool
                 if (group.Key < 0) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
                 DescribeProducersRequest request = new()
                 {
-                    Topics = [.. group.GroupBy(static partition => partition.Topic)
-                        .Select(static topic => new DescribeProducersRequest.TopicRequest
+                    Topics = group.GroupBy(static partition => partition.Topic)
+                        .ToArray(static topic => new DescribeProducersRequest.TopicRequest
                     {
-                        Name = topic.Key, PartitionIndexes = [.. topic.Select(static partition => partition.Partition)],
-                    })],
+                        Name = topic.Key, PartitionIndexes = topic.ToArray(static partition => partition.Partition),
+                    }),
                 };
                 foreach (DescribeProducersResponse.TopicResponse topic in
                     client.Broker(group.Key).Call<DescribeProducersRequest, DescribeProducersResponse>(request).Topics)

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -57,8 +58,8 @@ internal static class NodeCalls
             ReplicationFactor = call.Given.NumberOrNull<short>("factor") ?? 0,
             AcceptsUnavoidable = call.Given.Flag("acceptsUnavoidable"),
             ValidateOnly = call.Given.Flag("isDryRun"),
-            Disks = [.. overview.Snapshot.Directories.Select(static broker =>
-                DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value })))],
+            Disks = overview.Snapshot.Directories.ToArray(static broker =>
+                DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value }))),
         };
         var response = await call.Link.SendAsync<AlterBalanceRequest, AlterBalanceResponse>(request).ConfigureAwait(false);
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
@@ -68,7 +69,7 @@ internal static class NodeCalls
     /// <summary>Without replicas the partition's reassignment is cancelled.</summary>
     public static async Task<JsonObject> ReassignAsync(ConsoleCall call)
     {
-        int[] replicas = [.. call.Given.Items("replicas").Select(static replica => replica.Number<int>("id"))];
+        int[] replicas = call.Given.Items("replicas").ToArray(static replica => replica.Number<int>("id"));
         AlterPartitionReassignmentsRequest.ReassignablePartition partition = new()
         {
             PartitionIndex = call.Given.Number<int>("partition"),

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -81,15 +82,12 @@ internal static class OffsetCalls
         {
             Name = topic.Key,
             TopicId = known.GetValueOrDefault(topic.Key)?.TopicId ?? throw RefusedCallException.Invalid($"There is no topic {topic.Key}."),
-            Partitions =
-            [
-                .. topic.Select(static entry =>
-                    new OffsetCommitRequest.OffsetCommitRequestPartition
-                    {
-                        PartitionIndex = entry.Partition,
-                        CommittedOffset = entry.Offset,
-                    }),
-            ],
+            Partitions = topic.ToArray(static entry =>
+                new OffsetCommitRequest.OffsetCommitRequestPartition
+                {
+                    PartitionIndex = entry.Partition,
+                    CommittedOffset = entry.Offset,
+                }),
         });
         var response = await link.SendAsync<OffsetCommitRequest, OffsetCommitResponse>(
             new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);
@@ -102,14 +100,11 @@ internal static class OffsetCalls
         var topics = offsets.Select(static topic => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
         {
             TopicName = topic.Key,
-            Partitions =
-            [
-                .. topic.Select(static entry => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
-                {
-                    PartitionIndex = entry.Partition,
-                    StartOffset = entry.Offset,
-                }),
-            ],
+            Partitions = topic.ToArray(static entry => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+            {
+                PartitionIndex = entry.Partition,
+                StartOffset = entry.Offset,
+            }),
         });
         var response = await link.SendAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
             new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);

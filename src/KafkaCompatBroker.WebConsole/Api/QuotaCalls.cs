@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -24,11 +25,8 @@ internal static class QuotaCalls
         double? value = call.Given.NumberOrNull<double>("value");
         AlterClientQuotasRequest.EntryData entry = new()
         {
-            Entity =
-            [
-                .. call.Given.Items("entity").Select(static part =>
-                    new AlterClientQuotasRequest.EntityData { EntityType = part.Text("type"), EntityName = part.TextOrNull("name") }),
-            ],
+            Entity = call.Given.Items("entity").ToArray(static part =>
+                new AlterClientQuotasRequest.EntityData { EntityType = part.Text("type"), EntityName = part.TextOrNull("name") }),
             Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
         };
         var response = await call.Link.SendAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })

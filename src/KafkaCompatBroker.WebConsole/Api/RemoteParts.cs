@@ -19,16 +19,13 @@ internal static class RemoteParts
     {
         if (!await IsTieredAsync(call, topic).ConfigureAwait(false)) return;
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
-        Task<long?[]> finding = Task.WhenAll(partitions.Select(
+        Task<long?[]> finding = Task.WhenAll(partitions.ToArray(
             partition => call.Node.FindRemoteBytesAsync(new TopicIdPartition(partition.TopicId, partition.Index))));
         Dictionary<TopicPartition, long> copied = await LogRanges.SendAsync(call.Link, partitions, LatestTiered).ConfigureAwait(false);
         long?[] sizes = await finding.ConfigureAwait(false);
-        long?[] uncopied =
-        [
-            .. partitions.Select(partition =>
-                snapshot.Ranges.GetValueOrDefault(partition.Key) is { } range && copied.TryGetValue(partition.Key, out long last)
-                    ? range.End - range.Clamp(last + 1) : (long?)null),
-        ];
+        long?[] uncopied = partitions.ToArray(partition =>
+            snapshot.Ranges.GetValueOrDefault(partition.Key) is { } range && copied.TryGetValue(partition.Key, out long last)
+                ? range.End - range.Clamp(last + 1) : (long?)null);
         foreach ((int index, JsonNode? log) in description["logs"]!.AsArray().Index())
         {
             // A user who may not see the local size does not see the remote one.

@@ -71,11 +71,8 @@ internal static class TopicCalls
             Name = call.Given.Text("topic"),
             NumPartitions = call.Given.NumberOrNull<int>("partitions") ?? -1,
             ReplicationFactor = call.Given.NumberOrNull<short>("replicas") ?? -1,
-            Configs =
-            [
-                .. call.Given.Items("configs").Select(static config =>
-                    new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
-            ],
+            Configs = call.Given.Items("configs").ToArray(static config =>
+                new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
         };
         var response = await call.Link.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(
             new() { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).ConfigureAwait(false);

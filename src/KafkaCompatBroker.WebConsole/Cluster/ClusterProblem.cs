@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -29,7 +30,7 @@ internal sealed record ClusterProblem(string Kind, string[] Topics, int[] Broker
         return all.Where(static problem => problem.Topics.Length + problem.Brokers.Length > 0);
 
         ClusterProblem OfTopics(string kind, Func<MetadataResponse.MetadataResponsePartition, bool> has) => new(
-            kind, [.. snapshot.Topics.Where(topic => topic.Partitions.Any(has)).Select(static topic => topic.Name!)], [], snapshot.AtMs);
+            kind, snapshot.Topics.Where(topic => topic.Partitions.Any(has)).ToArray(static topic => topic.Name!), [], snapshot.AtMs);
 
         ClusterProblem OfBrokers(string kind, IEnumerable<int> ids) => new(kind, [], [.. ids], snapshot.AtMs);
 

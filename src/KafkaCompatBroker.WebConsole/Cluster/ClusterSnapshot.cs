@@ -49,11 +49,12 @@ internal sealed class ClusterSnapshot
         DescribeClusterResponse cluster = await link.DescribeAsync().ConfigureAwait(false);
         Topic[] topics = await link.FindTopicsAsync().ConfigureAwait(false);
         List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
-        int[] live = [.. cluster.Brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId)];
+        int[] live = cluster.Brokers.Where(static broker => !broker.IsFenced).ToArray(static broker => broker.BrokerId);
         // Before the ends of the logs, so that no group seems to be ahead of them.
-        CoordinatedGroups?[] responses = await Task.WhenAll(live.Select(id => CoordinatedGroups.SendAsync(link, id))).ConfigureAwait(false);
+        CoordinatedGroups?[] responses =
+            await Task.WhenAll(live.ToArray(id => CoordinatedGroups.SendAsync(link, id))).ConfigureAwait(false);
         CoordinatedGroups[] coordinated = [.. responses.OfType<CoordinatedGroups>()];
-        int[] responding = [.. coordinated.Select(static groups => groups.Broker)];
+        int[] responding = coordinated.ToArray(static groups => groups.Broker);
         bool seesDirectories = new AuthorizedOperations(cluster.ClusterAuthorizedOperations).Has(AclOperation.Describe);
         var ranges = await link.FindRangesAsync(partitions.FindAll(partition => responding.Contains(partition.Leader)))
             .ConfigureAwait(false);
@@ -73,7 +74,7 @@ internal sealed class ClusterSnapshot
     private static async Task<Dictionary<int, DescribeLogDirsResponse.DescribeLogDirsResult[]>> DescribeDirectoriesAsync(
         ClusterLink link, int[] brokers)
     {
-        DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.Select(
+        DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.ToArray(
             id => link.TrySendAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, id))).ConfigureAwait(false);
         return brokers.Zip(responses).Where(static pair => pair.Second is { ErrorCode: ErrorCode.None })
             .ToDictionary(static pair => pair.First, static pair => pair.Second!.Results);

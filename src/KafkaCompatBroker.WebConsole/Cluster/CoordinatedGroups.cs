@@ -28,7 +28,7 @@ internal sealed record CoordinatedGroups(
     {
         OffsetFetchRequest request = new()
         {
-            Groups = [.. names.Select(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null })],
+            Groups = names.ToArray(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null }),
         };
         var response = await link.TrySendAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).ConfigureAwait(false);
         return from fetched in response?.Groups ?? []
@@ -42,11 +42,8 @@ internal sealed record CoordinatedGroups(
     {
         DescribeShareGroupOffsetsRequest request = new()
         {
-            Groups =
-            [
-                .. names.Select(static name =>
-                    new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
-            ],
+            Groups = names.ToArray(static name =>
+                new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
         };
         var response = await link.TrySendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(request, broker)
             .ConfigureAwait(false);

@@ -42,7 +42,7 @@ internal static class LogRanges
     {
         ListOffsetsResponse?[] responses = await Task.WhenAll(
             partitions.Where(static partition => partition.Leader >= 0).GroupBy(static partition => partition.Leader)
-                .Select(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
+                .ToArray(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
             .ConfigureAwait(false);
         return responses.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
             .ToDictionary(static result => result.Partition, static result => result.Offset);

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
@@ -78,7 +79,7 @@ internal sealed partial class FieldFilter
     {
         string literal = match.Groups["literal"].Value;
         return new(
-            match.Groups["source"].Value, [.. match.Groups["step"].Captures.Select(static step => Unquote(step.Value))],
+            match.Groups["source"].Value, match.Groups["step"].Captures.ToArray(static step => Unquote(step.Value)),
             match.Groups["operator"].Value, literal == "null" ? null : Unquote(literal), match.Groups["number"].Success);
 
         static string Unquote(string text)

@@ -16,7 +16,7 @@ public sealed class ShareStateInitializer(ShareStates states, CoordinatorRuntime
     /// <summary>Handles one initialization request of a shard.</summary>
     public async Task RunAsync(int shardPartition, InitializeShareState request)
     {
-        ErrorCode[] errors = await Task.WhenAll(request.Partitions.Select(partition => states.InitializeAsync(
+        ErrorCode[] errors = await Task.WhenAll(request.Partitions.ToArray(partition => states.InitializeAsync(
             new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, NoOffset))).ConfigureAwait(false);
         (Uuid Topic, int Partition)[] done = [.. request.Partitions.Where((_, index) => errors[index] == ErrorCode.None)];
         await groups.ExecuteAsync<InitializeShareState>(

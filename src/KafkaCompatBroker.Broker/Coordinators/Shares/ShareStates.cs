@@ -111,8 +111,8 @@ public sealed class ShareStates(
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
             {
-                Batches = [.. result.StateBatches.Select(static batch =>
-                    new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount))],
+                Batches = result.StateBatches.ToArray(static batch =>
+                    new ShareStateBatch(batch.FirstOffset, batch.LastOffset, batch.DeliveryState, batch.DeliveryCount)),
             })
             : ShareStateResult.Refused(ErrorCode.UnknownServerError);
     }

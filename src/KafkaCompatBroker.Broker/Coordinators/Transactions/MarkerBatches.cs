@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -52,7 +53,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
 
     private async Task SendAsync(Dictionary<long, Waiting> batch)
     {
-        Task<WriteTxnMarkersResponse> call = send(new() { Markers = [.. batch.Values.Select(static waiting => waiting.Marker)] });
+        Task<WriteTxnMarkersResponse> call = send(new() { Markers = batch.Values.ToArray(static waiting => waiting.Marker) });
         await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {

@@ -73,7 +73,7 @@ public sealed class MarkerDelivery(
             (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).ConfigureAwait(false);
             if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced)) return false;
 
-            left = [.. outcomes.Where(static outcome => !IsSettled(outcome.Error)).Select(static outcome => outcome.Partition)];
+            left = outcomes.Where(static outcome => !IsSettled(outcome.Error)).ToArray(static outcome => outcome.Partition);
             if (left.Length == 0) return true;
             await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
         }
@@ -99,7 +99,7 @@ public sealed class MarkerDelivery(
         {
             if (group.Key == NoLeader)
             {
-                works.Add(Task.FromResult(group.Select(static partition => (partition, ErrorCode.LeaderNotAvailable)).ToArray()));
+                works.Add(Task.FromResult(group.ToArray(static partition => (partition, ErrorCode.LeaderNotAvailable))));
             }
             else if (group.Key == host.BrokerId)
             {
@@ -138,11 +138,11 @@ public sealed class MarkerDelivery(
             TransactionResult = markers.IsCommit,
             CoordinatorEpoch = markers.CoordinatorEpoch,
             TransactionVersion = (sbyte)markers.TransactionVersion,
-            Topics = [.. partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).Select(static topic =>
+            Topics = partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new WriteTxnMarkersRequest.WritableTxnMarkerTopic
                 {
-                    Name = topic.Key, PartitionIndexes = [.. topic.Select(static partition => partition.Partition)],
-                })],
+                    Name = topic.Key, PartitionIndexes = topic.ToArray(static partition => partition.Partition),
+                }),
         };
         MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(
             request => peers.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(id, request, CallTimeout),

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
@@ -50,8 +51,8 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
     /// <summary>Verifies the partitions with the coordinator.</summary>
     public async Task VerifyAsync(TransactionVerifier verifier, CancellationToken token)
     {
-        Partition[] unverified = [.. _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).Select(static pair => pair.Key)];
-        ErrorCode[] errors = await verifier.VerifyAsync(_claim, [.. unverified.Select(static partition => partition.Name)], support, token)
+        Partition[] unverified = _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).ToArray(static pair => pair.Key);
+        ErrorCode[] errors = await verifier.VerifyAsync(_claim, unverified.ToArray(static partition => partition.Name), support, token)
             .ConfigureAwait(false);
         for (int i = 0; i < unverified.Length; i++)
         {

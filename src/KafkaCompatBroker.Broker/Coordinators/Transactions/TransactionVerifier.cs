@@ -33,10 +33,10 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         VerificationResult response = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
         return response.Error != ErrorCode.None
             ? Same(partitions, response.Error)
-            : [.. partitions.Select(partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : ErrorCode.None)];
+            : partitions.ToArray(partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : ErrorCode.None);
     }
 
-    private static ErrorCode[] Same(IReadOnlyList<TopicPartition> partitions, ErrorCode error) => [.. partitions.Select(_ => error)];
+    private static ErrorCode[] Same(IReadOnlyList<TopicPartition> partitions, ErrorCode error) => partitions.ToArray(_ => error);
 
     private async Task<ErrorCode[]> VerifyRemoteAsync(
         int leader, ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, TransactionSupport support)
@@ -51,11 +51,11 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
                     ProducerId = claim.ProducerId,
                     ProducerEpoch = claim.ProducerEpoch,
                     VerifyOnly = support != TransactionSupport.AddsPartitions,
-                    Topics = [.. partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).Select(static topic =>
+                    Topics = partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                         new AddPartitionsToTxnRequest.AddPartitionsToTxnTopic
                         {
-                            Name = topic.Key, Partitions = [.. topic.Select(static partition => partition.Partition)],
-                        })],
+                            Name = topic.Key, Partitions = topic.ToArray(static partition => partition.Partition),
+                        }),
                 },
             ],
         };
@@ -70,7 +70,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
                         (new TopicPartition(topic.Name, partition.PartitionIndex), partition.PartitionErrorCode)))
                 .ToDictionary(static result => result.Item1, static result => result.PartitionErrorCode);
             ErrorCode missing = response.ErrorCode != ErrorCode.None ? response.ErrorCode : ErrorCode.NetworkException;
-            return [.. partitions.Select(partition => errors.GetValueOrDefault(partition, missing))];
+            return partitions.ToArray(partition => errors.GetValueOrDefault(partition, missing));
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -61,7 +62,7 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
     }
 
     private ApiVersionsResponse.ApiVersion[] Offer(bool withHidden, bool own = false) =>
-        [.. table.Advertised(withHidden).Where(api => ApiTable.IsOwn(api.Key) == own).Select(api => api.Versions.Offer(api.Key))];
+        table.Advertised(withHidden).Where(api => ApiTable.IsOwn(api.Key) == own).ToArray(api => api.Versions.Offer(api.Key));
 
     private ApiVersionsResponse BuildResponse(short version)
     {
@@ -69,27 +70,21 @@ public sealed class ApiVersionsHandler(HandlerTable table, IFeatureSource featur
         return new ApiVersionsResponse
         {
             ApiKeys = offersHidden() ? _apisWithHidden ??= Offer(withHidden: true) : _apis ??= Offer(withHidden: false),
-            SupportedFeatures =
-            [
-                .. features.Supported
-                    .Where(feature => version >= FirstVersionWithZeroFeatures || feature.Lowest > 0)
-                    .Select(feature => new ApiVersionsResponse.SupportedFeatureKey
-                    {
-                        Name = feature.Name,
-                        MinVersion = feature.Lowest,
-                        MaxVersion = feature.Highest,
-                    }),
-            ],
-            FinalizedFeaturesEpoch = finalized.Epoch,
-            FinalizedFeatures =
-            [
-                .. finalized.Features.Select(feature => new ApiVersionsResponse.FinalizedFeatureKey
+            SupportedFeatures = features.Supported
+                .Where(feature => version >= FirstVersionWithZeroFeatures || feature.Lowest > 0)
+                .ToArray(feature => new ApiVersionsResponse.SupportedFeatureKey
                 {
                     Name = feature.Name,
-                    MinVersionLevel = feature.Level,
-                    MaxVersionLevel = feature.Level,
+                    MinVersion = feature.Lowest,
+                    MaxVersion = feature.Highest,
                 }),
-            ],
+            FinalizedFeaturesEpoch = finalized.Epoch,
+            FinalizedFeatures = finalized.Features.ToArray(feature => new ApiVersionsResponse.FinalizedFeatureKey
+            {
+                Name = feature.Name,
+                MinVersionLevel = feature.Level,
+                MaxVersionLevel = feature.Level,
+            }),
         };
     }
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeClusterResponse;
 
@@ -76,23 +77,19 @@ public sealed class DescribeClusterHandler(ClusterView cluster) : IRequestHandle
         new() { ErrorCode = code, ErrorMessage = message, ClusterId = cluster.ClusterId, ControllerId = -1 };
 
     private static DescribeClusterBroker[] BrokersOf(MetadataImage image, string listener, bool includeFenced) =>
-    [
-        .. image.Brokers.Values.Where(broker => (includeFenced || !broker.IsFenced) && broker.EndpointOf(listener) is not null)
-            .Select(broker => new DescribeClusterBroker
+        image.Brokers.Values.Where(broker => (includeFenced || !broker.IsFenced) && broker.EndpointOf(listener) is not null)
+            .ToArray(broker => new DescribeClusterBroker
             {
                 BrokerId = broker.Id,
                 Host = broker.EndpointOf(listener)!.Host,
                 Port = broker.EndpointOf(listener)!.Port,
                 Rack = broker.Rack,
                 IsFenced = broker.IsFenced,
-            }),
-    ];
+            });
 
     private static DescribeClusterBroker[] ControllersOf(MetadataImage image, string listener) =>
-    [
-        .. image.Controllers.Values.Where(controller => controller.Endpoints.Any(endpoint => endpoint.Listener == listener))
+        image.Controllers.Values.Where(controller => controller.Endpoints.Any(endpoint => endpoint.Listener == listener))
             .Select(controller => (Controller: controller, Endpoint: controller.Endpoints.First(endpoint => endpoint.Listener == listener)))
-            .Select(static entry =>
-                new DescribeClusterBroker { BrokerId = entry.Controller.Id, Host = entry.Endpoint.Host, Port = entry.Endpoint.Port }),
-    ];
+            .ToArray(static entry =>
+                new DescribeClusterBroker { BrokerId = entry.Controller.Id, Host = entry.Endpoint.Host, Port = entry.Endpoint.Port });
 }

@@ -30,25 +30,19 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
     {
         bool isNamed = false;
         QuorumDescription? described = quorum.Describe();
-        TopicData[] topics =
-        [
-            .. request.Topics.Select(topic => new TopicData
+        TopicData[] topics = request.Topics.ToArray(topic => new TopicData
+        {
+            TopicName = topic.TopicName,
+            Partitions = topic.Partitions.ToArray(partition =>
             {
-                TopicName = topic.TopicName,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(partition =>
+                if (topic.TopicName != TopicName.ClusterMetadata || partition.PartitionIndex != 0) { return new PartitionData
                     {
-                        if (topic.TopicName != TopicName.ClusterMetadata || partition.PartitionIndex != 0) { return new PartitionData
-                            {
-                                PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.UnknownTopicOrPartition,
-                                ErrorMessage = ErrorCode.UnknownTopicOrPartition.Text(),
-                            }; } isNamed = true;
-                        return Describe(described, context);
-                    }),
-                ],
+                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.UnknownTopicOrPartition,
+                        ErrorMessage = ErrorCode.UnknownTopicOrPartition.Text(),
+                    }; } isNamed = true;
+                return Describe(described, context);
             }),
-        ];
+        });
         return ValueTask.FromResult(
             new DescribeQuorumResponse
             {
@@ -68,8 +62,8 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
             LeaderEpoch = described.Epoch,
             HighWatermark = described.HighWatermark,
             CurrentVoters =
-                [.. described.Voters.Select(voter => Replica(voter, KeyOf(voter, described.VoterSet), described.LeaderId, context))],
-            Observers = [.. described.Observers.Select(observer => Replica(observer, observer.Key, described.LeaderId, context))],
+                described.Voters.ToArray(voter => Replica(voter, KeyOf(voter, described.VoterSet), described.LeaderId, context)),
+            Observers = described.Observers.ToArray(observer => Replica(observer, observer.Key, described.LeaderId, context)),
         };
 
     // Voters of a static quorum have no directory id.

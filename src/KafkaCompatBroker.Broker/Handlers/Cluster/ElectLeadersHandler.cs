@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -34,15 +35,12 @@ public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHa
         ? new ElectLeadersResponse { ErrorCode = ErrorCode.RequestTimedOut }
         : new ElectLeadersResponse
         {
-            ReplicaElectionResults =
-            [
-                .. (request.TopicPartitions ?? []).Select(static topic => new ElectLeadersResponse.ReplicaElectionResult
-                {
-                    Topic = topic.Topic,
-                    PartitionResult =
-                        [.. topic.Partitions.Select(static index =>
-                            new ElectLeadersResponse.PartitionResultData { PartitionId = index, ErrorCode = ErrorCode.RequestTimedOut })],
-                }),
-            ],
+            ReplicaElectionResults = (request.TopicPartitions ?? []).ToArray(static topic => new ElectLeadersResponse.ReplicaElectionResult
+            {
+                Topic = topic.Topic,
+                PartitionResult =
+                    topic.Partitions.ToArray(static index =>
+                        new ElectLeadersResponse.PartitionResultData { PartitionId = index, ErrorCode = ErrorCode.RequestTimedOut }),
+            }),
         };
 }

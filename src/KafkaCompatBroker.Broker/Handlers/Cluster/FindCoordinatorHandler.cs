@@ -36,7 +36,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         if (request.KeyType == ShareKey && context.ApiVersion >= FirstVersionWithShareKeys)
         {
             return context.MayCluster(AclOperation.ClusterAction) ? default : ErrorResponse(
-                [.. keys.Select(static key => Refuse(key, ErrorCode.ClusterAuthorizationFailed, RefusalText))], isOne);
+                keys.ToArray(static key => Refuse(key, ErrorCode.ClusterAuthorizationFailed, RefusalText)), isOne);
         }
 
         if (request.KeyType is not (GroupKey or TransactionKey)) return default;
@@ -45,7 +45,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
             isGroup ? context.MayGroup(AclOperation.Describe, key) : context.MayTransact(AclOperation.Describe, key));
         if (refused.Length == 0) return default;
         ErrorCode code = isGroup ? ErrorCode.GroupAuthorizationFailed : ErrorCode.TransactionalIdAuthorizationFailed;
-        FindCoordinatorResponse.Coordinator[] refusals = [.. refused.Select(key => Refuse(key, code, isOne ? code.Text() : ""))];
+        FindCoordinatorResponse.Coordinator[] refusals = refused.ToArray(key => Refuse(key, code, isOne ? code.Text() : ""));
         if (allowed.Length == 0) return ErrorResponse(refusals, isOne);
         request.CoordinatorKeys = allowed;
         return new Action<FindCoordinatorResponse>(response => response.Coordinators = [.. response.Coordinators, .. refusals]);
@@ -59,7 +59,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
         string? topic = TopicOf(context.ApiVersion, request.KeyType);
         MetadataImage image = cluster.Image;
-        Coordinator[] found = [.. keys.Select(key => Find(context, image, topic, request.KeyType, key))];
+        Coordinator[] found = keys.ToArray(key => Find(context, image, topic, request.KeyType, key));
         if (topic is not null && image.Topic(topic) is null
             && found.Any(static coordinator => coordinator.ErrorCode == ErrorCode.CoordinatorNotAvailable))
         {

@@ -31,7 +31,7 @@ public sealed class GetTelemetrySubscriptionsHandler(TelemetryReception receptio
             {
                 ClientInstanceId = instanceId,
                 SubscriptionId = terms.SubscriptionId,
-                AcceptedCompressionTypes = [.. TelemetryClients.AcceptedCodecs.Select(static codec => (sbyte)codec)],
+                AcceptedCompressionTypes = TelemetryClients.AcceptedCodecs.ToArray(static codec => (sbyte)codec),
                 PushIntervalMs = terms.PushIntervalMs,
                 TelemetryMaxBytes = reception.BytesMax,
                 DeltaTemporality = true,

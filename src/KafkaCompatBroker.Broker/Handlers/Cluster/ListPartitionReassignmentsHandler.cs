@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -24,11 +25,11 @@ public sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
         {
             ErrorCode = code,
             ErrorMessage = text,
-            Topics = [.. (request.Topics ?? []).Select(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
+            Topics = (request.Topics ?? []).ToArray(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
         {
             Name = topic.Name,
-            Partitions = [.. topic.PartitionIndexes.Select(static index =>
-                new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index })],
-        })],
+            Partitions = topic.PartitionIndexes.ToArray(static index =>
+                new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index }),
+        }),
         };
 }

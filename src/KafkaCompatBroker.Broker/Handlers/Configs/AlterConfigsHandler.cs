@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using IncrementalChange = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -25,7 +26,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
         return new Action<AlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static refusal => new AlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.ToArray(static refusal => new AlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = refusal.Code, ErrorMessage = refusal.Text, ResourceType = refusal.Type, ResourceName = refusal.Name,
             }),
@@ -77,9 +78,9 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
             ResourceName = resource.ResourceName,
             Configs =
             [
-                .. stored.Select(static name => new IncrementalChange { Name = name, ConfigOperation = Delete }),
+                .. stored.ToArray(static name => new IncrementalChange { Name = name, ConfigOperation = Delete }),
                 .. resource.Configs.Where(static config => config.Value is not null)
-                    .Select(static config => new IncrementalChange { Name = config.Name, Value = config.Value }),
+                    .ToArray(static config => new IncrementalChange { Name = config.Name, Value = config.Value }),
             ],
         };
         return OwnConfigRules.FindProblemAsync(cluster, change, context);

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -23,7 +24,7 @@ internal static class ConfigAuthorization
             && (type != (sbyte)ConfigResourceType.Broker || !namesOf(resource).Any(TopicRules.IsProperty)
                 || context.MayCluster(AclOperation.Alter)));
         HashSet<(sbyte, string)> twice = Duplicates(refused.Select(keyOf));
-        return (allowed, [.. refused.Select(keyOf).Select(entry => Refuse(entry.Type, entry.Name))]);
+        return (allowed, refused.Select(keyOf).ToArray(entry => Refuse(entry.Type, entry.Name)));
 
         Refusal Refuse(sbyte type, string name) =>
             twice.Contains((type, name)) || !IsKnown(type) || (type == Logger && context.ApiKey == ApiKey.AlterConfigs)

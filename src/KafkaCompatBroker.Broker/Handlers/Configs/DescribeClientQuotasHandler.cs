@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DescribeClientQuotasResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -37,8 +38,8 @@ public sealed class DescribeClientQuotasHandler(ClusterView cluster)
         {
             ErrorMessage = "",
             Entries =
-                [.. cluster.Image.ClientQuotas.Where(quota => Matches(request, quota.Key))
-                    .Select(static quota => Show(quota.Key, quota.Value))],
+                cluster.Image.ClientQuotas.Where(quota => Matches(request, quota.Key))
+                    .ToArray(static quota => Show(quota.Key, quota.Value)),
         });
     }
 
@@ -86,7 +87,7 @@ public sealed class DescribeClientQuotasHandler(ClusterView cluster)
 
     private static EntryData Show(QuotaEntity entity, ImmutableSortedDictionary<string, double> values) => new()
     {
-        Entity = [.. entity.Parts.Select(static part => new EntityData { EntityType = part.Type, EntityName = part.Name })],
-        Values = [.. values.Select(static value => new ValueData { Key = value.Key, Value = value.Value })],
+        Entity = entity.Parts.ToArray(static part => new EntityData { EntityType = part.Type, EntityName = part.Name }),
+        Values = values.ToArray(static value => new ValueData { Key = value.Key, Value = value.Value }),
     };
 }

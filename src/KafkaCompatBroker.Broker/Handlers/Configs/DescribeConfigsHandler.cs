@@ -50,7 +50,7 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
     public ValueTask<DescribeConfigsResponse> HandleAsync(
         RequestContext context, DescribeConfigsRequest request, CancellationToken token) =>
         ValueTask.FromResult(
-            new DescribeConfigsResponse { Results = [.. request.Resources.Select(resource => Describe(request, resource))] });
+            new DescribeConfigsResponse { Results = request.Resources.ToArray(resource => Describe(request, resource)) });
 
     private DescribeConfigsResult Describe(DescribeConfigsRequest request, DescribeConfigsRequest.DescribeConfigsResource resource)
     {
@@ -133,8 +133,8 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
         ConfigSource = (sbyte)config.Source,
         IsSensitive = config.IsSensitive,
         Synonyms = request.IncludeSynonyms
-            ? [.. config.Synonyms.Select(static synonym =>
-                new DescribeConfigsSynonym { Name = synonym.Name, Value = synonym.Value, Source = (sbyte)synonym.Source })]
+            ? config.Synonyms.ToArray(static synonym =>
+                new DescribeConfigsSynonym { Name = synonym.Name, Value = synonym.Value, Source = (sbyte)synonym.Source })
             : [],
         ConfigType = (sbyte)config.Type,
         Documentation = request.IncludeDocumentation ? config.Documentation : null,

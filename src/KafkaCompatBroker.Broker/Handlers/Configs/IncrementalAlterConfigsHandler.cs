@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsResponse;
 using AlterConfigsResource = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterConfigsResource;
 
@@ -26,7 +27,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         return new Action<IncrementalAlterConfigsResponse>(response => response.Responses =
         [
             .. response.Responses,
-            .. refused.Select(static refusal => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
+            .. refused.ToArray(static refusal => new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = refusal.Code, ErrorMessage = refusal.Text, ResourceType = refusal.Type, ResourceName = refusal.Name,
             }),
@@ -56,7 +57,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         IncrementalAlterConfigsResponse response = others.Resources.Length == 0
             ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).ConfigureAwait(false);
         var rest = new Queue<AlterConfigsResourceResponse>(response.Responses);
-        response.Responses = [.. localResults.Select(resource => resource ?? rest.Dequeue())];
+        response.Responses = localResults.ToArray(resource => resource ?? rest.Dequeue());
         return response;
     }
 

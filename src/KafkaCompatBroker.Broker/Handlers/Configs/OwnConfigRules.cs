@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -47,7 +48,7 @@ internal static class OwnConfigRules
             }
         }
 
-        string[] names = [.. resource.Configs.Select(static change => change.Name)];
+        string[] names = resource.Configs.ToArray(static change => change.Name);
         return good is null ? null : await Task.Run(() => requestListener.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
     }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
@@ -31,22 +32,16 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
                 (topic.Name, Partition: index, Error: Alter(directory.Path, topic.Name, index)))));
         return new AlterReplicaLogDirsResponse
         {
-            Results =
-            [
-                .. outcomes.GroupBy(outcome => outcome.Name, StringComparer.Ordinal)
-                .Select(topic => new AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult
+            Results = outcomes.GroupBy(outcome => outcome.Name, StringComparer.Ordinal)
+                .ToArray(topic => new AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult
                 {
                     TopicName = topic.Key,
-                    Partitions =
-                    [
-                        .. topic.Select(outcome => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
-                        {
-                            PartitionIndex = outcome.Partition,
-                            ErrorCode = outcome.Error,
-                        }),
-                    ],
+                    Partitions = topic.ToArray(outcome => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
+                    {
+                        PartitionIndex = outcome.Partition,
+                        ErrorCode = outcome.Error,
+                    }),
                 }),
-            ],
         };
     }
 
@@ -87,21 +82,15 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
 
     private static AlterReplicaLogDirsResponse Refuse(AlterReplicaLogDirsRequest request, ErrorCode code, string text) => new()
     {
-        Results =
-        [
-            .. request.Dirs.SelectMany(static directory => directory.Topics).GroupBy(static topic => topic.Name, StringComparer.Ordinal)
-            .Select(topic => new AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult
+        Results = request.Dirs.SelectMany(static directory => directory.Topics).GroupBy(static topic => topic.Name, StringComparer.Ordinal)
+            .ToArray(topic => new AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult
             {
                 TopicName = topic.Key,
-                Partitions =
-                [
-                    .. topic.SelectMany(static dirTopic => dirTopic.Partitions)
-                        .Select(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
-                        {
-                            PartitionIndex = index, ErrorCode = code,
-                        }),
-                ],
+                Partitions = topic.SelectMany(static dirTopic => dirTopic.Partitions)
+                    .ToArray(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
+                    {
+                        PartitionIndex = index, ErrorCode = code,
+                    }),
             }),
-        ],
     };
 }

@@ -27,18 +27,15 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
         return new Action<DeleteRecordsResponse>(response => response.Topics =
         [
             .. response.Topics,
-            .. refused.Select(static topic => new DeleteRecordsResponse.DeleteRecordsTopicResult
+            .. refused.ToArray(static topic => new DeleteRecordsResponse.DeleteRecordsTopicResult
             {
                 Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(static partition => new DeleteRecordsResponse.DeleteRecordsPartitionResult
-                    {
-                        PartitionIndex = partition.PartitionIndex,
-                        LowWatermark = -1,
-                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    }),
-                ],
+                Partitions = topic.Partitions.ToArray(static partition => new DeleteRecordsResponse.DeleteRecordsPartitionResult
+                {
+                    PartitionIndex = partition.PartitionIndex,
+                    LowWatermark = -1,
+                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                }),
             }),
         ]);
     }

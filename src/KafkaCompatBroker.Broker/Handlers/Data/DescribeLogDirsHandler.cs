@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
@@ -34,8 +35,8 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
         return new DescribeLogDirsResponse
         {
             Results =
-                [.. logs.Directories.Where(directory => dataDirectories.Contains(directory.Path))
-                    .Select(directory => Describe(directory, byDirectory[directory.Path]))],
+                logs.Directories.Where(directory => dataDirectories.Contains(directory.Path))
+                    .ToArray(directory => Describe(directory, byDirectory[directory.Path])),
         };
     }
 
@@ -54,18 +55,12 @@ public sealed class DescribeLogDirsHandler(LogStore logs, IReadOnlyList<string> 
             return result;
         }
 
-        result.Topics =
-        [
-            .. hosted.GroupBy(log => log.TopicPartition.Topic, StringComparer.Ordinal)
-            .Select(topic => new DescribeLogDirsResponse.DescribeLogDirsTopic
+        result.Topics = hosted.GroupBy(log => log.TopicPartition.Topic, StringComparer.Ordinal)
+            .ToArray(topic => new DescribeLogDirsResponse.DescribeLogDirsTopic
             {
                 Name = topic.Key,
-                Partitions =
-                [
-                    .. topic.Select(Describe),
-                ],
-            }),
-        ];
+                Partitions = topic.ToArray(Describe),
+            });
 
         // On a stalled network file system the size query would hang too.
         if (directory.Disk.IsStalled) return result;

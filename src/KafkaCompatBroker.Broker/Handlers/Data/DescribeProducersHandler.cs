@@ -23,18 +23,15 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
         return new Action<DescribeProducersResponse>(response => response.Topics =
         [
             .. response.Topics,
-            .. refused.Select(static topic => new DescribeProducersResponse.TopicResponse
+            .. refused.ToArray(static topic => new DescribeProducersResponse.TopicResponse
             {
                 Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.PartitionIndexes.Select(static index => new DescribeProducersResponse.PartitionResponse
-                    {
-                        PartitionIndex = index,
-                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                        ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
-                    }),
-                ],
+                Partitions = topic.PartitionIndexes.ToArray(static index => new DescribeProducersResponse.PartitionResponse
+                {
+                    PartitionIndex = index,
+                    ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                    ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
+                }),
             }),
         ]);
     }
@@ -43,11 +40,11 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
         RequestContext context, DescribeProducersRequest request, CancellationToken token) =>
         new(new DescribeProducersResponse
         {
-            Topics = [.. request.Topics.Select(topic => new DescribeProducersResponse.TopicResponse
+            Topics = request.Topics.ToArray(topic => new DescribeProducersResponse.TopicResponse
             {
                 Name = topic.Name,
-                Partitions = [.. topic.PartitionIndexes.Select(index => Describe(topic.Name, index))],
-            })],
+                Partitions = topic.PartitionIndexes.ToArray(index => Describe(topic.Name, index)),
+            }),
         });
 
     private DescribeProducersResponse.PartitionResponse Describe(string topic, int index)
@@ -69,7 +66,7 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
             return response;
         }
 
-        response.ActiveProducers = [.. partition.Log.Producers.Active().Select(producer => new DescribeProducersResponse.ProducerState
+        response.ActiveProducers = partition.Log.Producers.Active().ToArray(producer => new DescribeProducersResponse.ProducerState
         {
             ProducerId = producer.ProducerId,
             ProducerEpoch = producer.ProducerEpoch,
@@ -77,7 +74,7 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
             LastTimestamp = producer.TimestampMs,
             CoordinatorEpoch = producer.CoordinatorEpoch,
             CurrentTxnStartOffset = producer.TransactionFirstOffset,
-        })];
+        });
         return response;
     }
 }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -175,7 +176,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         response.Responses = FetchResponses.Group(reads, isNamed, context.ApiVersion, ref leaders);
         if (leaders is not null)
         {
-            response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(FetchResponses.Endpoint)];
+            response.NodeEndpoints = host.Endpoints(leaders, context.ListenerName).ToArray(FetchResponses.Endpoint);
         }
 
         return response;

@@ -34,16 +34,13 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         return new Action<ListOffsetsResponse>(response => response.Topics =
         [
             .. response.Topics,
-            .. refused.Select(static topic => new ListOffsetsResponse.ListOffsetsTopicResponse
+            .. refused.ToArray(static topic => new ListOffsetsResponse.ListOffsetsTopicResponse
             {
                 Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(static partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
-                    {
-                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    }),
-                ],
+                Partitions = topic.Partitions.ToArray(static partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
+                {
+                    PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                }),
             }),
         ]);
     }
@@ -63,14 +60,14 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         List<Search> searches = [];
         ListOffsetsResponse response = new()
         {
-            Topics = [.. request.Topics.Select(topic => new ListOffsetsResponse.ListOffsetsTopicResponse
+            Topics = request.Topics.ToArray(topic => new ListOffsetsResponse.ListOffsetsTopicResponse
             {
                 Name = topic.Name,
-                Partitions = [.. topic.Partitions.DistinctBy(partition => partition.PartitionIndex).Select(partition =>
+                Partitions = topic.Partitions.DistinctBy(partition => partition.PartitionIndex).ToArray(partition =>
                     twice.Contains(new(topic.Name, partition.PartitionIndex))
                         ? Refuse(partition, ErrorCode.InvalidRequest)
-                        : Find(context.ApiVersion, request, topic.Name, partition, searches))],
-            })],
+                        : Find(context.ApiVersion, request, topic.Name, partition, searches)),
+            }),
         };
         if (searches.Count > 0)
         {
@@ -88,7 +85,7 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         const int SearchesAtOnce = 16;
         if (!searches.Any()) return;
         using CancellationTokenSource timeout = host.Tier!.Reads.StartSearchTimeout(timeoutMs);
-        foreach (Search[] some in searches.Chunk(SearchesAtOnce)) await Task.WhenAll(some.Select(SearchAsync)).ConfigureAwait(false);
+        foreach (Search[] some in searches.Chunk(SearchesAtOnce)) await Task.WhenAll(some.ToArray(SearchAsync)).ConfigureAwait(false);
 
         async Task SearchAsync(Search search)
         {
@@ -106,7 +103,7 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
 
     private Task SearchOnDiskAsync(IGrouping<string, Search> directory)
     {
-        if (!disk.IsStalled(directory.Key)) return disk.RunAsync(directory.Key, () => directory.Select(Run).ToArray());
+        if (!disk.IsStalled(directory.Key)) return disk.RunAsync(directory.Key, () => directory.ToArray(Run));
 
         foreach (Search search in directory) search.Response.ErrorCode = ErrorCode.KafkaStorageError;
         return Task.CompletedTask;

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
@@ -26,16 +27,13 @@ public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
         return new Action<OffsetForLeaderEpochResponse>(response => response.Topics =
         [
             .. response.Topics,
-            .. refused.Select(static topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
+            .. refused.ToArray(static topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
             {
                 Topic = topic.Topic,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(static partition => new OffsetForLeaderEpochResponse.EpochEndOffset
-                    {
-                        Partition = partition.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    }),
-                ],
+                Partitions = topic.Partitions.ToArray(static partition => new OffsetForLeaderEpochResponse.EpochEndOffset
+                {
+                    Partition = partition.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                }),
             }),
         ]);
     }
@@ -44,11 +42,11 @@ public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
         RequestContext context, OffsetForLeaderEpochRequest request, CancellationToken token) =>
         new(new OffsetForLeaderEpochResponse
         {
-            Topics = [.. request.Topics.Select(topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
+            Topics = request.Topics.ToArray(topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
             {
                 Topic = topic.Topic,
-                Partitions = [.. topic.Partitions.Select(partition => Find(topic.Topic, partition))],
-            })],
+                Partitions = topic.Partitions.ToArray(partition => Find(topic.Topic, partition)),
+            }),
         });
 
     private OffsetForLeaderEpochResponse.EpochEndOffset Find(string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition requested)

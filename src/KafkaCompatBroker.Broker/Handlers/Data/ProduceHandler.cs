@@ -47,7 +47,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         {
             return ResponseOrClose(request, new ProduceResponse
             {
-                Responses = [.. request.TopicData.Select(static topic => Refuse(topic, ErrorCode.TransactionalIdAuthorizationFailed))],
+                Responses = request.TopicData.ToArray(static topic => Refuse(topic, ErrorCode.TransactionalIdAuthorizationFailed)),
             });
         }
 
@@ -186,7 +186,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
 
     private void SetNodeEndpoints(RequestContext context, ProduceResponse response, in ProduceProgress progress)
     {
-        if (progress.Leaders is { } leaders) response.NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(Endpoint)];
+        if (progress.Leaders is { } leaders) response.NodeEndpoints = host.Endpoints(leaders, context.ListenerName).ToArray(Endpoint);
     }
 
     private ProduceResponse.TopicProduceResponse Append(
@@ -324,8 +324,8 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         response.ErrorMessage = outcome.Message;
         if (outcome.RecordErrors.Count > 0)
         {
-            response.RecordErrors = [.. outcome.RecordErrors.Select(error =>
-                new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = error.BatchIndex, BatchIndexErrorMessage = error.Message })];
+            response.RecordErrors = outcome.RecordErrors.ToArray(error =>
+                new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = error.BatchIndex, BatchIndexErrorMessage = error.Message });
         }
 
         if (outcome.Error == ErrorCode.NotLeaderOrFollower)
@@ -363,13 +363,10 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     {
         Name = topic.Name,
         TopicId = topic.TopicId,
-        PartitionResponses =
-        [
-            .. topic.PartitionData.Select(partition => new ProduceResponse.PartitionProduceResponse
-            {
-                Index = partition.Index, ErrorCode = code, BaseOffset = -1,
-            }),
-        ],
+        PartitionResponses = topic.PartitionData.ToArray(partition => new ProduceResponse.PartitionProduceResponse
+        {
+            Index = partition.Index, ErrorCode = code, BaseOffset = -1,
+        }),
     };
 
     private static bool HasTransactional(ProduceRequest request) => request.TopicData.Any(static topic =>

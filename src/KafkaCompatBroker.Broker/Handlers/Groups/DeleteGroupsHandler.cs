@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DeleteGroupsResponse;
 
@@ -26,7 +27,7 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
         return new Action<DeleteGroupsResponse>(response => response.Results =
         [
             .. response.Results,
-            .. refused.Distinct(StringComparer.Ordinal).Select(static group => new DeleteGroupsResponse.DeletableGroupResult
+            .. refused.Distinct(StringComparer.Ordinal).ToArray(static group => new DeleteGroupsResponse.DeletableGroupResult
             {
                 GroupId = group, ErrorCode = ErrorCode.GroupAuthorizationFailed,
             }),
@@ -39,7 +40,7 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
         return new()
         {
             Results = await Task.WhenAll(
-                request.GroupsNames.Distinct(StringComparer.Ordinal).Select(groupId => DeleteAsync(client, groupId))),
+                request.GroupsNames.Distinct(StringComparer.Ordinal).ToArray(groupId => DeleteAsync(client, groupId))),
         };
     }
 
@@ -60,7 +61,7 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
         if (response.Response is not { Error: ErrorCode.None } state) return response.Response?.Error ?? response.Error;
 
         ShareStateResult[] deleted = await Task.WhenAll(
-            state.Partitions.Select(partition => shares.DeleteAsync(new(groupId, partition.Topic, partition.Partition))))
+            state.Partitions.ToArray(partition => shares.DeleteAsync(new(groupId, partition.Topic, partition.Partition))))
                 .ConfigureAwait(false);
         return Array.Find(deleted, static partition =>
             partition.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))?.Error ?? ErrorCode.None;

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -23,7 +24,8 @@ internal static class GroupAuthorization
         Action<TGroup, Func<int, int>> correctOperations, Func<TGroup, (string Id, IEnumerable<string> Topics)> read)
     {
         (string[] allowed, string[] refused) = Split(groupIds, id => context.MayGroup(AclOperation.Describe, id));
-        return (allowed, groups => [.. refused.Select(id => refuse(id, ErrorCode.GroupAuthorizationFailed, null)), .. groups.Select(Show)]);
+        return (allowed, groups =>
+            [.. refused.ToArray(id => refuse(id, ErrorCode.GroupAuthorizationFailed, null)), .. groups.ToArray(Show)]);
 
         TGroup Show(TGroup group)
         {

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -32,7 +33,7 @@ internal static class GroupRequests
         Func<TAsked, ErrorCode, TResult> refuse)
         where TResult : class
     {
-        return Task.WhenAll(items.Select(AskAsync));
+        return Task.WhenAll(items.ToArray(AskAsync));
 
         async Task<TResult> AskAsync(TAsked item)
         {
@@ -51,9 +52,9 @@ internal static class GroupRequests
     public static async Task<TGroup[]> DescribeAsync<TGroup>(
         this CoordinatorRuntime<GroupShard> groups, string[] groupIds, bool isOn,
         Action<GroupShard, ShardStep, string, Reply<TGroup>> describe, Func<string, ErrorCode, TGroup> refuse)
-        where TGroup : class => !isOn ? [.. groupIds.Select(id => refuse(id, ErrorCode.UnsupportedVersion))] :
+        where TGroup : class => !isOn ? groupIds.ToArray(id => refuse(id, ErrorCode.UnsupportedVersion)) :
         [
-            .. groupIds.Where(static id => id.Length == 0).Select(id => refuse(id, ErrorCode.InvalidGroupId)),
+            .. groupIds.Where(static id => id.Length == 0).ToArray(id => refuse(id, ErrorCode.InvalidGroupId)),
             .. await groups.ReadEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
         ];
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.LeaveGroupResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -32,14 +33,11 @@ public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : I
 
     private static LeaveGroupResponse AllMembersUnknown(LeaveGroupRequest request) => new()
     {
-        Members =
-        [
-            .. request.Members.Select(static member => new MemberResponse
-            {
-                MemberId = member.MemberId,
-                GroupInstanceId = member.GroupInstanceId,
-                ErrorCode = ErrorCode.UnknownMemberId,
-            }),
-        ],
+        Members = request.Members.ToArray(static member => new MemberResponse
+        {
+            MemberId = member.MemberId,
+            GroupInstanceId = member.GroupInstanceId,
+            ErrorCode = ErrorCode.UnknownMemberId,
+        }),
     };
 }

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetCommitResponse;
 
@@ -28,7 +29,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
         {
             return new OffsetCommitResponse
             {
-                Topics = [.. request.Topics.Select(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed))],
+                Topics = request.Topics.ToArray(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed)),
             };
         }
 
@@ -103,8 +104,8 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
             Name = topic.Name,
             TopicId = isById ? topic.TopicId : default,
             Partitions =
-                [.. partitions.Select(partition =>
-                    new OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = error })],
+                partitions.ToArray(partition =>
+                    new OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = error }),
         };
 
     private static OffsetCommitResponse.OffsetCommitResponseTopic Refuse(
@@ -112,7 +113,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
         {
             Name = topic.Name,
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition =>
-                new OffsetCommitResponse.OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = code })],
+            Partitions = topic.Partitions.ToArray(partition =>
+                new OffsetCommitResponse.OffsetCommitResponsePartition { PartitionIndex = partition.PartitionIndex, ErrorCode = code }),
         };
 }

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetDeleteResponse;
 
@@ -32,16 +33,13 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         return new Action<OffsetDeleteResponse>(response => response.Topics = response.ErrorCode != ErrorCode.None ? response.Topics :
         [
             .. response.Topics,
-            .. refused.Select(static topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
+            .. refused.ToArray(static topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
             {
                 Name = topic.Name,
-                Partitions =
-                [
-                    .. topic.Partitions.Select(static partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
-                    {
-                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    }),
-                ],
+                Partitions = topic.Partitions.ToArray(static partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
+                {
+                    PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                }),
             }),
         ]);
     }
@@ -103,13 +101,10 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         string name, IEnumerable<OffsetDeleteRequest.OffsetDeleteRequestPartition> partitions) => new()
         {
             Name = name,
-            Partitions =
-        [
-            .. partitions.Select(static partition => new OffsetDeleteResponsePartition
-            {
-                PartitionIndex = partition.PartitionIndex,
-                ErrorCode = ErrorCode.UnknownTopicOrPartition,
-            }),
-        ],
+            Partitions = partitions.ToArray(static partition => new OffsetDeleteResponsePartition
+        {
+            PartitionIndex = partition.PartitionIndex,
+            ErrorCode = ErrorCode.UnknownTopicOrPartition,
+        }),
         };
 }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetFetchResponse;
 
@@ -34,7 +35,10 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     {
         if (context.ApiVersion >= FirstVersionWithManyGroups)
         {
-            return new() { Groups = await Task.WhenAll(request.Groups.Select(group => FetchAsync(context, group, request.RequireStable))) };
+            return new()
+            {
+                Groups = await Task.WhenAll(request.Groups.ToArray(group => FetchAsync(context, group, request.RequireStable))),
+            };
         }
 
         OffsetFetchRequest.OffsetFetchRequestGroup only = new()
@@ -42,16 +46,16 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             GroupId = request.GroupId,
             Topics = request.Topics is null
                 ? null
-                : [.. request.Topics.Select(static topic =>
-                    new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Name, PartitionIndexes = topic.PartitionIndexes })],
+                : request.Topics.ToArray(static topic =>
+                    new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Name, PartitionIndexes = topic.PartitionIndexes }),
         };
         OffsetFetchResponseGroup response = await FetchAsync(context, only, request.RequireStable);
         if (context.ApiVersion < FirstVersionWithError && response.ErrorCode != ErrorCode.None)
         {
-            return new() { Topics = [.. (only.Topics ?? []).Select(topic => ForOneGroup(Refuse(topic, response.ErrorCode)))] };
+            return new() { Topics = (only.Topics ?? []).ToArray(topic => ForOneGroup(Refuse(topic, response.ErrorCode))) };
         }
 
-        return new() { ErrorCode = response.ErrorCode, Topics = [.. response.Topics.Select(ForOneGroup)] };
+        return new() { ErrorCode = response.ErrorCode, Topics = response.Topics.ToArray(ForOneGroup) };
     }
 
     private async Task<OffsetFetchResponseGroup> FetchAsync(
@@ -114,33 +118,27 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
     {
         Name = topic.Name,
         TopicId = topic.TopicId,
-        Partitions =
-        [
-            .. topic.PartitionIndexes.Select(partition => new OffsetFetchResponsePartitions
-            {
-                PartitionIndex = partition,
-                CommittedOffset = -1,
-                CommittedLeaderEpoch = -1,
-                Metadata = "",
-                ErrorCode = error,
-            }),
-        ],
+        Partitions = topic.PartitionIndexes.ToArray(partition => new OffsetFetchResponsePartitions
+        {
+            PartitionIndex = partition,
+            CommittedOffset = -1,
+            CommittedLeaderEpoch = -1,
+            Metadata = "",
+            ErrorCode = error,
+        }),
     };
 
     private static OffsetFetchResponseTopic ForOneGroup(OffsetFetchResponseTopics topic) => new()
     {
         Name = topic.Name,
-        Partitions =
-        [
-            .. topic.Partitions.Select(static partition => new OffsetFetchResponsePartition
-            {
-                PartitionIndex = partition.PartitionIndex,
-                CommittedOffset = partition.CommittedOffset,
-                CommittedLeaderEpoch = partition.CommittedLeaderEpoch,
-                Metadata = partition.Metadata,
-                ErrorCode = partition.ErrorCode,
-            }),
-        ],
+        Partitions = topic.Partitions.ToArray(static partition => new OffsetFetchResponsePartition
+        {
+            PartitionIndex = partition.PartitionIndex,
+            CommittedOffset = partition.CommittedOffset,
+            CommittedLeaderEpoch = partition.CommittedLeaderEpoch,
+            Metadata = partition.Metadata,
+            ErrorCode = partition.ErrorCode,
+        }),
     };
 
     private static AuthorizationResult<OffsetFetchResponse> FetchOne(RequestContext context, OffsetFetchRequest request)
@@ -151,7 +149,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
                 ? new OffsetFetchResponse { ErrorCode = ErrorCode.GroupAuthorizationFailed }
                 : new OffsetFetchResponse
                 {
-                    Topics = [.. (request.Topics ?? []).Select(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed))],
+                    Topics = (request.Topics ?? []).ToArray(static topic => Refuse(topic, ErrorCode.GroupAuthorizationFailed)),
                 };
         }
 
@@ -168,7 +166,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             if (response.ErrorCode == ErrorCode.None)
             {
                 response.Topics =
-                    [.. response.Topics, .. refused.Select(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
+                    [.. response.Topics, .. refused.ToArray(static topic => Refuse(topic, ErrorCode.TopicAuthorizationFailed))];
             }
         });
     }
@@ -179,7 +177,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         (request.Groups, OffsetFetchRequest.OffsetFetchRequestGroup[] refused) = Split(
             request.Groups, group => context.MayGroup(AclOperation.Describe, group.GroupId));
         Action<OffsetFetchResponse.OffsetFetchResponseGroup>[] completions =
-            [.. request.Groups.Select(group => Take(context, group, isById))];
+            request.Groups.ToArray(group => Take(context, group, isById));
         return new Action<OffsetFetchResponse>(response =>
         {
             // The handler returns the groups in request order.
@@ -191,7 +189,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             response.Groups =
             [
                 .. response.Groups,
-                .. refused.Select(static group => new OffsetFetchResponse.OffsetFetchResponseGroup
+                .. refused.ToArray(static group => new OffsetFetchResponse.OffsetFetchResponseGroup
                 {
                     GroupId = group.GroupId, ErrorCode = ErrorCode.GroupAuthorizationFailed,
                 }),
@@ -206,13 +204,10 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         OffsetFetchRequest.OffsetFetchRequestTopic topic, ErrorCode code) => new()
         {
             Name = topic.Name,
-            Partitions =
-            [
-                .. topic.PartitionIndexes.Select(index => new OffsetFetchResponse.OffsetFetchResponsePartition
-                {
-                    PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = code,
-                }),
-            ],
+            Partitions = topic.PartitionIndexes.ToArray(index => new OffsetFetchResponse.OffsetFetchResponsePartition
+            {
+                PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = code,
+            }),
         };
 
     private static Action<OffsetFetchResponse.OffsetFetchResponseGroup> Take(
@@ -229,17 +224,14 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         return response => response.Topics =
         [
             .. response.Topics,
-            .. refused.Select(static topic => new OffsetFetchResponse.OffsetFetchResponseTopics
+            .. refused.ToArray(static topic => new OffsetFetchResponse.OffsetFetchResponseTopics
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions =
-                [
-                    .. topic.PartitionIndexes.Select(static index => new OffsetFetchResponse.OffsetFetchResponsePartitions
-                    {
-                        PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                    }),
-                ],
+                Partitions = topic.PartitionIndexes.ToArray(static index => new OffsetFetchResponse.OffsetFetchResponsePartitions
+                {
+                    PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                }),
             }),
         ];
     }

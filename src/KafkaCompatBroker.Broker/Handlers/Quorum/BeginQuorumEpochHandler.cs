@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 
@@ -35,7 +36,7 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
         {
             endpoints.Learn(
                 raftRequest!.Source,
-                [.. request.LeaderEndpoints.Select(static endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port))]);
+                request.LeaderEndpoints.ToArray(static endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port)));
             leader = endpoints.Find(result.LeaderId);
         }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeAclsResponse;
@@ -38,18 +39,15 @@ public sealed class DescribeAclsHandler(ClusterView cluster) : IRequestHandler<D
         AclFilter filter = AclFilter.Of(request);
         return ValueTask.FromResult(new DescribeAclsResponse
         {
-            Resources =
-            [
-                .. cluster.Image.Acls.Values.Where(filter.Matches)
-                    .GroupBy(static acl => (acl.ResourceType, acl.ResourceName, acl.PatternType))
-                    .Select(static resource => new DescribeAclsResource
-                    {
-                        ResourceType = resource.Key.ResourceType,
-                        ResourceName = resource.Key.ResourceName,
-                        PatternType = resource.Key.PatternType,
-                        Acls = [.. resource.Select(Describe)],
-                    }),
-            ],
+            Resources = cluster.Image.Acls.Values.Where(filter.Matches)
+                .GroupBy(static acl => (acl.ResourceType, acl.ResourceName, acl.PatternType))
+                .ToArray(static resource => new DescribeAclsResource
+                {
+                    ResourceType = resource.Key.ResourceType,
+                    ResourceName = resource.Key.ResourceName,
+                    PatternType = resource.Key.PatternType,
+                    Acls = resource.ToArray(Describe),
+                }),
         });
     }
 

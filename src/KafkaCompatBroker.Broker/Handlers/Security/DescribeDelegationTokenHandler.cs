@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DescribeDelegationTokenResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -29,16 +30,13 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
         }
 
         if (secret is null) return new(new DescribeDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenAuthDisabled });
-        string[]? owners = request.Owners is { } named ? [.. named.Select(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}")]
+        string[]? owners = request.Owners is { } named ? named.ToArray(static owner => $"{owner.PrincipalType}:{owner.PrincipalName}")
             : null;
         return new(new DescribeDelegationTokenResponse
         {
-            Tokens =
-            [
-                .. cluster.Image.DelegationTokens.Values
-                    .Where(record => (owners is null || owners.Any(owner => Concerns(record, owner))) && MaySee(context, record))
-                    .Select(record => Describe(record, secret, context.ApiVersion)),
-            ],
+            Tokens = cluster.Image.DelegationTokens.Values
+                .Where(record => (owners is null || owners.Any(owner => Concerns(record, owner))) && MaySee(context, record))
+                .ToArray(record => Describe(record, secret, context.ApiVersion)),
         });
     }
 
@@ -64,8 +62,8 @@ public sealed class DescribeDelegationTokenHandler(ClusterView cluster, TokenSec
             MaxTimestamp = token.MaxTimestamp,
             TokenId = token.TokenId,
             Hmac = secret.HmacOf(token.TokenId),
-            Renewers = [.. token.Renewers.Select(TokenRequests.Parse).Select(static renewer =>
-                new DescribedDelegationTokenRenewer { PrincipalType = renewer.Type, PrincipalName = renewer.Name })],
+            Renewers = token.Renewers.Select(TokenRequests.Parse).ToArray(static renewer =>
+                new DescribedDelegationTokenRenewer { PrincipalType = renewer.Type, PrincipalName = renewer.Name }),
         };
     }
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.DescribeUserScramCredentialsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
@@ -33,7 +34,7 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
         return ValueTask.FromResult(new DescribeUserScramCredentialsResponse
         {
             ErrorMessage = "",
-            Results = [.. users.Select(user => Describe(user.Key, user.Count(), [.. known[user.Key]]))],
+            Results = users.ToArray(user => Describe(user.Key, user.Count(), [.. known[user.Key]])),
         });
     }
 
@@ -64,9 +65,9 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
         {
             ErrorCode = code,
             ErrorMessage = null,
-            Results = [.. (request.Users ?? []).Select(_ => new DescribeUserScramCredentialsResult
+            Results = (request.Users ?? []).ToArray(_ => new DescribeUserScramCredentialsResult
         {
             ErrorCode = code, ErrorMessage = null,
-        })],
+        }),
         };
 }

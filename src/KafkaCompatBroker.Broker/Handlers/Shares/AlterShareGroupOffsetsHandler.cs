@@ -37,17 +37,17 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         return new Action<AlterShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
-            .. refused.Select(topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
+            .. refused.ToArray(topic => new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponseTopic
             {
                 TopicId = cluster.Image.Topic(topic.TopicName)?.Id ?? default,
                 TopicName = topic.TopicName,
-                Partitions = [.. topic.Partitions.Select(static partition =>
+                Partitions = topic.Partitions.ToArray(static partition =>
                     new AlterShareGroupOffsetsResponse.AlterShareGroupOffsetsResponsePartition
                     {
                         PartitionIndex = partition.PartitionIndex,
                         ErrorCode = ErrorCode.TopicAuthorizationFailed,
                         ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
-                    })],
+                    }),
             }),
         ]);
     }
@@ -85,13 +85,13 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
             .ConfigureAwait(false);
         return new()
         {
-            Responses = [.. request.Topics.Select(topic => new AlterShareGroupOffsetsResponseTopic
+            Responses = request.Topics.ToArray(topic => new AlterShareGroupOffsetsResponseTopic
             {
                 TopicName = topic.TopicName,
                 TopicId = image.Topic(topic.TopicName)?.Id ?? Uuid.Zero,
-                Partitions = [.. topic.Partitions.Select(partition => Of(partition.PartitionIndex, altered.GetValueOrDefault(
-                    (image.Topic(topic.TopicName)?.Id ?? Uuid.Zero, partition.PartitionIndex), ErrorCode.UnknownTopicOrPartition)))],
-            })],
+                Partitions = topic.Partitions.ToArray(partition => Of(partition.PartitionIndex, altered.GetValueOrDefault(
+                    (image.Topic(topic.TopicName)?.Id ?? Uuid.Zero, partition.PartitionIndex), ErrorCode.UnknownTopicOrPartition))),
+            }),
         };
     }
 
@@ -106,12 +106,12 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         string groupId, int stateEpoch, Dictionary<(Uuid Topic, int Partition), long> startOffsets)
     {
         KeyValuePair<(Uuid Topic, int Partition), ErrorCode>[] results = await Task.WhenAll(
-            startOffsets.Select(async item => KeyValuePair.Create(
+            startOffsets.ToArray(async item => KeyValuePair.Create(
             item.Key,
             await states.InitializeAsync(new(groupId, item.Key.Topic, item.Key.Partition), stateEpoch, item.Value).ConfigureAwait(false))))
                 .ConfigureAwait(false);
         (Uuid Topic, int Partition)[] done =
-            [.. results.Where(static item => item.Value == ErrorCode.None).Select(static item => item.Key)];
+            results.Where(static item => item.Value == ErrorCode.None).ToArray(static item => item.Key);
         await groups.ExecuteAsync<InitializeShareState>(groupId, (shard, step, reply) =>
             shard.ShareStateInitialized(step, new InitializeShareState(groupId, stateEpoch, done), done, reply)).ConfigureAwait(false);
         return new(results);

@@ -37,7 +37,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         return new Action<DeleteShareGroupOffsetsResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
-            .. refused.Select(static topic => new DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic
+            .. refused.ToArray(static topic => new DeleteShareGroupOffsetsResponse.DeleteShareGroupOffsetsResponseTopic
             {
                 TopicName = topic.TopicName,
                 ErrorCode = ErrorCode.TopicAuthorizationFailed,
@@ -57,7 +57,7 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             request.GroupId, (shard, step, reply) =>
-                shard.BeginShareOffsetDeletion(step, request.GroupId, [.. topics.Select(static topic => topic.Id)], reply))
+                shard.BeginShareOffsetDeletion(step, request.GroupId, topics.ToArray(static topic => topic.Id), reply))
                     .ConfigureAwait(false);
         if (response.Response is not { Error: ErrorCode.None } begun)
         {
@@ -67,8 +67,8 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).ConfigureAwait(false);
         return new()
         {
-            Responses = [.. request.Topics.Select(topic =>
-                Of(topic.TopicName, Array.Find(topics, known => known.Name == topic.TopicName)?.Id, deleted))],
+            Responses = request.Topics.ToArray(topic =>
+                Of(topic.TopicName, Array.Find(topics, known => known.Name == topic.TopicName)?.Id, deleted)),
         };
     }
 
@@ -95,12 +95,12 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
 
     private async Task<Dictionary<Uuid, ErrorCode>> DeleteAsync(string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions)
     {
-        ShareStateResult[] results = await Task.WhenAll(partitions.Select(partition =>
+        ShareStateResult[] results = await Task.WhenAll(partitions.ToArray(partition =>
             states.DeleteAsync(new(groupId, partition.Topic, partition.Partition)))).ConfigureAwait(false);
         Dictionary<Uuid, ErrorCode> deleted = partitions.Zip(results).GroupBy(static item => item.First.Topic).ToDictionary(
             static topic => topic.Key,
             static topic => topic.Select(static item => item.Second.Error).FirstOrDefault(static error => error != ErrorCode.None));
-        Uuid[] done = [.. deleted.Where(static topic => topic.Value == ErrorCode.None).Select(static topic => topic.Key)];
+        Uuid[] done = deleted.Where(static topic => topic.Value == ErrorCode.None).ToArray(static topic => topic.Key);
         await groups.ExecuteAsync<SharePartitions>(
             groupId, (shard, step, reply) => shard.EndShareOffsetDeletion(step, groupId, done, reply)).ConfigureAwait(false);
         return deleted;

@@ -25,7 +25,7 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
         RequestContext context, DeleteShareGroupStateRequest request, CancellationToken token) => new()
         {
             Results = await ShareStateRequests.HandleEachAsync(
-                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), DeleteAsync,
+                request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), DeleteAsync,
                 static (id, partitions) => new DeleteStateResult { TopicId = id, Partitions = partitions }),
         };
 
@@ -44,13 +44,13 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
 
     private static DeleteShareGroupStateResponse Refuse(DeleteShareGroupStateRequest request, ErrorCode code, string text) => new()
     {
-        Results = [.. request.Topics.Select(topic => new DeleteShareGroupStateResponse.DeleteStateResult
+        Results = request.Topics.ToArray(topic => new DeleteShareGroupStateResponse.DeleteStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new DeleteShareGroupStateResponse.PartitionResult
+            Partitions = topic.Partitions.ToArray(partition => new DeleteShareGroupStateResponse.PartitionResult
             {
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
-            })],
-        })],
+            }),
+        }),
     };
 }

@@ -53,13 +53,13 @@ public sealed class DescribeShareGroupOffsetsHandler(
                 if (group.ErrorCode != ErrorCode.None) continue;
                 group.Topics = requested[at].Topics is null
                     ? [.. group.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.TopicName))]
-                    : [.. group.Topics, .. hidden[at].Select(Refuse)];
+                    : [.. group.Topics, .. hidden[at].ToArray(Refuse)];
             }
 
             response.Groups =
             [
                 .. response.Groups,
-                .. refused.Select(static group => new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup
+                .. refused.ToArray(static group => new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup
                 {
                     GroupId = group.GroupId,
                     ErrorCode = GroupRefused,
@@ -72,7 +72,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
         RequestContext context, DescribeShareGroupOffsetsRequest request, CancellationToken token) =>
         new()
         {
-            Groups = await Task.WhenAll(request.Groups.Select(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag))),
+            Groups = await Task.WhenAll(request.Groups.ToArray(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag))),
         };
 
     private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(
@@ -93,11 +93,11 @@ public sealed class DescribeShareGroupOffsetsHandler(
         return new()
         {
             GroupId = requested.GroupId,
-            Topics = await Task.WhenAll(topics.Select(async topic => new DescribeShareGroupOffsetsResponseTopic
+            Topics = await Task.WhenAll(topics.ToArray(async topic => new DescribeShareGroupOffsetsResponseTopic
             {
                 TopicName = topic.Name,
                 TopicId = topic.Id,
-                Partitions = await Task.WhenAll(topic.Partitions.Select(partition =>
+                Partitions = await Task.WhenAll(topic.Partitions.ToArray(partition =>
                     DescribeAsync(
                         new SharePartitionKey(requested.GroupId, topic.Id, partition), new TopicPartition(topic.Name, partition),
                         includesLag)))
@@ -137,13 +137,13 @@ public sealed class DescribeShareGroupOffsetsHandler(
         DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic topic) => new()
         {
             TopicName = topic.TopicName,
-            Partitions = [.. topic.Partitions.Select(static index =>
+            Partitions = topic.Partitions.ToArray(static index =>
                 new DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition
                 {
                     PartitionIndex = index,
                     StartOffset = -1,
                     ErrorCode = ErrorCode.TopicAuthorizationFailed,
                     ErrorMessage = ErrorCode.TopicAuthorizationFailed.Text(),
-                })],
+                }),
         };
 }

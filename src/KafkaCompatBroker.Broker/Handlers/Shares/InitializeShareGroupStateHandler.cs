@@ -26,7 +26,7 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
         RequestContext context, InitializeShareGroupStateRequest request, CancellationToken token) => new()
         {
             Results = await ShareStateRequests.HandleEachAsync(
-                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), InitializeAsync,
+                request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), InitializeAsync,
                 static (id, partitions) => new InitializeStateResult { TopicId = id, Partitions = partitions }),
         };
 
@@ -47,13 +47,13 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
 
     private static InitializeShareGroupStateResponse Refuse(InitializeShareGroupStateRequest request, ErrorCode code, string text) => new()
     {
-        Results = [.. request.Topics.Select(topic => new InitializeShareGroupStateResponse.InitializeStateResult
+        Results = request.Topics.ToArray(topic => new InitializeShareGroupStateResponse.InitializeStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new InitializeShareGroupStateResponse.PartitionResult
+            Partitions = topic.Partitions.ToArray(partition => new InitializeShareGroupStateResponse.PartitionResult
             {
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
-            })],
-        })],
+            }),
+        }),
     };
 }

@@ -25,7 +25,7 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
         RequestContext context, ReadShareGroupStateRequest request, CancellationToken token) => new()
         {
             Results = await ShareStateRequests.HandleEachAsync(
-                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
+                request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
                 static (id, partitions) => new ReadStateResult { TopicId = id, Partitions = partitions }),
         };
 
@@ -41,25 +41,25 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
             ErrorMessage = response.Message(),
             StateEpoch = response.State.StateEpoch,
             StartOffset = response.Error == ErrorCode.None ? response.State.StartOffset : 0,
-            StateBatches = [.. response.State.Batches.Select(static batch => new StateBatch
+            StateBatches = response.State.Batches.ToArray(static batch => new StateBatch
             {
                 FirstOffset = batch.FirstOffset,
                 LastOffset = batch.LastOffset,
                 DeliveryState = batch.DeliveryState,
                 DeliveryCount = batch.DeliveryCount,
-            })],
+            }),
         };
     }
 
     private static ReadShareGroupStateResponse Refuse(ReadShareGroupStateRequest request, ErrorCode code, string text) => new()
     {
-        Results = [.. request.Topics.Select(topic => new ReadShareGroupStateResponse.ReadStateResult
+        Results = request.Topics.ToArray(topic => new ReadShareGroupStateResponse.ReadStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new ReadShareGroupStateResponse.PartitionResult
+            Partitions = topic.Partitions.ToArray(partition => new ReadShareGroupStateResponse.PartitionResult
             {
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
-            })],
-        })],
+            }),
+        }),
     };
 }

@@ -24,7 +24,7 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
         RequestContext context, ReadShareGroupStateSummaryRequest request, CancellationToken token) => new()
         {
             Results = await ShareStateRequests.HandleEachAsync(
-                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
+                request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
                 static (id, partitions) => new ReadStateSummaryResult { TopicId = id, Partitions = partitions }),
         };
 
@@ -48,13 +48,13 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
     private static ReadShareGroupStateSummaryResponse Refuse(
         ReadShareGroupStateSummaryRequest request, ErrorCode code, string text) => new()
         {
-            Results = [.. request.Topics.Select(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
+            Results = request.Topics.ToArray(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
+            Partitions = topic.Partitions.ToArray(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
             {
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
-            })],
-        })],
+            }),
+        }),
         };
 }

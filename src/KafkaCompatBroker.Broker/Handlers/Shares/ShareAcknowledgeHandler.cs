@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.ShareAcknowledgeResponse;
 
@@ -34,13 +35,13 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
         return new Action<ShareAcknowledgeResponse>(response => response.Responses = response.ErrorCode != ErrorCode.None ? [] :
         [
             .. response.Responses,
-            .. refused.Select(static topic => new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse
+            .. refused.ToArray(static topic => new ShareAcknowledgeResponse.ShareAcknowledgeTopicResponse
             {
                 TopicId = topic.TopicId,
-                Partitions = [.. topic.Partitions.Select(static partition => new ShareAcknowledgeResponse.PartitionData
+                Partitions = topic.Partitions.ToArray(static partition => new ShareAcknowledgeResponse.PartitionData
                 {
                     PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                })],
+                }),
             }),
         ]);
     }
@@ -65,20 +66,20 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
             from partition in topic.Partitions
             where partition.AcknowledgementBatches.Length > 0
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, mayRenew,
-                [.. partition.AcknowledgementBatches.Select(static batch =>
-                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
+                partition.AcknowledgementBatches.ToArray(static batch =>
+                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))));
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
 
         HashSet<int> leaders = [];
         return new()
         {
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
-            Responses = [.. acknowledged.GroupBy(static partition => partition.TopicId).Select(topic => new ShareAcknowledgeTopicResponse
+            Responses = acknowledged.GroupBy(static partition => partition.TopicId).ToArray(topic => new ShareAcknowledgeTopicResponse
             {
-                TopicId = topic.Key, Partitions = [.. topic.Select(partition => PartitionResponse(partition, leaders))],
-            })],
-            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static endpoint =>
-                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack })],
+                TopicId = topic.Key, Partitions = topic.ToArray(partition => PartitionResponse(partition, leaders)),
+            }),
+            NodeEndpoints = host.Endpoints(leaders, context.ListenerName).ToArray(static endpoint =>
+                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack }),
         };
     }
 

@@ -63,8 +63,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             from partition in topic.Partitions
             where partition.AcknowledgementBatches.Length > 0
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, isRenewal,
-                [.. partition.AcknowledgementBatches.Select(static batch =>
-                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))]));
+                partition.AcknowledgementBatches.ToArray(static batch =>
+                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))));
         Refused[] forbidden = Forbidden(context, session);
         IReadOnlyList<SharedRead> reads = isRenewal || request.ShareSessionEpoch == LastEpoch ? [] : await delivery.FetchAsync(
             session, forbidden.Length == 0 ? session.Partitions
@@ -136,10 +136,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
                 ErrorCode = read.Error,
                 CurrentLeader = Leader(read.TopicId, read.Partition, read.Error, leaders),
                 Records = read.Records,
-                AcquiredRecords = [.. read.Acquired.Select(static range => new AcquiredRecordsData
+                AcquiredRecords = read.Acquired.ToArray(static range => new AcquiredRecordsData
                 {
                     FirstOffset = range.First, LastOffset = range.Last, DeliveryCount = range.DeliveryCount,
-                })],
+                }),
             });
         }
 
@@ -166,10 +166,10 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         return new()
         {
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
-            Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
-                new ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })],
-            NodeEndpoints = [.. host.Endpoints(leaders, context.ListenerName).Select(static endpoint =>
-                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack })],
+            Responses = rows.GroupBy(static row => row.Key.Topic, static row => row.Value).ToArray(static topic =>
+                new ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] }),
+            NodeEndpoints = host.Endpoints(leaders, context.ListenerName).ToArray(static endpoint =>
+                new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack }),
         };
     }
 
@@ -192,8 +192,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
             rows[key].AcknowledgeErrorCode = ErrorCode.TopicAuthorizationFailed;
         }
 
-        response.Responses = [.. rows.GroupBy(static row => row.Key.Topic, static row => row.Value).Select(static topic =>
-            new ShareFetchResponse.ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] })];
+        response.Responses = rows.GroupBy(static row => row.Key.Topic, static row => row.Value).ToArray(static topic =>
+            new ShareFetchResponse.ShareFetchableTopicResponse { TopicId = topic.Key, Partitions = [.. topic] });
     }
 
     private sealed record Refused((Uuid Topic, int Partition) Key, ErrorCode Error);

@@ -11,7 +11,7 @@ internal static class ShareStateRequests
     public static Task<TTopic[]> HandleEachAsync<TAsked, TResult, TTopic>(
         string groupId, IEnumerable<(Uuid Id, TAsked[] Partitions)> topics, Func<string, Uuid, TAsked, Task<TResult>> response,
         Func<Uuid, TResult[], TTopic> gather) =>
-        Task.WhenAll(topics.Where(topic => groupId.Length > 0 && topic.Partitions.Length > 0).Select(async topic => gather(
+        Task.WhenAll(topics.Where(topic => groupId.Length > 0 && topic.Partitions.Length > 0).ToArray(async topic => gather(
             topic.Id,
-            await Task.WhenAll(topic.Partitions.Select(requested => response(groupId, topic.Id, requested))).ConfigureAwait(false))));
+            await Task.WhenAll(topic.Partitions.ToArray(requested => response(groupId, topic.Id, requested))).ConfigureAwait(false))));
 }

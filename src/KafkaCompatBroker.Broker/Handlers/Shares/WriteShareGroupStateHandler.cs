@@ -25,7 +25,7 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
         RequestContext context, WriteShareGroupStateRequest request, CancellationToken token) => new()
         {
             Results = await ShareStateRequests.HandleEachAsync(
-                request.GroupId, request.Topics.Select(static topic => (topic.TopicId, topic.Partitions)), WriteAsync,
+                request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), WriteAsync,
                 static (id, partitions) => new WriteStateResult { TopicId = id, Partitions = partitions }),
         };
 
@@ -39,13 +39,13 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
 
     private static WriteShareGroupStateResponse Refuse(WriteShareGroupStateRequest request, ErrorCode code, string text) => new()
     {
-        Results = [.. request.Topics.Select(topic => new WriteShareGroupStateResponse.WriteStateResult
+        Results = request.Topics.ToArray(topic => new WriteShareGroupStateResponse.WriteStateResult
         {
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new WriteShareGroupStateResponse.PartitionResult
+            Partitions = topic.Partitions.ToArray(partition => new WriteShareGroupStateResponse.PartitionResult
             {
                 Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
-            })],
-        })],
+            }),
+        }),
     };
 }

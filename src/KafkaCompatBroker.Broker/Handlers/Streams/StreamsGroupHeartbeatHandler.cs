@@ -8,6 +8,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Streams;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
@@ -51,7 +52,7 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
     /// </summary>
     private void Create(RequestContext context, StreamsHeartbeatResult response)
     {
-        string[] names = [.. response.MissingTopics.Select(static topic => topic.Name)];
+        string[] names = response.MissingTopics.ToArray(static topic => topic.Name);
         string[] forbidden = context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) ? []
             : [.. names.Where(name => !context.MayTopic(AclOperation.Create, name))];
         string? problem;
@@ -73,8 +74,8 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
 
     private string? Refusals(string[] names)
     {
-        string[] refusals = [.. names.Select(name => (Name: name, Refusal: creation.LastErrorOf(name)))
-            .Where(static topic => topic.Refusal is not null).Select(static topic => $"{topic.Name} ({topic.Refusal})")];
+        string[] refusals = names.Select(name => (Name: name, Refusal: creation.LastErrorOf(name)))
+            .Where(static topic => topic.Refusal is not null).ToArray(static topic => $"{topic.Name} ({topic.Refusal})");
         string more = refusals.Length > ReportedErrorsMax ? $" and {refusals.Length - ReportedErrorsMax} more" : "";
         return refusals.Length == 0 ? null : $"Creation failed: {string.Join(", ", refusals.Take(ReportedErrorsMax))}{more}";
     }

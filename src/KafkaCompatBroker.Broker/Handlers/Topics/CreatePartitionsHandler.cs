@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
@@ -23,7 +24,7 @@ public sealed class CreatePartitionsHandler(ControllerShell controller) : IReque
         return new Action<CreatePartitionsResponse>(response => response.Results =
         [
             .. response.Results,
-            .. refused.CountBy(static topic => topic.Name).Select(static named => new CreatePartitionsResponse.CreatePartitionsTopicResult
+            .. refused.CountBy(static topic => topic.Name).ToArray(static named => new CreatePartitionsResponse.CreatePartitionsTopicResult
             {
                 Name = named.Key,
                 ErrorCode = named.Value > 1 ? ErrorCode.InvalidRequest : ErrorCode.TopicAuthorizationFailed,

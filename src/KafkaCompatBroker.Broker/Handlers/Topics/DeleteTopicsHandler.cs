@@ -29,8 +29,8 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
         request.Topics = [.. request.Topics.Where(topic => Keep(topic.Name, topic.TopicId))];
         request.TopicNames = [.. request.TopicNames.Where(name => Keep(name, default))];
         DeletableTopicResult[] refusals =
-            [.. refused.CountBy(static entry => entry)
-                .Select(entry => RefuseDeletion(context, entry.Key.Name, entry.Key.Id, entry.Value > 1))];
+            refused.CountBy(static entry => entry)
+                .ToArray(entry => RefuseDeletion(context, entry.Key.Name, entry.Key.Id, entry.Value > 1));
         return new Action<DeleteTopicsResponse>(response => response.Responses = [.. response.Responses, .. refusals]);
 
         // A missing topic needs the permission too: it may exist by the time the controller runs the command.

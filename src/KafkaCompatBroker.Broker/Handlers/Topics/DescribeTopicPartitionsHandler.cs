@@ -96,7 +96,7 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicName.IsInternal(topic.Name),
-            Partitions = [.. Enumerable.Range(first, count).Select(index => Describe(image, listener, topic.Partitions[index], index))],
+            Partitions = Enumerable.Range(first, count).ToArray(index => Describe(image, listener, topic.Partitions[index], index)),
         };
 
     private static DescribeTopicPartitionsResponsePartition Describe(

@@ -53,7 +53,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
             [
                 // In v0 an empty list means all topics.
                 .. isNothingLeft ? [] : response.Topics,
-                .. refused.DistinctBy(static topic => (topic.Name, topic.TopicId)).Select(static topic => new MetadataResponseTopic
+                .. refused.DistinctBy(static topic => (topic.Name, topic.TopicId)).ToArray(static topic => new MetadataResponseTopic
                 {
                     ErrorCode = ErrorCode.TopicAuthorizationFailed,
                     Name = topic.TopicId == default ? topic.Name : null,
@@ -108,16 +108,13 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     {
         ClusterId = null,
         ControllerId = -1,
-        Topics =
-        [
-            .. topics.Select(static topic => new MetadataResponseTopic
-            {
-                ErrorCode = ErrorCode.InvalidRequest,
-                Name = topic.Name ?? "",
-                TopicId = topic.TopicId,
-                TopicAuthorizedOperations = AuthorizedOperations.Omitted,
-            }),
-        ],
+        Topics = topics.ToArray(static topic => new MetadataResponseTopic
+        {
+            ErrorCode = ErrorCode.InvalidRequest,
+            Name = topic.Name ?? "",
+            TopicId = topic.TopicId,
+            TopicAuthorizedOperations = AuthorizedOperations.Omitted,
+        }),
         ErrorCode = ErrorCode.InvalidRequest,
     };
 
@@ -194,7 +191,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
             Brokers = BrokersOf(image, context.ListenerName, NeedsTimeToLeave(context, request) ? recentlyFenced : null),
             ClusterId = cluster.ClusterId,
             ControllerId = cluster.AnyLiveBroker(),
-            Topics = [.. topics.Select(topic => Describe(context, request, image, topic)), .. missing],
+            Topics = [.. topics.ToArray(topic => Describe(context, request, image, topic)), .. missing],
             ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations
                 ? AuthorizedOperations.EveryClusterOperation : AuthorizedOperations.Omitted,
         };

@@ -64,7 +64,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
         return new AddPartitionsToTxnResponse
         {
-            ResultsByTransaction = await Task.WhenAll(request.Transactions.Select(transaction => AddOrVerifyAsync(transaction, token))),
+            ResultsByTransaction = await Task.WhenAll(request.Transactions.ToArray(transaction => AddOrVerifyAsync(transaction, token))),
         };
     }
 
@@ -102,15 +102,15 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
             errorOf = _ => error;
         }
 
-        return [.. topics.Select(topic => new AddPartitionsToTxnTopicResult
+        return topics.ToArray(topic => new AddPartitionsToTxnTopicResult
         {
             Name = topic.Name,
-            ResultsByPartition = [.. topic.Partitions.Select(index => new AddPartitionsToTxnPartitionResult
+            ResultsByPartition = topic.Partitions.ToArray(index => new AddPartitionsToTxnPartitionResult
             {
                 PartitionIndex = index,
                 PartitionErrorCode = errorOf(new TopicPartition(topic.Name, index)),
-            })],
-        })];
+            }),
+        });
     }
 
     private bool IsUnknown(TopicPartition partition) => cluster.Image.Topic(partition.Topic)?.Partition(partition.Partition) is null;
@@ -118,13 +118,13 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
     private static AddPartitionsToTxnResponse ErrorResponse(
         AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics, Func<string, int, ErrorCode> errorOf) => new()
         {
-            ResultsByTopicV3AndBelow = [.. topics.Select(topic => new AddPartitionsToTxnTopicResult
+            ResultsByTopicV3AndBelow = topics.ToArray(topic => new AddPartitionsToTxnTopicResult
             {
                 Name = topic.Name,
-                ResultsByPartition = [.. topic.Partitions.Select(index => new AddPartitionsToTxnPartitionResult
+                ResultsByPartition = topic.Partitions.ToArray(index => new AddPartitionsToTxnPartitionResult
                 {
                     PartitionIndex = index, PartitionErrorCode = errorOf(topic.Name, index),
-                })],
-            })],
+                }),
+            }),
         };
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
@@ -28,7 +29,7 @@ public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinat
             response.TransactionStates =
             [
                 .. response.TransactionStates,
-                .. refused.Select(static id => new DescribeTransactionsResponse.TransactionStateData
+                .. refused.ToArray(static id => new DescribeTransactionsResponse.TransactionStateData
                 {
                     TransactionalId = id, ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed,
                 }),
@@ -38,5 +39,5 @@ public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinat
 
     public async ValueTask<DescribeTransactionsResponse> HandleAsync(
         RequestContext context, DescribeTransactionsRequest request, CancellationToken token) =>
-        new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.Select(coordinator.DescribeAsync)) };
+        new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.ToArray(coordinator.DescribeAsync)) };
 }

@@ -40,7 +40,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             : ErrorCode.None;
         if (whole != ErrorCode.None)
         {
-            return new TxnOffsetCommitResponse { Topics = [.. request.Topics.Select(topic => Refuse(topic, whole))] };
+            return new TxnOffsetCommitResponse { Topics = request.Topics.ToArray(topic => Refuse(topic, whole)) };
         }
 
         bool isById = context.ApiVersion >= CommitsInTransactionByIdVersion;
@@ -78,16 +78,16 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
 
         return new TxnOffsetCommitResponse
         {
-            Topics = [.. requested.Select(topic => new TxnOffsetCommitResponseTopic
+            Topics = requested.ToArray(topic => new TxnOffsetCommitResponseTopic
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
-                Partitions = [.. topic.Partitions.Select(partition => new TxnOffsetCommitResponsePartition
+                Partitions = topic.Partitions.ToArray(partition => new TxnOffsetCommitResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = errors[(topic, partition.PartitionIndex)],
-                })],
-            })],
+                }),
+            }),
         };
     }
 
@@ -166,9 +166,9 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         {
             Name = topic.Name,
             TopicId = topic.TopicId,
-            Partitions = [.. topic.Partitions.Select(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
+            Partitions = topic.Partitions.ToArray(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
             {
                 PartitionIndex = partition.PartitionIndex, ErrorCode = code,
-            })],
+            }),
         };
 }

@@ -27,27 +27,24 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
 
         return new WriteTxnMarkersResponse
         {
-            Markers = [.. request.Markers.Select(static marker => new WriteTxnMarkersResponse.WritableTxnMarkerResult
+            Markers = request.Markers.ToArray(static marker => new WriteTxnMarkersResponse.WritableTxnMarkerResult
             {
                 ProducerId = marker.ProducerId,
-                Topics = [.. marker.Topics.Select(static topic => new WriteTxnMarkersResponse.WritableTxnMarkerTopicResult
+                Topics = marker.Topics.ToArray(static topic => new WriteTxnMarkersResponse.WritableTxnMarkerTopicResult
                 {
                     Name = topic.Name,
-                    Partitions =
-                    [
-                        .. topic.PartitionIndexes.Select(static index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult
-                        {
-                            PartitionIndex = index, ErrorCode = ErrorCode.ClusterAuthorizationFailed,
-                        }),
-                    ],
-                })],
-            })],
+                    Partitions = topic.PartitionIndexes.ToArray(static index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult
+                    {
+                        PartitionIndex = index, ErrorCode = ErrorCode.ClusterAuthorizationFailed,
+                    }),
+                }),
+            }),
         };
     }
 
     public async ValueTask<WriteTxnMarkersResponse> HandleAsync(
         RequestContext context, WriteTxnMarkersRequest request, CancellationToken token) =>
-        new() { Markers = await Task.WhenAll(request.Markers.Select(WriteAsync)) };
+        new() { Markers = await Task.WhenAll(request.Markers.ToArray(WriteAsync)) };
 
     private async Task<WritableTxnMarkerResult> WriteAsync(WritableTxnMarker requested)
     {
@@ -57,14 +54,14 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
         return new WritableTxnMarkerResult
         {
             ProducerId = requested.ProducerId,
-            Topics = await Task.WhenAll(requested.Topics.Select(topic => WriteAsync(topic, marker))).ConfigureAwait(false),
+            Topics = await Task.WhenAll(requested.Topics.ToArray(topic => WriteAsync(topic, marker))).ConfigureAwait(false),
         };
     }
 
     private async Task<WritableTxnMarkerTopicResult> WriteAsync(WritableTxnMarkerTopic topic, TransactionMarker marker) => new()
     {
         Name = topic.Name,
-        Partitions = await Task.WhenAll(topic.PartitionIndexes.Select(async index => new WritableTxnMarkerPartitionResult
+        Partitions = await Task.WhenAll(topic.PartitionIndexes.ToArray(async index => new WritableTxnMarkerPartitionResult
         {
             PartitionIndex = index,
             ErrorCode = await writer.WriteAsync(new TopicPartition(topic.Name, index), marker).ConfigureAwait(false),

@@ -143,25 +143,19 @@ internal sealed class DirectoryAssignments(
         {
             BrokerId = host.BrokerId,
             BrokerEpoch = brokerEpoch(),
-            Directories =
-            [
-                .. batch.GroupBy(DirectoryOf).Where(static group => group.Key is not null)
-                .Select(static directory => new AssignReplicasToDirsRequest.DirectoryData
+            Directories = batch.GroupBy(DirectoryOf).Where(static group => group.Key is not null)
+                .ToArray(static directory => new AssignReplicasToDirsRequest.DirectoryData
                 {
                     Id = directory.Key!.Value,
-                    Topics =
-                    [
-                        .. directory.GroupBy(static partition => partition.TopicId)
-                            .Select(static topic => new AssignReplicasToDirsRequest.TopicData
-                        {
-                            TopicId = topic.Key,
-                            Partitions =
-                                [.. topic.Select(static partition =>
-                                    new AssignReplicasToDirsRequest.PartitionData { PartitionIndex = partition.Partition })],
-                        }),
-                    ],
+                    Topics = directory.GroupBy(static partition => partition.TopicId)
+                        .ToArray(static topic => new AssignReplicasToDirsRequest.TopicData
+                    {
+                        TopicId = topic.Key,
+                        Partitions =
+                            topic.ToArray(static partition =>
+                                new AssignReplicasToDirsRequest.PartitionData { PartitionIndex = partition.Partition }),
+                    }),
                 }),
-            ],
         };
         if (request.Directories.Length == 0) return true;
         AssignReplicasToDirsResponse response = await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);

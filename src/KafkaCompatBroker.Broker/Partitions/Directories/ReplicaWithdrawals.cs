@@ -63,7 +63,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     /// <summary>The replicas that have a fault now.</summary>
     public TopicIdPartition[] WithFault(ReplicaFaults fault)
     {
-        lock (_lock) return [.. _replicas.Where(replica => replica.Value.Faults.HasFlag(fault)).Select(static replica => replica.Key)];
+        lock (_lock) return _replicas.Where(replica => replica.Value.Faults.HasFlag(fault)).ToArray(static replica => replica.Key);
     }
 
     /// <summary>Whether a replica should be out of the ISR now.</summary>

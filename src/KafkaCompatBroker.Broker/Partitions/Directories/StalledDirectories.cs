@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -40,7 +41,7 @@ internal sealed class StalledDirectories
 
         WithdrawalLog.Stalled(_logger, directory.Path);
         _host.Withdrawals.Report(
-            [.. _host.Partitions.Where(partition => partition.Log.Disk == directory.Disk).Select(static partition => partition.Id)],
+            _host.Partitions.Where(partition => partition.Log.Disk == directory.Disk).ToArray(static partition => partition.Id),
             ReplicaFaults.DiskStalled);
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -28,11 +29,8 @@ internal static class RemoteFetch
         read.IsCold = read.IsRemote = false;
         if (isCommitted)
         {
-            read.AbortedTransactions =
-            [
-                .. remote.AbortedTransactions.Select(static aborted =>
-                    new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset }),
-            ];
+            read.AbortedTransactions = remote.AbortedTransactions.ToArray(static aborted =>
+                new FetchResponse.AbortedTransaction { ProducerId = aborted.ProducerId, FirstOffset = aborted.FirstOffset });
         }
 
         return read;

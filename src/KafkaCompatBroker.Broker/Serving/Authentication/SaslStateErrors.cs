@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving.Authentication;
@@ -25,17 +26,17 @@ internal static class SaslStateErrors
                     ErrorCode = Code,
                     ClusterId = null,
                     ControllerId = -1,
-                    Topics = [.. (MetadataRequest.Read(ref reader, version).Topics ?? []).Select(static topic =>
-                        new MetadataResponse.MetadataResponseTopic { Name = topic.Name, TopicId = topic.TopicId, ErrorCode = Code })],
+                    Topics = (MetadataRequest.Read(ref reader, version).Topics ?? []).ToArray(static topic =>
+                        new MetadataResponse.MetadataResponseTopic { Name = topic.Name, TopicId = topic.TopicId, ErrorCode = Code }),
                 };
             case ApiKey.FindCoordinator when version >= FirstVersionWithManyKeys:
                 return new FindCoordinatorResponse
                 {
-                    Coordinators = [.. FindCoordinatorRequest.Read(ref reader, version).CoordinatorKeys.Select(static name =>
+                    Coordinators = FindCoordinatorRequest.Read(ref reader, version).CoordinatorKeys.ToArray(static name =>
                         new FindCoordinatorResponse.Coordinator
                         {
                             Key = name, NodeId = -1, Host = "", Port = -1, ErrorCode = Code, ErrorMessage = Code.Message(),
-                        })],
+                        }),
                 };
             case ApiKey.FindCoordinator:
                 return new FindCoordinatorResponse

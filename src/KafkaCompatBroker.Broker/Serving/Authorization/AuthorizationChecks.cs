@@ -75,7 +75,7 @@ internal static class AuthorizationChecks
     /// <summary>Splits items into the authorized and the others. Each is checked once, and the order is kept.</summary>
     public static (T[] Allowed, T[] Refused) Split<T>(T[] all, Func<T, bool> isAuthorized)
     {
-        bool[] authorized = [.. all.Select(isAuthorized)];
+        bool[] authorized = all.ToArray(isAuthorized);
         return Array.IndexOf(authorized, false) < 0 ? (all, [])
             : ([.. all.Where((_, at) => authorized[at])], [.. all.Where((_, at) => !authorized[at])]);
     }
@@ -84,10 +84,10 @@ internal static class AuthorizationChecks
     public static (T[] Allowed, TResult[] Refusals) Split<T, TResult>(
         T[] all, Func<T, ErrorCode> errorOf, Func<T, ErrorCode, TResult> refuse)
     {
-        ErrorCode[] codes = [.. all.Select(errorOf)];
+        ErrorCode[] codes = all.ToArray(errorOf);
         return Array.TrueForAll(codes, static code => code == ErrorCode.None) ? (all, [])
             : ([.. all.Where((_, at) => codes[at] == ErrorCode.None)],
-                [.. Enumerable.Range(0, all.Length).Where(at => codes[at] != ErrorCode.None).Select(at => refuse(all[at], codes[at]))]);
+                Enumerable.Range(0, all.Length).Where(at => codes[at] != ErrorCode.None).ToArray(at => refuse(all[at], codes[at])));
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Numerics;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Broker.Serving.Measuring;
@@ -20,7 +21,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
     private readonly long[] _byVersion = new long[Places * PlaceLength(highestVersion)];
     private readonly long[] _withoutError = new long[Places * CountsPerCacheLine];
     private readonly Dictionary<ErrorCode, long> _errors = [];
-    private readonly RecentDurations[] _durations = [.. Enumerable.Range(0, Stages).Select(static _ => new RecentDurations())];
+    private readonly RecentDurations[] _durations = Enumerable.Range(0, Stages).ToArray(static _ => new RecentDurations());
     private readonly Lock _gate = new();
 
     public string Name => name;

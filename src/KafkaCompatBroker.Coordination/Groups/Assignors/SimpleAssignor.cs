@@ -17,8 +17,8 @@ public sealed class SimpleAssignor : IShareAssignor
     /// <inheritdoc/>
     public IReadOnlyDictionary<string, PartitionsByTopic> Assign(ShareAssignorGroup group)
     {
-        Share[] shares = [.. group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal).Select(static member =>
-            new Share(member))];
+        Share[] shares = group.Members.OrderBy(static member => member.MemberId, StringComparer.Ordinal).ToArray(static member =>
+            new Share(member));
         Dictionary<Uuid, Share[]> subscribers = shares.SelectMany(static share => share.Member.Topics).Distinct()
             .ToDictionary(static topic => topic, topic => shares.Where(share => share.Member.Topics.Contains(topic)).ToArray());
         Dictionary<(Uuid Topic, int Partition), int> owners = [];
@@ -29,8 +29,7 @@ public sealed class SimpleAssignor : IShareAssignor
         }
 
         Keep(shares, owners);
-        foreach ((Uuid Topic, int Partition) partition in owners.Where(static entry => entry.Value == 0).Select(static entry => entry.Key)
-            .ToArray())
+        foreach ((Uuid Topic, int Partition) partition in owners.Where(static entry => entry.Value == 0).ToArray(static entry => entry.Key))
         {
             Give(subscribers[partition.Topic].MinBy(static share => share.Partitions.Count)!, partition, owners);
         }

@@ -139,7 +139,7 @@ internal sealed class UniformBalancing
 
     private Dictionary<string, PartitionsByTopic> Result()
     {
-        List<(Uuid, int)>[] assigned = [.. _members.Select(static _ => new List<(Uuid, int)>())];
+        List<(Uuid, int)>[] assigned = _members.ToArray(static _ => new List<(Uuid, int)>());
         foreach ((Uuid topic, int[] owners) in _owners)
         {
             for (int partition = 0; partition < owners.Length; partition++) assigned[owners[partition]].Add((topic, partition));

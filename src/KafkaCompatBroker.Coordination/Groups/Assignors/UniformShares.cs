@@ -10,7 +10,7 @@ internal static class UniformShares
         if (members.Length == 0) return new Dictionary<string, PartitionsByTopic>();
         Uuid[] topics = [.. members[0].Topics.Order()];
         Dictionary<Uuid, bool[]> taken = topics.ToDictionary(static topic => topic, topic => new bool[partitionCount(topic)]);
-        List<(Uuid Topic, int Partition)>[] kept = [.. members.Select(member => Valid(member, taken))];
+        List<(Uuid Topic, int Partition)>[] kept = members.ToArray(member => Valid(member, taken));
         int total = taken.Values.Sum(static partitions => partitions.Length);
         (int share, int extra) = Math.DivRem(total, members.Length);
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
@@ -238,7 +239,7 @@ internal sealed class ClassicGroup : Group
             GroupState = StateName,
             ProtocolType = ProtocolType,
             ProtocolData = isStable ? ProtocolName ?? "" : "",
-            Members = [.. Members.All.Select(member => new DescribeGroupsResponse.DescribedGroupMember
+            Members = Members.All.ToArray(member => new DescribeGroupsResponse.DescribedGroupMember
             {
                 MemberId = member.MemberId,
                 GroupInstanceId = member.InstanceId,
@@ -246,7 +247,7 @@ internal sealed class ClassicGroup : Group
                 ClientHost = member.ClientHost,
                 MemberMetadata = isStable ? member.MetadataFor(ProtocolName) : [],
                 MemberAssignment = member.Assignment,
-            })],
+            }),
         };
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
@@ -26,8 +27,8 @@ internal static class ClassicGroupRecords
             Leader = group.Members.LeaderId,
             CurrentStateTimestamp = group.StateSinceMs,
             Members =
-                [.. members.Select(member => Of(member, group.ProtocolName, assignments is null
-                    ? member.Assignment : assignments.GetValueOrDefault(member.MemberId) ?? []))],
+                members.ToArray(member => Of(member, group.ProtocolName, assignments is null
+                    ? member.Assignment : assignments.GetValueOrDefault(member.MemberId) ?? [])),
         },
         ValueVersion);
 

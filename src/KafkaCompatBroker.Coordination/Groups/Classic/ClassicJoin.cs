@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
@@ -230,17 +231,15 @@ internal static class ClassicJoin
         apiVersion == 0 ? request.SessionTimeoutMs : request.RebalanceTimeoutMs;
 
     private static ClassicProtocol[] ProtocolsOf(JoinGroupRequest request) =>
-        [.. request.Protocols.Select(protocol => new ClassicProtocol(protocol.Name, protocol.Metadata.ToArray()))];
+        request.Protocols.ToArray(protocol => new ClassicProtocol(protocol.Name, protocol.Metadata.ToArray()));
 
     private static JoinGroupResponse.JoinGroupResponseMember[] MembersForLeader(
         ClassicGroup group, ClassicMember? old = null, ClassicMember? successor = null) =>
-    [
-        .. group.Members.All.Select(member => member == old ? successor ?? member : member)
-        .Select(member => new JoinGroupResponse.JoinGroupResponseMember
+        group.Members.All.Select(member => member == old ? successor ?? member : member)
+        .ToArray(member => new JoinGroupResponse.JoinGroupResponseMember
         {
             MemberId = member.MemberId,
             GroupInstanceId = member.InstanceId,
             Metadata = member.MetadataFor(group.ProtocolName),
-        }),
-    ];
+        });
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
@@ -8,15 +9,15 @@ internal static class ClassicLeave
 {
     public static void Handle(ClassicGroup group, ShardStep step, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply)
     {
-        LeaveGroupResponse.MemberResponse[] members = [.. request.Members.Select(member => new LeaveGroupResponse.MemberResponse
+        LeaveGroupResponse.MemberResponse[] members = request.Members.ToArray(member => new LeaveGroupResponse.MemberResponse
         {
             MemberId = member.MemberId,
             GroupInstanceId = member.GroupInstanceId,
             ErrorCode = Remove(group, step, member),
-        })];
-        string[] left = [.. request.Members.Zip(members).Where(static entry => entry.Second.ErrorCode == ErrorCode.None)
-            .Select(
-                static entry => $"{entry.First.GroupInstanceId ?? entry.First.MemberId} (client reason: {entry.First.Reason ?? "none"})")];
+        });
+        string[] left = request.Members.Zip(members).Where(static entry => entry.Second.ErrorCode == ErrorCode.None)
+            .ToArray(
+                static entry => $"{entry.First.GroupInstanceId ?? entry.First.MemberId} (client reason: {entry.First.Reason ?? "none"})");
         if (!group.IsEmpty && left.Length > 0)
         {
             group.Rebalance.PrepareOrComplete(step, $"explicit LeaveGroup of {string.Join(", ", left)}");

@@ -122,7 +122,7 @@ internal sealed class ClassicMembers
 
     /// <summary>The protocol that would be selected if a member were replaced by its successor.</summary>
     public string SelectProtocolWith(ClassicMember old, ClassicMember successor) =>
-        SelectProtocol([.. _byId.Values.Select(member => member == old ? successor : member)]);
+        SelectProtocol(_byId.Values.ToArray(member => member == old ? successor : member));
 
     /// <summary>Adds a pending member: it was given a member id and must join with it before the deadline.</summary>
     public void AddPending(string memberId, Deadline deadline) => _pending.Add(memberId, deadline);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Classic;
 
@@ -103,7 +104,7 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
         }
 
         if (table.TryFind(request.GroupId, out Group? group)) group.LeaveGroup(step, client, request, reply);
-        else step.Respond(reply, new LeaveGroupResponse { Members = [.. request.Members.Select(Unknown)] });
+        else step.Respond(reply, new LeaveGroupResponse { Members = request.Members.ToArray(Unknown) });
 
         // Old versions have a single member, whose error becomes the top-level error.
         bool isSingle = client.ApiVersion < FirstLeaveVersionWithBatch && reply.Response is { Members.Length: 1 };

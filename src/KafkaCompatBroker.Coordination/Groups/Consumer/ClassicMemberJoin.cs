@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -121,7 +122,7 @@ internal static class ClassicMemberJoin
             ClientHost = client.ClientHost,
             Classic = new ClassicMembership(
             request.SessionTimeoutMs,
-            [.. request.Protocols.Select(static protocol => new ClassicMembership.Offer(protocol.Name, protocol.Metadata.ToArray()))]),
+            request.Protocols.ToArray(static protocol => new ClassicMembership.Offer(protocol.Name, protocol.Metadata.ToArray()))),
         };
 
     private static JoinGroupResponse ErrorResponse(string memberId, ErrorCode error, GroupClient client) =>

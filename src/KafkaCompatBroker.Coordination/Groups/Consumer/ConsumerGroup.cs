@@ -182,7 +182,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     /// <summary>The tombstones that delete the group, taking into account a static member that earlier records have replaced.</summary>
     public IEnumerable<CoordinatorRecord> Tombstones((string Old, string New)? replaced)
     {
-        string[] ids = [.. _members.Keys.Select(id => id == replaced?.Old ? replaced.Value.New : id)];
+        string[] ids = _members.Keys.ToArray(id => id == replaced?.Old ? replaced.Value.New : id);
         return
         [
             .. ids.Select(id => ConsumerGroupRecords.AssignmentTombstone(GroupId, id)),

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -25,8 +26,8 @@ internal static class ConsumerGroupDescription
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = group.PreferredAssignor() ?? context.DefaultAssignor,
             Members =
-                [.. group.Members.Values.OrderByDescending(static member => member.MemberId, StringComparer.Ordinal)
-                    .Select(member => Of(group, member, context.Table.Image))],
+                group.Members.Values.OrderByDescending(static member => member.MemberId, StringComparer.Ordinal)
+                    .ToArray(member => Of(group, member, context.Table.Image)),
         };
     }
 
@@ -54,15 +55,12 @@ internal static class ConsumerGroupDescription
 
     private static ConsumerGroupDescribeResponse.AssignmentData Of(PartitionsByTopic partitions, MetadataImage image) => new()
     {
-        TopicPartitions =
-        [
-            .. partitions.Topics.Where(topic => image.Topic(topic.Topic) is not null)
-            .Select(topic => new ConsumerGroupDescribeResponse.TopicPartitionsData
+        TopicPartitions = partitions.Topics.Where(topic => image.Topic(topic.Topic) is not null)
+            .ToArray(topic => new ConsumerGroupDescribeResponse.TopicPartitionsData
             {
                 TopicId = topic.Topic,
                 TopicName = image.Topic(topic.Topic)!.Name,
                 Partitions = topic.Partitions,
             }),
-        ],
     };
 }

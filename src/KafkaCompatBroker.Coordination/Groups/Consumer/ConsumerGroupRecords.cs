@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -33,8 +34,8 @@ internal static class ConsumerGroupRecords
             {
                 SessionTimeoutMs = member.Classic.SessionTimeoutMs,
                 SupportedProtocols =
-                    [.. member.Classic.Protocols.Select(static offer =>
-                        new ConsumerGroupMemberMetadataValue.ClassicProtocol { Name = offer.Name, Metadata = offer.Metadata })],
+                    member.Classic.Protocols.ToArray(static offer =>
+                        new ConsumerGroupMemberMetadataValue.ClassicProtocol { Name = offer.Name, Metadata = offer.Metadata }),
             },
         });
 
@@ -54,8 +55,8 @@ internal static class ConsumerGroupRecords
         new ConsumerGroupTargetAssignmentMemberValue
         {
             TopicPartitions =
-                [.. target.Topics.Select(static topic =>
-                    new ConsumerGroupTargetAssignmentMemberValue.TopicPartition { TopicId = topic.Topic, Partitions = topic.Partitions })],
+                target.Topics.ToArray(static topic =>
+                    new ConsumerGroupTargetAssignmentMemberValue.TopicPartition { TopicId = topic.Topic, Partitions = topic.Partitions }),
         });
 
     public static CoordinatorRecord TargetTombstone(string groupId, string memberId) =>
@@ -92,12 +93,10 @@ internal static class ConsumerGroupRecords
         [AssignmentTombstone(groupId, memberId), TargetTombstone(groupId, memberId), MemberTombstone(groupId, memberId)];
 
     private static ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions[] Partitions(OwnedPartitions partitions) =>
-    [
-        .. partitions.ByTopic().Select(static topic => new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions
+        partitions.ByTopic().ToArray(static topic => new ConsumerGroupCurrentMemberAssignmentValue.TopicPartitions
         {
             TopicId = topic.Topic,
-            Partitions = [.. topic.Partitions.Select(static partition => partition.Partition)],
-            AssignmentEpochs = [.. topic.Partitions.Select(static partition => partition.Epoch)],
-        }),
-    ];
+            Partitions = topic.Partitions.ToArray(static partition => partition.Partition),
+            AssignmentEpochs = topic.Partitions.ToArray(static partition => partition.Epoch),
+        });
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -82,8 +83,8 @@ internal static class ConsumerGroupReplay
             Assignor = value.ServerAssignor,
             Classic = value.ClassicMemberMetadata is null ? null : new ClassicMembership(
                 value.ClassicMemberMetadata.SessionTimeoutMs,
-                [.. value.ClassicMemberMetadata.SupportedProtocols.Select(static offer =>
-                    new ClassicMembership.Offer(offer.Name, offer.Metadata.ToArray()))]),
+                value.ClassicMemberMetadata.SupportedProtocols.ToArray(static offer =>
+                    new ClassicMembership.Offer(offer.Name, offer.Metadata.ToArray()))),
         });
     }
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -159,13 +160,10 @@ internal static class ConsumerHeartbeat
 
     private static ConsumerGroupHeartbeatResponse.AssignmentData Assignment(ConsumerMember member) => new()
     {
-        TopicPartitions =
-        [
-            .. member.Assigned.ByTopic().Select(static topic => new ConsumerGroupHeartbeatResponse.TopicPartitionsData
-            {
-                TopicId = topic.Topic,
-                Partitions = [.. topic.Partitions.Select(static partition => partition.Partition)],
-            }),
-        ],
+        TopicPartitions = member.Assigned.ByTopic().ToArray(static topic => new ConsumerGroupHeartbeatResponse.TopicPartitionsData
+        {
+            TopicId = topic.Topic,
+            Partitions = topic.Partitions.ToArray(static partition => partition.Partition),
+        }),
     };
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
@@ -59,14 +60,11 @@ public static class ConsumerProtocol
     {
         ConsumerProtocolAssignment assignment = new()
         {
-            AssignedPartitions =
-            [
-                .. partitions.Topics
-                    .Select(topic => (image.Topic(topic.Topic)?.Name, topic.Partitions))
-                    .Where(static topic => topic.Name is not null)
-                    .Select(static topic =>
-                        new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Name!, Partitions = topic.Partitions }),
-            ],
+            AssignedPartitions = partitions.Topics
+                .Select(topic => (image.Topic(topic.Topic)?.Name, topic.Partitions))
+                .Where(static topic => topic.Name is not null)
+                .ToArray(static topic =>
+                    new ConsumerProtocolAssignment.TopicPartition { Topic = topic.Name!, Partitions = topic.Partitions }),
         };
         WireBuffer buffer = new();
         try

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Coordination.Groups.Classic;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -59,7 +60,7 @@ internal static class GroupDowngrade
         {
             votes.Add(new ClassicMember(member.MemberId, member.InstanceId, member.ClientId, member.ClientHost)
             {
-                Protocols = [.. member.Classic!.Protocols.Select(static offer => new ClassicProtocol(offer.Name, offer.Metadata))],
+                Protocols = member.Classic!.Protocols.ToArray(static offer => new ClassicProtocol(offer.Name, offer.Metadata)),
             });
         }
 
@@ -81,7 +82,7 @@ internal static class GroupDowngrade
                 Leader = votes.LeaderId,
                 CurrentStateTimestamp = step.WallClockMs,
                 Members =
-                    [.. members.Select(member => Classic(context, member, protocol, group.TargetOf(member.MemberId, member.InstanceId)))],
+                    members.ToArray(member => Classic(context, member, protocol, group.TargetOf(member.MemberId, member.InstanceId))),
             },
             GroupMetadataVersion);
     }

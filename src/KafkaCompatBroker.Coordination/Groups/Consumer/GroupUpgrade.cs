@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Coordination.Groups.Classic;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Consumer;
 
@@ -112,7 +113,7 @@ internal static class GroupUpgrade
                     topic.Partitions.Select(partition => new AssignedPartition(topic.Topic, partition, classic.Generation)))),
             Classic = new ClassicMembership(
                 member.SessionTimeoutMs,
-                [.. member.Protocols.Select(static offer => new ClassicMembership.Offer(offer.Name, offer.Metadata))]),
+                member.Protocols.ToArray(static offer => new ClassicMembership.Offer(offer.Name, offer.Metadata))),
         });
         group.SetTarget(member.MemberId, assigned);
         return null;

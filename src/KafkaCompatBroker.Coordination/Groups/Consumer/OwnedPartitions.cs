@@ -34,7 +34,7 @@ internal sealed class OwnedPartitions
     public bool Contains(Uuid topic, int partition) => EpochOf(topic, partition) is not null;
 
     /// <summary>The same partitions as if all had been assigned in one epoch.</summary>
-    public OwnedPartitions At(int epoch) => IsEmpty ? this : new([.. _partitions.Select(partition => partition with { Epoch = epoch })]);
+    public OwnedPartitions At(int epoch) => IsEmpty ? this : new(_partitions.ToArray(partition => partition with { Epoch = epoch }));
 
     /// <summary>True when every one of the other partitions is among these.</summary>
     public bool Covers(PartitionsByTopic others)

@@ -50,8 +50,8 @@ internal static class TargetAssignment
         // Members mostly have the same subscription: they share one set of topics.
         Dictionary<string, IReadOnlySet<Uuid>> subscriptions = new(StringComparer.Ordinal);
         return new AssignorGroup(
-            [.. members.Select(member => new AssignorMember(member.MemberId, member.InstanceId, Topics(member),
-                group.TargetOf(member.MemberId, member == after ? member.InstanceId : null)))],
+            members.ToArray(member => new AssignorMember(member.MemberId, member.InstanceId, Topics(member),
+                group.TargetOf(member.MemberId, member == after ? member.InstanceId : null))),
             topic => image.Topic(topic)?.Partitions.Length ?? 0);
 
         IReadOnlySet<Uuid> Topics(ConsumerMember member)

@@ -87,15 +87,15 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
 
         step.Respond(reply, new OffsetDeleteResponse
         {
-            Topics = [.. request.Topics.Select(topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
+            Topics = request.Topics.ToArray(topic => new OffsetDeleteResponse.OffsetDeleteResponseTopic
             {
                 Name = topic.Name,
-                Partitions = [.. topic.Partitions.Select(partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
+                Partitions = topic.Partitions.ToArray(partition => new OffsetDeleteResponse.OffsetDeleteResponsePartition
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = Delete(step, group, new TopicPartition(topic.Name, partition.PartitionIndex)),
-                })],
-            })],
+                }),
+            }),
         });
     }
 

@@ -29,18 +29,15 @@ internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
     {
         if (!exists || offsets.Of(groupId) is not { } ofGroup) return [];
         bool hasPending = requireStable && offsets.HasPending(groupId);
-        return
-        [
-            .. ofGroup.Topics.Select(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
-            {
-                Name = topic.Key,
-                TopicId = table.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
-                Partitions = [.. topic.Value.Select(partition =>
-                    hasPending && offsets.IsPending(groupId, new TopicPartition(topic.Key, partition.Key))
-                        ? Nothing(partition.Key, ErrorCode.UnstableOffsetCommit)
-                        : Found(partition.Key, partition.Value))],
-            }),
-        ];
+        return ofGroup.Topics.ToArray(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
+        {
+            Name = topic.Key,
+            TopicId = table.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
+            Partitions = topic.Value.ToArray(partition =>
+                hasPending && offsets.IsPending(groupId, new TopicPartition(topic.Key, partition.Key))
+                    ? Nothing(partition.Key, ErrorCode.UnstableOffsetCommit)
+                    : Found(partition.Key, partition.Value)),
+        });
     }
 
     private OffsetFetchResponse.OffsetFetchResponseTopics[] Some(
@@ -48,21 +45,18 @@ internal sealed class OffsetQueries(GroupTable table, OffsetTable offsets)
     {
         GroupOffsets? ofGroup = exists ? offsets.Of(groupId) : null;
         bool hasPending = exists && requireStable && offsets.HasPending(groupId);
-        return
-        [
-            .. topics.Select(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
+        return topics.ToArray(topic => new OffsetFetchResponse.OffsetFetchResponseTopics
+        {
+            Name = topic.Name,
+            TopicId = topic.TopicId,
+            Partitions = topic.PartitionIndexes.ToArray(index =>
             {
-                Name = topic.Name,
-                TopicId = topic.TopicId,
-                Partitions = [.. topic.PartitionIndexes.Select(index =>
-                {
-                    var partition = new TopicPartition(topic.Name, index);
-                    if (hasPending && offsets.IsPending(groupId, partition)) return Nothing(index, ErrorCode.UnstableOffsetCommit);
-                    return ofGroup?.Find(partition) is { } offset && offset.IsOf(topic.TopicId)
-                        ? Found(index, offset) : Nothing(index, ErrorCode.None);
-                })],
+                var partition = new TopicPartition(topic.Name, index);
+                if (hasPending && offsets.IsPending(groupId, partition)) return Nothing(index, ErrorCode.UnstableOffsetCommit);
+                return ofGroup?.Find(partition) is { } offset && offset.IsOf(topic.TopicId)
+                    ? Found(index, offset) : Nothing(index, ErrorCode.None);
             }),
-        ];
+        });
     }
 
     private static OffsetFetchResponse.OffsetFetchResponsePartitions Found(int index, CommittedOffset offset) => new()

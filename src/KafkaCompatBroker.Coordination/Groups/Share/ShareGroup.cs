@@ -105,7 +105,7 @@ internal sealed class ShareGroup : Group
         bool Goes(Uuid topic) => topics is null || topics.Contains(topic);
         ShareGroupStatePartitionMetadataValue.TopicPartitionsInfo[] going =
             [.. State.InitializedTopics.Concat(State.InitializingTopics).Where(topic => Goes(topic.TopicId))];
-        Uuid[] leaving = [.. State.DeletingTopics.Select(static topic => topic.TopicId)];
+        Uuid[] leaving = State.DeletingTopics.ToArray(static topic => topic.TopicId);
         // The record of an interrupted deletion has no partition numbers, so all partitions of the topic are taken.
         IEnumerable<(Uuid, int)> interrupted = leaving.Where(Goes).SelectMany(id =>
             Enumerable.Range(0, _context.Table.Image.Topic(id)?.Partitions.Length ?? 0).Select(partition => (id, partition)));
@@ -119,7 +119,7 @@ internal sealed class ShareGroup : Group
                 [
                     .. State.DeletingTopics,
                     .. going.Where(topic => !leaving.Contains(topic.TopicId)).DistinctBy(static topic => topic.TopicId)
-                        .Select(static topic => new ShareGroupStatePartitionMetadataValue.TopicInfo
+                        .ToArray(static topic => new ShareGroupStatePartitionMetadataValue.TopicInfo
                         {
                             TopicId = topic.TopicId, TopicName = topic.TopicName,
                         }),

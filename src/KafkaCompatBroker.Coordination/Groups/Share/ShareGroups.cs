@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Coordination.Groups.Share;
@@ -59,7 +60,7 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
             GroupEpoch = group.Epoch,
             AssignmentEpoch = group.TargetEpoch,
             AssignorName = Assignor.Name,
-            Members = [.. group.Members.Select(member => Of(member, Table.Image))],
+            Members = group.Members.ToArray(member => Of(member, Table.Image)),
         });
 
     /// <summary>Returns the initialized partitions of a group.</summary>
@@ -86,14 +87,12 @@ internal sealed class ShareGroups : GroupsOfKind<ShareGroup>
         Assignment = new AssignmentData
         {
             TopicPartitions =
-            [
-                .. member.Assigned.Topics.Where(topic => image.Topic(topic.Topic) is not null).Select(topic => new TopicPartitionsData
+                member.Assigned.Topics.Where(topic => image.Topic(topic.Topic) is not null).ToArray(topic => new TopicPartitionsData
                 {
                     TopicId = topic.Topic,
                     TopicName = image.Topic(topic.Topic)!.Name,
                     Partitions = topic.Partitions,
                 }),
-            ],
         },
     };
 

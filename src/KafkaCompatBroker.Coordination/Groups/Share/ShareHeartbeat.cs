@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
@@ -111,9 +112,9 @@ internal static class ShareHeartbeat
 
     private static ShareGroupHeartbeatResponse.AssignmentData Assignment(ShareMember member) => new()
     {
-        TopicPartitions = [.. member.Assigned.Topics.Select(static topic => new ShareGroupHeartbeatResponse.TopicPartitionsData
+        TopicPartitions = member.Assigned.Topics.ToArray(static topic => new ShareGroupHeartbeatResponse.TopicPartitionsData
         {
             TopicId = topic.Topic, Partitions = topic.Partitions,
-        })],
+        }),
     };
 }

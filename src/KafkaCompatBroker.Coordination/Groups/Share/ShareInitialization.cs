@@ -79,12 +79,12 @@ internal static class ShareInitialization
         topics.SelectMany(static topic => topic.Partitions.Select(partition => new Item(topic.TopicId, topic.TopicName, partition)));
 
     private static TopicPartitionsInfo[] Topics(IEnumerable<Item> items) =>
-        [.. items.GroupBy(static item => (item.TopicId, item.TopicName)).Select(static topic => new TopicPartitionsInfo
+        items.GroupBy(static item => (item.TopicId, item.TopicName)).ToArray(static topic => new TopicPartitionsInfo
         {
             TopicId = topic.Key.TopicId,
             TopicName = topic.Key.TopicName,
             Partitions = [.. topic.Select(static item => item.Partition).Order()],
-        })];
+        });
 
     private readonly record struct Item(Uuid TopicId, string TopicName, int Partition);
 }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Share;
 
@@ -24,10 +25,10 @@ internal static class ShareRecords
         new ShareGroupTargetAssignmentMemberKey { GroupId = groupId, MemberId = memberId },
         new ShareGroupTargetAssignmentMemberValue
         {
-            TopicPartitions = [.. target.Topics.Select(static topic => new ShareGroupTargetAssignmentMemberValue.TopicPartition
+            TopicPartitions = target.Topics.ToArray(static topic => new ShareGroupTargetAssignmentMemberValue.TopicPartition
             {
                 TopicId = topic.Topic, Partitions = topic.Partitions,
-            })],
+            }),
         });
 
     public static CoordinatorRecord TargetEpoch(string groupId, int epoch, long timestampMs) => new(
@@ -41,10 +42,10 @@ internal static class ShareRecords
             MemberEpoch = member.Epoch,
             PreviousMemberEpoch = member.PreviousEpoch,
             AssignedPartitions =
-                [.. member.Assigned.Topics.Select(static topic => new ShareGroupCurrentMemberAssignmentValue.TopicPartitions
+                member.Assigned.Topics.ToArray(static topic => new ShareGroupCurrentMemberAssignmentValue.TopicPartitions
                 {
                     TopicId = topic.Topic, Partitions = topic.Partitions,
-                })],
+                }),
         });
 
     public static CoordinatorRecord State(string groupId, ShareGroupStatePartitionMetadataValue state) =>

@@ -69,10 +69,10 @@ internal static class ShareUpdate
         Dictionary<Uuid, int[]> partitions = group.State.InitializedTopics.ToDictionary(
             static topic => topic.TopicId, static topic => topic.Partitions);
         IReadOnlyDictionary<string, PartitionsByTopic> targets = context.Assignor.Assign(new ShareAssignorGroup(
-            [.. members.Select(member => new AssignorMember(
+            members.ToArray(member => new AssignorMember(
                 member.MemberId, null,
                 member.TopicNames.Select(image.Topic).OfType<TopicImage>().Select(static topic => topic.Id).ToHashSet(),
-                group.TargetOf(member.MemberId)))],
+                group.TargetOf(member.MemberId))),
             topic => partitions.GetValueOrDefault(topic, [])));
         foreach (ShareMember member in members)
         {

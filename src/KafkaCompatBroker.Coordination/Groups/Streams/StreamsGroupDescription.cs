@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
@@ -30,33 +31,33 @@ internal static class StreamsGroupDescription
             Topology = group.Topology is { } topology ? Of(topology, group.LastResolved) : null,
             TopologyDescription = withNodes ? group.SoftState.Description : null,
             TopologyDescriptionStatus = !withNodes ? NotRequested : group.SoftState.Description is null ? NotStored : Available,
-            Members = [.. group.Members.Values.Select(member => Of(group, member))],
+            Members = group.Members.Values.ToArray(member => Of(group, member)),
         };
     }
 
     private static TopologyData Of(StreamsGroupTopologyValue topology, ResolvedTopology? resolved) => new()
     {
         Epoch = topology.Epoch,
-        Subtopologies = [.. topology.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)
-            .Select(part => new Subtopology
+        Subtopologies = topology.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)
+            .ToArray(part => new Subtopology
             {
                 SubtopologyId = part.SubtopologyId,
                 SourceTopics = [.. part.SourceTopics.Order(StringComparer.Ordinal)],
                 RepartitionSinkTopics = [.. part.RepartitionSinkTopics.Order(StringComparer.Ordinal)],
                 StateChangelogTopics = Of(part.StateChangelogTopics, resolved?.Parts.GetValueOrDefault(part.SubtopologyId)),
                 RepartitionSourceTopics = Of(part.RepartitionSourceTopics, resolved?.Parts.GetValueOrDefault(part.SubtopologyId)),
-            })],
+            }),
     };
 
     /// <summary>Internal topics are shown with their required partition count once that is known.</summary>
     private static TopicInfo[] Of(StreamsGroupTopologyValue.TopicInfo[] topics, ResolvedSubtopology? resolved) =>
-        [.. topics.OrderBy(static topic => topic.Name, StringComparer.Ordinal).Select(topic => new TopicInfo
+        topics.OrderBy(static topic => topic.Name, StringComparer.Ordinal).ToArray(topic => new TopicInfo
         {
             Name = topic.Name,
             Partitions = resolved?.InternalPartitions.GetValueOrDefault(topic.Name) ?? topic.Partitions,
             ReplicationFactor = topic.ReplicationFactor,
-            TopicConfigs = [.. topic.TopicConfigs.Select(static config => new KeyValue { Key = config.Key, Value = config.Value })],
-        })];
+            TopicConfigs = topic.TopicConfigs.ToArray(static config => new KeyValue { Key = config.Key, Value = config.Value }),
+        });
 
     private static Member Of(StreamsGroup group, StreamsMember member)
     {
@@ -72,7 +73,7 @@ internal static class StreamsGroupDescription
             TopologyEpoch = member.TopologyEpoch,
             ProcessId = member.ProcessId,
             UserEndpoint = member.Endpoint is { } endpoint ? new() { Host = endpoint.Host, Port = endpoint.Port } : null,
-            ClientTags = [.. member.Tags.All.Select(static tag => new KeyValue { Key = tag.Key, Value = tag.Value })],
+            ClientTags = member.Tags.All.ToArray(static tag => new KeyValue { Key = tag.Key, Value = tag.Value }),
             TaskOffsets = Of(offsets.Reached),
             TaskEndOffsets = Of(offsets.Ends),
             Assignment = Of(member.Assigned),
@@ -81,10 +82,10 @@ internal static class StreamsGroupDescription
     }
 
     private static TaskOffset[] Of(IReadOnlyDictionary<(string Subtopology, int Partition), long> offsets) =>
-        [.. offsets.OrderBy(static task => task.Key).Select(static task => new TaskOffset
+        offsets.OrderBy(static task => task.Key).ToArray(static task => new TaskOffset
         {
             SubtopologyId = task.Key.Subtopology, Partition = task.Key.Partition, Offset = task.Value,
-        })];
+        });
 
     private static AssignmentData Of(StreamsTasks tasks) => new()
     {
@@ -93,8 +94,8 @@ internal static class StreamsGroupDescription
         WarmupTasks = Of(tasks.Warmup),
     };
 
-    private static TaskIds[] Of(TaskSet tasks) => [.. tasks.BySubtopology().Select(static part => new TaskIds
+    private static TaskIds[] Of(TaskSet tasks) => tasks.BySubtopology().ToArray(static part => new TaskIds
     {
-        SubtopologyId = part.Subtopology, Partitions = [.. part.Tasks.Select(static task => task.Partition)],
-    })];
+        SubtopologyId = part.Subtopology, Partitions = part.Tasks.ToArray(static task => task.Partition),
+    });
 }

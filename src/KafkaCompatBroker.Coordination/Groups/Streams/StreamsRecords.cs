@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
@@ -40,10 +41,10 @@ internal static class StreamsRecords
             TopologyEpoch = member.TopologyEpoch,
             ProcessId = member.ProcessId,
             UserEndpoint = member.Endpoint is { } endpoint ? new() { Host = endpoint.Host, Port = endpoint.Port } : null,
-            ClientTags = [.. member.Tags.All.Select(static tag => new StreamsGroupMemberMetadataValue.KeyValue
+            ClientTags = member.Tags.All.ToArray(static tag => new StreamsGroupMemberMetadataValue.KeyValue
             {
                 Key = tag.Key, Value = tag.Value,
-            })],
+            }),
         });
 
     public static StreamsMember With(this StreamsMember member, StreamsGroupMemberMetadataValue value) => member with
@@ -107,21 +108,21 @@ internal static class StreamsRecords
     }
 
     private static StreamsGroupTargetAssignmentMemberValue.TaskIds[] TargetTasks(TaskSet tasks) =>
-        [.. tasks.BySubtopology().Select(static part => new StreamsGroupTargetAssignmentMemberValue.TaskIds
+        tasks.BySubtopology().ToArray(static part => new StreamsGroupTargetAssignmentMemberValue.TaskIds
         {
-            SubtopologyId = part.Subtopology, Partitions = [.. part.Tasks.Select(static task => task.Partition)],
-        })];
+            SubtopologyId = part.Subtopology, Partitions = part.Tasks.ToArray(static task => task.Partition),
+        });
 
     private static TaskSet Tasks(StreamsGroupTargetAssignmentMemberValue.TaskIds[] tasks) => TaskSet.Of(tasks.SelectMany(static part =>
         part.Partitions.Select(partition => new AssignedTask(part.SubtopologyId, partition))));
 
     private static StreamsGroupCurrentMemberAssignmentValue.TaskIds[] CurrentTasks(TaskSet tasks, bool hasEpochs = false) =>
-        [.. tasks.BySubtopology().Select(part => new StreamsGroupCurrentMemberAssignmentValue.TaskIds
+        tasks.BySubtopology().ToArray(part => new StreamsGroupCurrentMemberAssignmentValue.TaskIds
         {
             SubtopologyId = part.Subtopology,
-            Partitions = [.. part.Tasks.Select(static task => task.Partition)],
-            AssignmentEpochs = hasEpochs ? [.. part.Tasks.Select(static task => task.Epoch)] : null,
-        })];
+            Partitions = part.Tasks.ToArray(static task => task.Partition),
+            AssignmentEpochs = hasEpochs ? part.Tasks.ToArray(static task => task.Epoch) : null,
+        });
 
     /// <param name="memberEpoch">Before 4.3 tasks had no epochs of their own: they count as assigned in the member's. Null for tasks that
     /// never have one.</param>

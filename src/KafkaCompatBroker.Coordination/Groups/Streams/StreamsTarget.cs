@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
@@ -23,8 +24,8 @@ internal static class StreamsTarget
         AssignmentConfigs configs = context.ConfigsOf(group.GroupId);
         IReadOnlyDictionary<string, StreamsTasks> targets = topology.IsReady
             ? context.Assignor.Assign(new StreamsAssignorGroup(
-                [.. members.Select(member => new StreamsAssignorMember(
-                    member.MemberId, member.ProcessId, member.Tags, group.TargetOf(member), group.SoftState.OffsetsOf(member.MemberId)))],
+                members.ToArray(member => new StreamsAssignorMember(
+                    member.MemberId, member.ProcessId, member.Tags, group.TargetOf(member), group.SoftState.OffsetsOf(member.MemberId))),
                 topology.Parts, configs.StandbyReplicas, configs.RackTags))
             : members.ToDictionary(static member => member.MemberId, static _ => StreamsTasks.None);
         foreach (string memberId in members.Select(static member => member.MemberId).Order(StringComparer.Ordinal))

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyValue;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
@@ -12,21 +13,21 @@ internal static class StreamsTopology
     public static StreamsGroupTopologyValue Of(StreamsGroupHeartbeatRequest.TopologyData topology) => new()
     {
         Epoch = topology.Epoch,
-        Subtopologies = [.. topology.Subtopologies.Select(static part => new Subtopology
+        Subtopologies = topology.Subtopologies.ToArray(static part => new Subtopology
         {
             SubtopologyId = part.SubtopologyId,
             SourceTopics = part.SourceTopics,
             SourceTopicRegex = part.SourceTopicRegex,
-            StateChangelogTopics = [.. part.StateChangelogTopics.Select(Of)],
+            StateChangelogTopics = part.StateChangelogTopics.ToArray(Of),
             RepartitionSinkTopics = part.RepartitionSinkTopics,
-            RepartitionSourceTopics = [.. part.RepartitionSourceTopics.Select(Of)],
-            CopartitionGroups = [.. part.CopartitionGroups.Select(static group => new CopartitionGroup
+            RepartitionSourceTopics = part.RepartitionSourceTopics.ToArray(Of),
+            CopartitionGroups = part.CopartitionGroups.ToArray(static group => new CopartitionGroup
             {
                 SourceTopics = group.SourceTopics,
                 SourceTopicRegex = group.SourceTopicRegex,
                 RepartitionSourceTopics = group.RepartitionSourceTopics,
-            })],
-        })],
+            }),
+        }),
     };
 
     /// <summary>Names of the topics that the tasks of a subtopology read.</summary>
@@ -49,17 +50,17 @@ internal static class StreamsTopology
     private static StreamsGroupTopologyValue InOrder(StreamsGroupTopologyValue topology) => new()
     {
         Epoch = topology.Epoch,
-        Subtopologies = [.. topology.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)
-            .Select(static part => new Subtopology
+        Subtopologies = topology.Subtopologies.OrderBy(static part => part.SubtopologyId, StringComparer.Ordinal)
+            .ToArray(static part => new Subtopology
             {
                 SubtopologyId = part.SubtopologyId,
                 SourceTopics = part.SourceTopics,
                 SourceTopicRegex = part.SourceTopicRegex,
-                StateChangelogTopics = [.. part.StateChangelogTopics.Select(InOrder)],
+                StateChangelogTopics = part.StateChangelogTopics.ToArray(InOrder),
                 RepartitionSinkTopics = part.RepartitionSinkTopics,
-                RepartitionSourceTopics = [.. part.RepartitionSourceTopics.Select(InOrder)],
+                RepartitionSourceTopics = part.RepartitionSourceTopics.ToArray(InOrder),
                 CopartitionGroups = part.CopartitionGroups,
-            })],
+            }),
     };
 
     private static TopicInfo InOrder(TopicInfo topic) => new()
@@ -75,6 +76,6 @@ internal static class StreamsTopology
         Name = topic.Name,
         Partitions = topic.Partitions,
         ReplicationFactor = topic.ReplicationFactor,
-        TopicConfigs = [.. topic.TopicConfigs.Select(static config => new TopicConfig { Key = config.Key, Value = config.Value })],
+        TopicConfigs = topic.TopicConfigs.ToArray(static config => new TopicConfig { Key = config.Key, Value = config.Value }),
     };
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
 
@@ -41,7 +42,7 @@ internal sealed class TaskSet : IEquatable<TaskSet>
     public TaskSet And(IEnumerable<AssignedTask> others) => Of(_tasks.Concat(others));
 
     /// <summary>The same tasks as if all had been assigned in one epoch.</summary>
-    public TaskSet At(int epoch) => IsEmpty ? this : new TaskSet([.. _tasks.Select(task => task with { Epoch = epoch })]);
+    public TaskSet At(int epoch) => IsEmpty ? this : new TaskSet(_tasks.ToArray(task => task with { Epoch = epoch }));
 
     /// <summary>The tasks by subtopology.</summary>
     public IEnumerable<(string Subtopology, AssignedTask[] Tasks)> BySubtopology()

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyDescriptionUpdateRequest;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
@@ -56,14 +57,14 @@ internal static class TopologyDescriptions
 
         group.SoftState.Description = new()
         {
-            Subtopologies = [.. given.Subtopologies.Select(static part => new StreamsGroupDescribeResponse.TopologyDescriptionSubtopology
+            Subtopologies = given.Subtopologies.ToArray(static part => new StreamsGroupDescribeResponse.TopologyDescriptionSubtopology
             {
-                SubtopologyId = part.SubtopologyId, Nodes = [.. part.Nodes.Select(Of)],
-            })],
-            GlobalStores = [.. given.GlobalStores.Select(static store => new StreamsGroupDescribeResponse.TopologyDescriptionGlobalStore
+                SubtopologyId = part.SubtopologyId, Nodes = part.Nodes.ToArray(Of),
+            }),
+            GlobalStores = given.GlobalStores.ToArray(static store => new StreamsGroupDescribeResponse.TopologyDescriptionGlobalStore
             {
                 Source = Of(store.Source), Processor = Of(store.Processor),
-            })],
+            }),
         };
         return null;
     }

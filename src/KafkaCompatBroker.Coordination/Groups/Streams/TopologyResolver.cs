@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupTopologyValue;
 
 namespace KafkaCompatBroker.Coordination.Groups.Streams;
@@ -99,19 +100,19 @@ internal sealed class TopologyResolver
                 TaskCount(part), part.StateChangelogTopics.Length > 0,
                 part.RepartitionSourceTopics.Concat(part.StateChangelogTopics).Select(static topic => topic.Name)
                     .Distinct(StringComparer.Ordinal).ToDictionary(static name => name, name => CountOf(name) ?? 0))),
-        [.. missing.Select(topic => new CreateTopicsRequest.CreatableTopic
+        missing.ToArray(topic => new CreateTopicsRequest.CreatableTopic
         {
             Name = topic.Name,
             NumPartitions = CountOf(topic.Name) ?? 0,
             ReplicationFactor = topic.ReplicationFactor == 0 ? DefaultReplicationFactor : topic.ReplicationFactor,
-            Configs = [.. topic.TopicConfigs.Select(static config => new CreateTopicsRequest.CreatableTopicConfig
+            Configs = topic.TopicConfigs.ToArray(static config => new CreateTopicsRequest.CreatableTopicConfig
             {
                 Name = config.Key, Value = config.Value,
-            })],
-        })],
+            }),
+        }),
         missing.Length == 0 ? null : new TopologyProblem(
             StreamsStatus.MissingInternalTopics,
-            $"Internal topics are missing: {Summary([.. missing.Select(static topic => topic.Name)])}"));
+            $"Internal topics are missing: {Summary(missing.ToArray(static topic => topic.Name))}"));
 
     private int? CountOf(string topic) =>
         _counts.TryGetValue(topic, out int count) ? count : _image.Topic(topic)?.Partitions.Length;
@@ -164,8 +165,8 @@ internal sealed class TopologyResolver
         {
             foreach (CopartitionGroup group in part.CopartitionGroups)
             {
-                string[] read = [.. group.SourceTopics.Select(index => part.SourceTopics[index])];
-                string[] made = [.. group.RepartitionSourceTopics.Select(index => part.RepartitionSourceTopics[index].Name)];
+                string[] read = group.SourceTopics.ToArray(index => part.SourceTopics[index]);
+                string[] made = group.RepartitionSourceTopics.ToArray(index => part.RepartitionSourceTopics[index].Name);
                 string[] leading = read.Length > 0 ? read : [.. made.Where(fixedCountTopics.Contains)];
                 if (leading.Length == 0) leading = made;
                 else if (leading.DistinctBy(CountOf).Count() > 1) return Differing(leading);

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -321,7 +322,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         LeaderEpoch = log.LeaderEpoch,
         StartOffset = startOffset,
         DeliveryCompleteCount = settled,
-        StateBatches = [.. ShareStateBatch.Merge(batches, startOffset).Select(static batch => batch.ToWrite())],
+        StateBatches = ShareStateBatch.Merge(batches, startOffset).ToArray(static batch => batch.ToWrite()),
     };
 
     private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Completion);

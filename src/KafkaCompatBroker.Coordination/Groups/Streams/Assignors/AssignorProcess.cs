@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
 /// <summary>An application process during assignment; it may have each task only once.</summary>
@@ -6,8 +8,8 @@ internal sealed class AssignorProcess
     private readonly HashSet<AssignedTask> _tasks = [];
 
     public AssignorProcess(IEnumerable<StreamsAssignorMember> members) =>
-        Workers = [.. members.OrderBy(static member => member.MemberId, StringComparer.Ordinal)
-            .Select(member => new AssignorWorker(this, member))];
+        Workers = members.OrderBy(static member => member.MemberId, StringComparer.Ordinal)
+            .ToArray(member => new AssignorWorker(this, member));
 
     public AssignorWorker[] Workers { get; }
 

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Coordination.Groups.Streams.Assignors;
 
 /// <summary>
@@ -12,8 +14,8 @@ internal sealed class StickyTaskAssignor : IStreamsAssignor
     /// <inheritdoc/>
     public IReadOnlyDictionary<string, StreamsTasks> Assign(StreamsAssignorGroup group)
     {
-        AssignorProcess[] processes = [.. group.Members.GroupBy(static member => member.ProcessId, StringComparer.Ordinal)
-            .OrderBy(static process => process.Key, StringComparer.Ordinal).Select(static process => new AssignorProcess(process))];
+        AssignorProcess[] processes = group.Members.GroupBy(static member => member.ProcessId, StringComparer.Ordinal)
+            .OrderBy(static process => process.Key, StringComparer.Ordinal).ToArray(static process => new AssignorProcess(process));
         AssignorWorker[] workers = [.. processes.SelectMany(static process => process.Workers)];
 
         // The stateful tasks are spread on their own, and the others fill up what is left.
