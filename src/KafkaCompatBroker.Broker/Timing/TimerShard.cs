@@ -11,7 +11,9 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
     private const int IdleMsMax = 5_000;
 
     private readonly Lock _lock = new();
-    private readonly SemaphoreSlim _earlier = new(0);
+
+    // Not a SemaphoreSlim, which spins before each wait and so takes the processor from the network threads.
+    private readonly AutoResetEvent _earlier = new(initialState: false);
     private Thread? _thread;
     private TimerEntry[] _heap = new TimerEntry[16];
     private int _count;
@@ -63,7 +65,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
         if (!mustWake) return;
         if (wakeIn is null)
         {
-            _earlier.Release();
+            _earlier.Set();
         }
         else
         {
@@ -83,7 +85,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
         }
     }
 
-    /// <summary>Stops the thread; pending deadlines never run.</summary>
+    /// <summary>Stops the thread; pending deadlines never run. The event is left to the finalizer: an add may still signal it.</summary>
     public void Dispose()
     {
         Thread? thread;
@@ -93,9 +95,8 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
             (_isStopped, thread) = (true, _thread);
         }
 
-        _earlier.Release();
+        _earlier.Set();
         if (Thread.CurrentThread != thread) thread?.Join();
-        _earlier.Dispose();
     }
 
     /// <summary>
@@ -112,8 +113,8 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
     {
         for (int waitMs = RunDue(); !_isStopped; waitMs = RunDue())
         {
-            if (waitMs != Timeout.Infinite) _earlier.Wait(waitMs);
-            else if (!_earlier.Wait(IdleMsMax) && TryRetire()) return;
+            if (waitMs != Timeout.Infinite) _earlier.WaitOne(waitMs);
+            else if (!_earlier.WaitOne(IdleMsMax) && TryRetire()) return;
         }
     }
 
@@ -131,19 +132,23 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
         lock (_lock)
         {
             waitMs = Timeout.Infinite;
-            _wakeMs = long.MaxValue;
-            if (_count == 0) return null;
+            long nowMs = NowMs;
 
-            TimerEntry first = _heap[0];
-            long leftMs = first.DueMs - NowMs;
-            if (leftMs <= 0)
+            // The thread keeps a near wake-up whose deadline was cancelled. Otherwise each of many short waits would have to signal it.
+            if (wakeIn is not null || _wakeMs <= nowMs || _wakeMs > nowMs + IdleMsMax) _wakeMs = long.MaxValue;
+            if (_count > 0)
             {
-                RemoveAt(0);
-                return first;
+                TimerEntry first = _heap[0];
+                if (first.DueMs <= nowMs)
+                {
+                    RemoveAt(0);
+                    return first;
+                }
+
+                _wakeMs = Math.Min(_wakeMs, first.DueMs);
             }
 
-            _wakeMs = first.DueMs;
-            waitMs = (int)Math.Min(leftMs, int.MaxValue);
+            if (_wakeMs != long.MaxValue) waitMs = (int)Math.Min(_wakeMs - nowMs, int.MaxValue);
             return null;
         }
     }
