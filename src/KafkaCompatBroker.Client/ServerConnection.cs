@@ -117,7 +117,7 @@ public sealed class ServerConnection : IDisposable
         where TRequest : IRequest<TRequest>
     {
         if (Environment.TickCount64 >= _reauthenticateAtMs) Authenticate();
-        using WireBuffer buffer = ClientFrames.Encode(request, version, ++_lastCorrelationId, _settings.ClientId);
+        using WireBuffer buffer = ClientFrames.Encode(TRequest.ApiKey, request, version, ++_lastCorrelationId, _settings.ClientId);
         foreach (ReadOnlyMemory<byte> segment in buffer.Segments) _stream.Write(segment.Span);
     }
 

@@ -13,19 +13,18 @@ internal static class ClientFrames
     private const int ResponseBytesMax = 256 * 1024 * 1024;
 
     /// <summary>The frame of a request, its length included. The caller disposes it.</summary>
-    public static WireBuffer Encode<TRequest>(TRequest request, short version, int correlationId, string clientId)
-        where TRequest : IRequest<TRequest>
+    public static WireBuffer Encode(ApiKey api, IMessage request, short version, int correlationId, string clientId)
     {
         RequestHeader header = new()
         {
-            RequestApiKey = (short)TRequest.ApiKey,
+            RequestApiKey = (short)api,
             RequestApiVersion = version,
             CorrelationId = correlationId,
             ClientId = clientId,
         };
         WireBuffer buffer = new();
         buffer.WriteInt32(0);
-        header.Write(buffer, ApiTable.RequestHeaderVersion(TRequest.ApiKey, version));
+        header.Write(buffer, ApiTable.RequestHeaderVersion(api, version));
         request.Write(buffer, version);
         buffer.PatchInt32(0, buffer.Length - LengthBytes);
         return buffer;

@@ -79,39 +79,54 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
-        return await InTimeAsync(TRequest.ApiKey, timeout, async token =>
+        ApiKey api = TRequest.ApiKey;
+        using CancellationTokenSource deadline = new(timeout);
+        try
         {
-            short version = await OpenAsync(TRequest.ApiKey, token).ConfigureAwait(false);
-            return await ExchangeAsync<TRequest, TResponse>(request(version), version, frame, SendAsync, token).ConfigureAwait(false);
-        }).ConfigureAwait(false);
+            short version = await OpenAsync(api, deadline.Token).ConfigureAwait(false);
+            return ClientFrames.Decode<TResponse>(
+                await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).ConfigureAwait(false),
+                api, version);
+        }
+        catch (Exception cause) when (IsCallFailure(cause))
+        {
+            throw Fail(api, timeout, cause);
+        }
     }
 
     /// <summary>The negotiated version of an API. Throws the same exceptions as a request.</summary>
-    public Task<short> VersionOfAsync(ApiKey api, TimeSpan timeout) => InTimeAsync(api, timeout, token => OpenAsync(api, token));
-
-    public void Dispose() => Break(new IOException("The connection was closed."));
-
-    private async Task<T> InTimeAsync<T>(ApiKey api, TimeSpan timeout, Func<CancellationToken, Task<T>> call)
+    public async Task<short> VersionOfAsync(ApiKey api, TimeSpan timeout)
     {
         using CancellationTokenSource deadline = new(timeout);
         try
         {
-            return await call(deadline.Token).ConfigureAwait(false);
+            return await OpenAsync(api, deadline.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException cause)
+        catch (Exception cause) when (IsCallFailure(cause))
         {
-            throw new TimeoutException(
-                $"{api}: no response from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
-        }
-        catch (Exception cause) when (cause is IOException or SocketException or ObjectDisposedException or ServerErrorException)
-        {
-            Break(cause);
-            throw new IOException($"{api}: the connection to {Address.Host}:{Address.Port} failed: {cause.Message}", cause);
+            throw Fail(api, timeout, cause);
         }
     }
 
+    public void Dispose() => Break(new IOException("The connection was closed."));
+
+    private static bool IsCallFailure(Exception cause) =>
+        cause is OperationCanceledException or IOException or SocketException or ObjectDisposedException or ServerErrorException;
+
+    /// <summary>The exception for the caller. All but a timeout break the connection.</summary>
+    private Exception Fail(ApiKey api, TimeSpan timeout, Exception cause)
+    {
+        if (cause is OperationCanceledException)
+        {
+            return new TimeoutException($"{api}: no response from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
+        }
+
+        Break(cause);
+        return new IOException($"{api}: the connection to {Address.Host}:{Address.Port} failed: {cause.Message}", cause);
+    }
+
     /// <summary>Connects if necessary and returns the negotiated version of an API.</summary>
-    private async Task<short> OpenAsync(ApiKey api, CancellationToken token)
+    private async ValueTask<short> OpenAsync(ApiKey api, CancellationToken token)
     {
         if (_versions is null)
         {
@@ -155,8 +170,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
         await AuthenticateAsync(token).ConfigureAwait(false);
         if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
-        return new(await ExchangeAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, frame: null, SendAsync, token).ConfigureAwait(false));
+        return new(await SetUpAsync<ApiVersionsRequest, ApiVersionsResponse>(
+            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).ConfigureAwait(false));
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -164,7 +179,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
         try
         {
-            var response = await ExchangeAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, null, WriteAsync, token).ConfigureAwait(false);
+            var response = await SetUpAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, isInTurn: true, token).ConfigureAwait(false);
             if (response.ErrorCode == ErrorCode.None) return;
         }
         catch (IOException cause)
@@ -190,10 +205,17 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
     }
 
-    private async Task<TResponse> ExchangeAsync<TRequest, TResponse>(
-        TRequest request, short version, ReusedFrame? frame, Func<byte[], CancellationToken, Task> send, CancellationToken token)
+    /// <summary>A request that opens the connection or authenticates it.</summary>
+    private async Task<TResponse> SetUpAsync<TRequest, TResponse>(TRequest request, short version, bool isInTurn, CancellationToken token)
         where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse>
+        where TResponse : IMessage<TResponse> =>
+        ClientFrames.Decode<TResponse>(
+            await ExchangeAsync(TRequest.ApiKey, request, version, frame: null, isInTurn, token).ConfigureAwait(false),
+            TRequest.ApiKey, version);
+
+    /// <summary>Returns the frame of the response. With <paramref name="isInTurn"/> the caller keeps other requests out.</summary>
+    private async Task<ReadOnlyMemory<byte>> ExchangeAsync(
+        ApiKey api, IMessage request, short version, ReusedFrame? frame, bool isInTurn, CancellationToken token)
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
         Waiter response = new(frame, HasThread);
@@ -202,9 +224,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         {
             if (Link is not null) await Task.WhenAny(Link.PassAsync(), response.Task).WaitAsync(token).ConfigureAwait(false);
             byte[] bytes;
-            using (WireBuffer buffer = ClientFrames.Encode(request, version, correlationId, clientId)) bytes = buffer.ToArray();
-            await send(bytes, token).ConfigureAwait(false);
-            return ClientFrames.Decode<TResponse>(await response.Task.WaitAsync(token).ConfigureAwait(false), TRequest.ApiKey, version);
+            using (WireBuffer buffer = ClientFrames.Encode(api, request, version, correlationId, clientId)) bytes = buffer.ToArray();
+            await (isInTurn ? WriteAsync(bytes, token) : SendAsync(bytes, token)).ConfigureAwait(false);
+            return await response.Task.WaitAsync(token).ConfigureAwait(false);
         }
         finally
         {
@@ -241,12 +263,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     {
         if (await security.BeginAuthenticationAsync(Address.Host, token).ConfigureAwait(false) is not { } mechanism) return;
         SaslAuthentication sasl = new(mechanism);
-        SaslAuthenticateRequest? request = sasl.Next(await ExchangeAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
-            sasl.Handshake, SaslAuthentication.HandshakeVersion, frame: null, WriteAsync, token).ConfigureAwait(false));
+        SaslAuthenticateRequest? request = sasl.Next(await SetUpAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
+            sasl.Handshake, SaslAuthentication.HandshakeVersion, isInTurn: true, token).ConfigureAwait(false));
         while (request is not null)
         {
-            request = sasl.Next(await ExchangeAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                request, SaslAuthentication.AuthenticateVersion, frame: null, WriteAsync, token).ConfigureAwait(false));
+            request = sasl.Next(await SetUpAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
+                request, SaslAuthentication.AuthenticateVersion, isInTurn: true, token).ConfigureAwait(false));
         }
 
         _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);
@@ -259,7 +281,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             byte[] start = new byte[ClientFrames.LengthBytes + ClientFrames.CorrelationIdBytes];
             while (true)
             {
-                await stream.ReadExactlyAsync(start).ConfigureAwait(false);
+                await ReadAsync(stream, start).ConfigureAwait(false);
                 if (Link is not null) await PassAsync(Link).ConfigureAwait(false);
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (!ClientFrames.IsResponseSize(size))
@@ -273,7 +295,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                 start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
                 try
                 {
-                    await stream.ReadExactlyAsync(frame[ClientFrames.CorrelationIdBytes..]).ConfigureAwait(false);
+                    await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).ConfigureAwait(false);
                 }
                 catch (Exception cause) when (cause is IOException or ObjectDisposedException)
                 {
@@ -289,6 +311,13 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         {
             Break(cause);
         }
+    }
+
+    private ValueTask ReadAsync(Stream stream, Memory<byte> target)
+    {
+        if (!HasThread) return stream.ReadExactlyAsync(target);
+        stream.ReadExactly(target.Span);
+        return default;
     }
 
     private Task PassAsync(NetworkLink link)

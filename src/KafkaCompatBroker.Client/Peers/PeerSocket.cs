@@ -72,6 +72,22 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
             return new(socket);
         }
 
+        // In a derived class, NetworkStream copies every span through a pooled array.
+        public override int Read(Span<byte> buffer)
+        {
+            int count = Socket.Receive(buffer, SocketFlags.None, out SocketError error);
+            return error == SocketError.Success ? count : throw Failure(error);
+        }
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            while (!buffer.IsEmpty)
+            {
+                buffer = buffer[Socket.Send(buffer, SocketFlags.None, out SocketError error)..];
+                if (error != SocketError.Success) throw Failure(error);
+            }
+        }
+
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             new(Read(buffer.Span));
 
@@ -79,6 +95,12 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
         {
             Write(buffer.Span);
             return default;
+        }
+
+        private static IOException Failure(SocketError error)
+        {
+            SocketException cause = new((int)error);
+            return new(cause.Message, cause);
         }
     }
 }

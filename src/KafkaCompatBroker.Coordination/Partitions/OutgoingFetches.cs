@@ -137,9 +137,15 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
     {
-        HashSet<FollowingReplica> unsettled = _unsettled;
-        _unsettled = [];
-        if (!_session.IsFull && _replicas.Count > FewReplicas && Math.Abs(nowMs - _roundMs) < RoundMs) return unsettled;
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs;
+        if (!isRound)
+        {
+            HashSet<FollowingReplica> unsettled = _unsettled;
+            _unsettled = [];
+            return unsettled;
+        }
+
+        _unsettled.Clear();
 
         _roundMs = nowMs;
         return _replicas.Values;
@@ -199,12 +205,11 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             SessionId = _session.Id,
             SessionEpoch = _session.Epoch,
             Topics = requested.Values.ToArray(Topic),
-            ForgottenTopicsData = _forgotten.GroupBy(static gone => gone.TopicId).ToArray(static topic => new FetchRequest.ForgottenTopic
-            {
-                TopicId = topic.Key,
-                Partitions = topic.ToArray(static gone => gone.Partition),
-            }),
         };
+        if (_forgotten.Count == 0) return request;
+
+        request.ForgottenTopicsData = _forgotten.GroupBy(static gone => gone.TopicId).ToArray(static topic =>
+            new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = topic.ToArray(static gone => gone.Partition) });
         _forgotten.Clear();
         return request;
     }
