@@ -28,7 +28,7 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
         try
         {
             int count = _batch.RecordCount;
-            for (int index = 0; index < count; index++) Check(ref stream, index);
+            for (int index = 0; (index = SkipValid(ref stream, index, count)) < count; index++) Check(ref stream, index);
             if (!stream.IsAtEnd()) throw new RecordFormatException($"Bytes follow the {count} records that the batch says it has.");
         }
         finally
@@ -41,6 +41,30 @@ internal ref struct RecordScan(RecordBatchView batch, ValidationRules rules, lon
 
     private static long Saturate(Int128 value) =>
         value > long.MaxValue ? long.MaxValue : value < long.MinValue ? long.MinValue : (long)value;
+
+    /// <summary>
+    /// The fast path: passes the contiguous records for which <see cref="Check"/> would find nothing, and returns the next one's index.
+    /// </summary>
+    private int SkipValid(scoped ref RecordStream stream, int index, int count)
+    {
+        if (_hasAppendTime) return index;
+        ReadOnlySpan<byte> rest = stream.Available;
+        int keyLengthMin = _isCompacted ? 0 : -1;
+        long maxTimestamp = MaxTimestampMs;
+        for (; index < count; index++)
+        {
+            int length = RecordShape.TryReadFirst(rest, _recordBytesMax, out var shape);
+            if (length == 0 || shape.OffsetDelta != index || shape.KeyLength < keyLengthMin || shape.ValueLength < -1) break;
+            long timestamp = _baseTimestamp + shape.TimestampDelta;
+            if (_checksTimestamps && (timestamp < _earliestMs || timestamp > _latestMs)) break;
+            maxTimestamp = Math.Max(maxTimestamp, timestamp);
+            rest = rest[length..];
+        }
+
+        MaxTimestampMs = maxTimestamp;
+        stream.Skip(stream.Available.Length - rest.Length);
+        return index;
+    }
 
     private void Check(scoped ref RecordStream stream, int index)
     {

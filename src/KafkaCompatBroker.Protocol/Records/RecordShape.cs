@@ -5,6 +5,8 @@ namespace KafkaCompatBroker.Protocol.Records;
 /// <summary>Where the parts of one record of magic 2 are, relative to the start of its body.</summary>
 internal struct RecordShape
 {
+    private const int SmallestSize = 6;
+
     internal byte Attributes;
     internal long TimestampDelta;
     internal int OffsetDelta;
@@ -36,7 +38,21 @@ internal struct RecordShape
         }
     }
 
+    /// <summary>
+    /// Reads the record at the start of the bytes, with its size field. Returns its length; 0 if it is malformed or not there in full.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static int TryReadFirst(ReadOnlySpan<byte> bytes, int sizeMax, out RecordShape shape)
+    {
+        shape = default;
+        int at = 0;
+        return TryReadVarint(bytes, ref at, ZigZagVarint.LongestInt32, out long size)
+            && size >= SmallestSize && size <= Math.Min(sizeMax, bytes.Length - at) && TryReadWhole(bytes.Slice(at, (int)size), out shape)
+            ? at + (int)size : 0;
+    }
+
     /// <summary>The fast path, for a record that is contiguous and valid. If it fails, the stepwise reader reports the error.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryReadWhole(ReadOnlySpan<byte> body, out RecordShape shape)
     {
         shape = default;
@@ -99,20 +115,22 @@ internal struct RecordShape
             return true;
         }
 
+        (value, at) = ReadLongVarint(body, at, bytesMax);
+        return at > 0;
+    }
+
+    // Returns the position after it, 0 if it does not end. It takes no reference, so that the caller's position stays in a register.
+    private static (long Value, int Next) ReadLongVarint(ReadOnlySpan<byte> body, int at, int bytesMax)
+    {
         ulong raw = 0;
         for (int shift = 0; shift < 7 * bytesMax && (uint)at < (uint)body.Length; shift += 7)
         {
             byte part = body[at++];
             raw |= (ulong)(part & 0x7F) << shift;
-            if (part < 0x80)
-            {
-                value = bytesMax == ZigZagVarint.LongestInt32 ? ZigZagVarint.Decode((uint)raw) : ZigZagVarint.Decode(raw);
-                return true;
-            }
+            if (part < 0x80) return (bytesMax == ZigZagVarint.LongestInt32 ? ZigZagVarint.Decode((uint)raw) : ZigZagVarint.Decode(raw), at);
         }
 
-        value = 0;
-        return false;
+        return default;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -163,9 +181,8 @@ internal struct RecordShape
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal static int ReadSize(ref RecordStream stream)
     {
-        const int smallest = 6;
         int size = stream.ReadVarint32();
-        return size >= smallest ? size : throw TooSmall(size);
+        return size >= SmallestSize ? size : throw TooSmall(size);
     }
 
     private static RecordFormatException TooSmall(int size) => new($"A record cannot have {size} bytes.");
