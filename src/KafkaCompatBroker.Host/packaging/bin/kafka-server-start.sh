@@ -8,7 +8,8 @@ while [ -L "$script" ]; do
   link=$(readlink "$script")
   case $link in /*) script=$link ;; *) script=$(dirname "$script")/$link ;; esac
 done
-home=$(CDPATH='' cd "$(dirname "$script")/.." && pwd)
+case $script in */*) ;; *) script=./$script ;; esac
+home=$(CDPATH='' cd "${script%/*}/.." && pwd)
 
 daemon=
 if [ "$1" = -daemon ]; then daemon=yes; shift; fi
