@@ -82,6 +82,18 @@ internal sealed class LogReader(SegmentList segments)
         return found;
     }
 
+    public bool HasAbortedTransactionsFrom(long offset)
+    {
+        ReadOnlySpan<Segment> all = segments.All;
+        for (int at = all.Length - 1; at >= 0; at--)
+        {
+            if (all[at].Transactions.LastMarkerOffset >= offset) return true;
+            if (all[at].BaseOffset <= offset) break;
+        }
+
+        return false;
+    }
+
     // False when the segment has no batch from the offset on, and the next segment must be read.
     private bool TryRead(
         BatchWalk walk, SegmentEnd end, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)

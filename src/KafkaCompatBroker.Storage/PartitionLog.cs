@@ -21,6 +21,7 @@ public sealed class PartitionLog : IDisposable
     private readonly LogReader _reader;
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
+    private volatile AppendedBatch? _appended;
 
     internal PartitionLog(
         LogEnvironment environment, TopicPartition topicPartition, Uuid topicId, string directory, LogConfig config, LoadedLog loaded)
@@ -121,11 +122,19 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             outcome = Guarded("append", (Log: this, admitted, context), static x => x.Log._appender.Append(x.admitted, x.context));
+            if (context.KeepsCopy && outcome is { Error: ErrorCode.None, IsDuplicate: false }
+                && admitted.Bytes.Length <= AppendedBatch.BytesMax)
+            {
+                Interlocked.Exchange(ref _appended, new(_log, admitted, context.LeaderEpoch))?.Release();
+            }
         }
 
         if (!admitted.Bytes.Span.Overlaps(records.Span)) outcome = outcome with { RebuiltBytes = admitted.Bytes.Length };
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
+
+    /// <summary>Ends what <see cref="AppendContext.KeepsCopy"/> began, so that an idle log holds no records in memory.</summary>
+    public void ReleaseCopy() => Interlocked.Exchange(ref _appended, null)?.Release();
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
@@ -161,10 +170,11 @@ public sealed class PartitionLog : IDisposable
         if (offset >= endOffsetExclusive || offset == end) return LogSlice.Empty;
         if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
-        LogSlice slice;
+        end = Math.Min(endOffsetExclusive, end);
+        if (_appended is { } appended && appended.TryRead(offset, end, bytesMax, Truncations, out LogSlice slice)) return slice;
         try
         {
-            slice = _reader.Read(offset, bytesMax, Math.Min(endOffsetExclusive, end), atLeastOneBatch, isToSend, onlyCached);
+            slice = _reader.Read(offset, bytesMax, end, atLeastOneBatch, isToSend, onlyCached);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
@@ -206,6 +216,9 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>Aborted transactions that a read of [from, to) overlaps, by their markers.</summary>
     public IReadOnlyList<AbortedTransaction> AbortedTransactions(long from, long to) => _reader.AbortedTransactions(from, to);
+
+    /// <summary>Whether the marker of an aborted transaction is at or above an offset.</summary>
+    public bool HasAbortedTransactionsFrom(long offset) => _reader.HasAbortedTransactionsFrom(offset);
 
     /// <summary>Sets the high watermark. It never exceeds the log end offset, and may go back when leadership changes.</summary>
     public void UpdateHighWatermark(long highWatermark)

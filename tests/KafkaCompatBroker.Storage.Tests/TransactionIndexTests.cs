@@ -52,6 +52,20 @@ public class TransactionIndexTests
     }
 
     [Fact]
+    public void A_log_knows_at_every_offset_whether_an_abort_follows()
+    {
+        using var home = new TestDirectory();
+        long lastMarker = Write(home.Path, clean: true)[^1].LastOffset;
+        using TestLog test = TestLog.Open(home.Path, Config);
+        for (int count = 0; count < 3; count++) test.Append(Batches.Sized(500), test.Log.LatestEpoch);
+
+        for (long offset = 0; offset <= test.Log.LogEndOffset; offset++)
+        {
+            Assert.Equal(offset <= lastMarker, test.Log.HasAbortedTransactionsFrom(offset));
+        }
+    }
+
+    [Fact]
     public void Many_aborts_in_one_segment_cost_no_more_each_than_a_few()
     {
         var index = new TransactionIndex();

@@ -32,7 +32,10 @@ internal static class PartitionReader
         read.Partition!.Log.Damage.NoteServed(parameters.ReplicaId, read.Requested.FetchOffset, parameters.NowMs);
         read.Records = slice.File is { } file ? new FileBytes(file, slice.Position, slice.Length, slice.Mapper).Bytes : slice.Memory;
         read.Lease = slice.Lease;
-        if (parameters.Limit == ReadLimit.LastStableOffset) read.AbortedTransactions = AbortedIn(read, slice, parameters);
+        if (parameters.Limit == ReadLimit.LastStableOffset && read.Partition.Log.HasAbortedTransactionsFrom(read.Requested.FetchOffset))
+        {
+            read.AbortedTransactions = AbortedIn(read, slice, parameters);
+        }
     }
 
     /// <summary>Updates a <paramref name="read"/> that holds no records after its partition has changed, and reads no records.</summary>

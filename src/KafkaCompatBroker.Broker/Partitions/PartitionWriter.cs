@@ -44,7 +44,8 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
 
         AppendOutcome outcome;
         ReadyWaits ready;
-        bool needsSync;
+        PartitionLog log;
+        bool needsSync, keepsCopy;
         using (disk.BeginWrite())
         {
             lock (_writeLock)
@@ -53,7 +54,10 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
                 if (refusal != ErrorCode.None) return Refused(refusal);
                 if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Refused(ConditionalAppend.Conflict);
-                outcome = state.Log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true });
+                // Read without the lock of the state: a stale value costs only a copy, or a read of the file.
+                (log, keepsCopy) = (state.Log, Replica.HasWaitingFetches);
+                outcome = log.Append(
+                    records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, KeepsCopy = keepsCopy });
                 lock (state.Lock)
                 {
                     needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
@@ -66,6 +70,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
 
         if (needsSync) after = after with { Sync = RequestSync() };
         ready.Complete();
+        if (keepsCopy) log.ReleaseCopy();
         ReportIfDiskFull(outcome.Error);
         return outcome;
     }

@@ -356,6 +356,9 @@ public sealed class LocalReplica(int localId)
     /// <returns>False when it has already been taken for completion.</returns>
     public bool Unpark(ProduceWait wait) => _waits.Remove(wait);
 
+    /// <summary>Whether a fetch is parked.</summary>
+    public bool HasWaitingFetches => _waits.HasFetches;
+
     /// <summary>Removes and returns the delayed produces and fetches that can be completed.</summary>
     public ReadyWaits TakeReady()
     {

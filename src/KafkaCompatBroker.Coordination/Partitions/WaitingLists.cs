@@ -10,6 +10,8 @@ internal sealed class WaitingLists
 
     public bool IsEmpty => _produces.First is null && _fetches.First is null;
 
+    public bool HasFetches => _fetches.First is not null;
+
     /// <summary>Adds a produce in the order of offsets; nearly always that is the end.</summary>
     public void Add(ProduceWait wait)
     {

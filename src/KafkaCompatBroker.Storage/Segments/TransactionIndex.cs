@@ -21,6 +21,9 @@ internal sealed class TransactionIndex
 
     public int Count => Volatile.Read(ref _published).Count;
 
+    /// <summary>-1 without entries.</summary>
+    public long LastMarkerOffset => Entries is [.., var last] ? last.LastOffset : -1;
+
     private ReadOnlySpan<AbortedTransaction> Entries => Volatile.Read(ref _published).Entries;
 
     public void Append(in AbortedTransaction transaction)

@@ -27,6 +27,20 @@ public sealed class FetchFanOutTests
         Assert.Equal(servedByAppender, results.Count(result => result.Thread == appender));
     }
 
+    [Fact]
+    public async Task Fetches_that_wait_for_a_batch_get_it_without_a_read_and_later_ones_read_the_file()
+    {
+        using FetchFixture broker = new();
+        Task<int[]>[] fetches = [.. Enumerable.Range(0, 3).Select(_ => broker.FetchAsync(FetchFixture.Request(1, 0)))];
+        broker.Files(0).FailsRead = true;
+
+        await Task.Run(() => broker.Append(0, Batches.Of("a")));
+
+        Assert.All(await FetchFixture.WithinAsync(Task.WhenAll(fetches)), static sizes => Assert.Equal([Batches.Of("a").Length], sizes));
+        int[] later = await FetchFixture.WithinAsync(broker.FetchAsync(FetchFixture.Request(1, 0)));
+        Assert.Equal([-1], later);
+    }
+
     private static async Task<(long Bytes, Thread Thread)> FetchAsync(FetchFixture broker, WaitingFetches waiting)
     {
         FetchParameters parameters = new(FetchParameters.ConsumerId, ReadLimit.HighWatermark, true, BytesMin: 1, BytesMax: 1024, NowMs: 0);

@@ -16,6 +16,13 @@ internal static class FetchResponses
     public static FetchResponse.FetchableTopicResponse[] Group(
         FetchRead[] reads, ReadOnlySpan<bool> isNamed, short version, ref HashSet<int>? leaders)
     {
+        // Consumers and followers at the end of the log mostly get one partition.
+        if (isNamed.Count(true) == 1)
+        {
+            ref readonly FetchRead only = ref reads[isNamed.IndexOf(true)];
+            return [Topic(only.Requested.Key, [Partition(only, version, ref leaders)])];
+        }
+
         List<FetchResponse.FetchableTopicResponse> topics = [];
         List<FetchResponse.PartitionData> partitions = [];
         FetchedPartitionKey current = default;
@@ -43,9 +50,12 @@ internal static class FetchResponses
     private static void Close(
         List<FetchResponse.FetchableTopicResponse> topics, List<FetchResponse.PartitionData> partitions, FetchedPartitionKey key)
     {
-        topics.Add(new() { Topic = key.Topic, TopicId = key.TopicId, Partitions = [.. partitions] });
+        topics.Add(Topic(key, [.. partitions]));
         partitions.Clear();
     }
+
+    private static FetchResponse.FetchableTopicResponse Topic(in FetchedPartitionKey key, FetchResponse.PartitionData[] partitions) =>
+        new() { Topic = key.Topic, TopicId = key.TopicId, Partitions = partitions };
 
     private static FetchResponse.PartitionData Partition(in FetchRead read, short version, ref HashSet<int>? leaders)
     {
