@@ -17,6 +17,7 @@ from .workloads.base import FromStart, Slice, Steady
 
 KAFKA_START_SECONDS = 7
 RATE_KEPT = 0.95
+PAIR_RUNS_MAX = 3
 
 
 @dataclass(frozen=True)
@@ -84,20 +85,31 @@ class Runner:
         progress(f"  started processes: {'; '.join(pids)}")
 
     def _measure_steady(self, workload: Steady, result: RowResult) -> None:
-        method = self._plan.method
         for cluster in self._clusters.values():
             workload.prepare(cluster)
         for side in self._clusters:
             self._warm_up(workload, side, result)
+        for repeats_left in reversed(range(PAIR_RUNS_MAX)):
+            self._measure_pairs(workload, result)
+            costs = [cpu_per_unit(sample) for sample in result.samples.get("kafka", [])]
+            if not (self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs)):
+                return
+            if repeats_left:
+                progress("  Kafka was still warming up, so these pairs count as warm-up")
+                result.warmups["kafka"] += costs
+                result.samples.clear()
+                result.limits.clear()
+                result.notes.clear()
+        result.notes.append("Kafka's CPU per unit fell further during the pairs, which favours us. Use a longer --warmup.")
+
+    def _measure_pairs(self, workload: Steady, result: RowResult) -> None:
+        method = self._plan.method
         for pair in range(method.pairs):
             for side in order(pair, list(self._clusters)):
                 self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds)))
             if workload.has_limit and "ours" in self._clusters:
                 turn = self._slice(self._clusters["ours"], min(LIMIT_SECONDS, method.seconds))
                 result.limits.append(workload.limit(turn, result.samples["ours"][-1]))
-        costs = [cpu_per_unit(sample) for sample in result.samples.get("kafka", [])]
-        if self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs):
-            result.notes.append("Kafka's CPU per unit fell further during the pairs, which favours us. Use a longer --warmup.")
 
     def _warm_up(self, workload: Steady, side: Side, result: RowResult) -> None:
         method, costs = self._plan.method, result.warmups.setdefault(side, [])
