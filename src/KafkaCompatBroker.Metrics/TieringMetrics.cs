@@ -31,10 +31,12 @@ internal sealed class TieringMetrics(TieredStorage tier) : IMetricsSource
     {
         TieredTopic all = new(null);
         SortedDictionary<string, TieredTopic> topics = new(StringComparer.Ordinal);
+        HashSet<string> hosted = [];
         int failing = 0;
         foreach (TieredPartitionReport partition in tier.Report())
         {
             if (partition.LastError is not null) failing++;
+            hosted.Add(partition.Name.Topic);
             if (!partition.IsLeader) continue;
             all.Led.Add(partition);
             Topic(partition.Name.Topic).Led.Add(partition);
@@ -44,7 +46,9 @@ internal sealed class TieringMetrics(TieredStorage tier) : IMetricsSource
         {
             RemoteTraffic sum = all[operation];
             all[operation] = new(sum.Requests + traffic.Requests, sum.Errors + traffic.Errors, sum.Bytes + traffic.Bytes);
-            Topic(topic)[operation] = traffic;
+
+            // A deleted topic stays in the totals, but its own series end.
+            if (hosted.Contains(topic)) Topic(topic)[operation] = traffic;
         }
 
         writer.Add(Rows, [all, .. topics.Values.Where(topic => writer.Config.Topics.Admits(topic.Name!))]);

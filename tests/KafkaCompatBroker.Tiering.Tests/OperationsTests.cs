@@ -51,6 +51,21 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_deleted_topic_leaves_the_metrics_but_stays_in_their_totals()
+    {
+        await StartAsync();
+        long bytes = _store.Objects("*.log").Sum(path => new FileInfo(path).Length);
+        await UntilMetricsAsync($"{Series}remotecopybytes_total{{topic=\"tiered\"}} {bytes}");
+
+        await _partition.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = ["tiered"] }, 5);
+
+        using HttpClient client = new();
+        await UntilAsync(async () => !(await client.GetStringAsync($"http://{_http}/metrics"))
+            .Contains("remotecopybytes_total{topic=", StringComparison.Ordinal));
+        await UntilMetricsAsync($"{Series}remotecopybytes_total {bytes}");
+    }
+
+    [Fact]
     public async Task An_outage_of_the_store_is_logged_once_for_all_partitions_and_retries_and_so_is_its_end()
     {
         await StartAsync();
