@@ -15,8 +15,8 @@ public readonly record struct AppendContext(
     /// <summary>Whether the caller flushes when <see cref="PartitionLog.IsFlushDue"/>, so that appends can share a flush.</summary>
     public bool DefersFlush { get; init; }
 
-    /// <summary>Whether fetches wait for the batch. The caller wakes them, then calls <see cref="PartitionLog.ReleaseCopy"/>.</summary>
-    public bool KeepsCopy { get; init; }
+    /// <summary>Whether fetches wait for the batch. The caller wakes them, then calls <see cref="PartitionLog.EndSharing"/>.</summary>
+    public bool SharesBatch { get; init; }
 
     /// <summary>The offset at which the log must end, which the partition's writer checks; null for any.</summary>
     public long? RequiredEndOffset { get; init; }

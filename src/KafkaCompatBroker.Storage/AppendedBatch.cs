@@ -1,39 +1,46 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Segments;
+using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// A copy of the batch that was just appended, which the fetches that waited for it share. It saves each of them the search and the read of
-/// the file, and their responses leave in one system call. The copy goes back to the pool when the log and all readers have released it.
+/// The batch that was just appended, shared by the fetches that waited for it, so that none of them searches or reads the file. A small
+/// one is a copy, which goes back to the pool when the log and all readers have released it. A large one is a range of the file.
 /// </summary>
 internal sealed class AppendedBatch
 {
-    /// <summary>Above this size sendfile is cheaper.</summary>
-    public const int BytesMax = 128 * 1024;
+    /// <summary>Above this size sendfile is cheaper than a copy.</summary>
+    public const int CopiedBytesMax = 32 * 1024;
 
     private readonly LogSlice _slice;
     private readonly long _baseOffset;
     private readonly long _nextOffset;
     private readonly int _truncations;
 
-    /// <summary>Copies the batch with which the log ends. Called under the log's lock.</summary>
+    /// <summary>The batch with which the log ends. Called under the log's lock.</summary>
     public AppendedBatch(LogState log, in BatchValidation batch, int leaderEpoch)
     {
         (_baseOffset, _nextOffset, _truncations) = (log.LogEndOffset - batch.RecordCount, log.LogEndOffset, log.Truncations);
-        int length = batch.Bytes.Length;
-        byte[] copy = ArrayPool<byte>.Shared.Rent(length);
-        batch.Bytes.CopyTo(copy);
-        batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
-
         Segment segment = log.Segments.Active;
-        SegmentLease lease = new(() => ArrayPool<byte>.Shared.Return(copy));
-        _slice = new LogSlice(ReadStatus.Ok, copy.AsMemory(0, length), lease, segment.BaseOffset, segment.SizeBytes - length)
+        int length = batch.Bytes.Length;
+        _slice = new LogSlice(ReadStatus.Ok, default, SegmentLease.None, segment.BaseOffset, segment.SizeBytes - length)
         {
+            Length = length,
             AvailableBytes = length,
             Segment = segment,
         };
+        if (length > CopiedBytesMax && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        {
+            _slice = _slice with { File = file, Lease = held };
+            return;
+        }
+
+        byte[] copy = ArrayPool<byte>.Shared.Rent(length);
+        batch.Bytes.CopyTo(copy);
+        batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
+        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(() => ArrayPool<byte>.Shared.Return(copy)) };
     }
 
     /// <summary>True, with a lease, if a read of the file would return exactly this batch.</summary>

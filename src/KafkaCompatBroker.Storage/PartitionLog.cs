@@ -122,8 +122,7 @@ public sealed class PartitionLog : IDisposable
         lock (_log.Lock)
         {
             outcome = Guarded("append", (Log: this, admitted, context), static x => x.Log._appender.Append(x.admitted, x.context));
-            if (context.KeepsCopy && outcome is { Error: ErrorCode.None, IsDuplicate: false }
-                && admitted.Bytes.Length <= AppendedBatch.BytesMax)
+            if (context.SharesBatch && outcome is { Error: ErrorCode.None, IsDuplicate: false })
             {
                 Interlocked.Exchange(ref _appended, new(_log, admitted, context.LeaderEpoch))?.Release();
             }
@@ -133,8 +132,8 @@ public sealed class PartitionLog : IDisposable
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
-    /// <summary>Ends what <see cref="AppendContext.KeepsCopy"/> began, so that an idle log holds no records in memory.</summary>
-    public void ReleaseCopy() => Interlocked.Exchange(ref _appended, null)?.Release();
+    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that an idle log holds neither records in memory nor its file open.</summary>
+    public void EndSharing() => Interlocked.Exchange(ref _appended, null)?.Release();
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
@@ -171,7 +170,7 @@ public sealed class PartitionLog : IDisposable
         if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
         end = Math.Min(endOffsetExclusive, end);
-        if (_appended is { } appended && appended.TryRead(offset, end, bytesMax, Truncations, out LogSlice slice)) return slice;
+        if (isToSend && _appended is { } shared && shared.TryRead(offset, end, bytesMax, Truncations, out LogSlice slice)) return slice;
         try
         {
             slice = _reader.Read(offset, bytesMax, end, atLeastOneBatch, isToSend, onlyCached);

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
-/// <summary>The copy that an append keeps for waiting fetches. While the device fails every read, only the copy can serve one.</summary>
+/// <summary>The batch that an append shares with waiting fetches. While the device fails every read, only it can serve one.</summary>
 public sealed class AppendedBatchTests : IDisposable
 {
     private readonly TestLog _test;
@@ -31,7 +31,7 @@ public sealed class AppendedBatchTests : IDisposable
         AppendForFetches(Batches.Of("a", "b"));
         _files.FailsRead = true;
         LogSlice copy = Read(1);
-        Log.ReleaseCopy();
+        Log.EndSharing();
         Assert.Equal(ReadStatus.Failed, Read(1).Status);
 
         _files.FailsRead = false;
@@ -59,12 +59,21 @@ public sealed class AppendedBatchTests : IDisposable
     }
 
     [Fact]
-    public void A_large_batch_is_not_copied()
+    public void A_large_batch_is_the_range_that_a_search_of_the_file_finds()
     {
-        AppendForFetches(Batches.Sized(AppendedBatch.BytesMax));
+        AppendForFetches(Batches.Sized(AppendedBatch.CopiedBytesMax));
         _files.FailsRead = true;
+        LogSlice shared = Read(1);
+        Log.EndSharing();
 
-        Assert.Equal(ReadStatus.Failed, Read(1).Status);
+        _files.FailsRead = false;
+        LogSlice found = Read(1);
+        using (shared.Lease)
+        using (found.Lease)
+        {
+            Assert.NotNull(shared.File);
+            Assert.Equal(found, shared);
+        }
     }
 
     [Fact]
@@ -74,12 +83,13 @@ public sealed class AppendedBatchTests : IDisposable
         Log.TruncateTo(1, TestLog.NowMs);
         _test.Append(Batches.Of("kept"), leaderEpoch: 8);
 
-        Assert.Equal([(1L, "kept")], TestLog.ReadAll(Log, 1));
+        LogSlice slice = Read(1);
+        using (slice.Lease) Assert.Equal(TestLog.ReadBytes(Log, 1, bytesMax: 1000), slice.Memory.ToArray());
     }
 
     private void AppendForFetches(byte[] batch) => Assert.Equal(
-        ErrorCode.None, Log.Append(batch, new AppendContext(7, AppendOrigin.Client, TestLog.NowMs) { KeepsCopy = true }).Error);
+        ErrorCode.None, Log.Append(batch, new AppendContext(7, AppendOrigin.Client, TestLog.NowMs) { SharesBatch = true }).Error);
 
     private LogSlice Read(long offset, long endOffset = long.MaxValue, int bytesMax = int.MaxValue) =>
-        Log.Read(offset, bytesMax, endOffset, atLeastOneBatch: true);
+        Log.Read(offset, bytesMax, endOffset, atLeastOneBatch: true, isToSend: true);
 }

@@ -45,7 +45,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         AppendOutcome outcome;
         ReadyWaits ready;
         PartitionLog log;
-        bool needsSync, keepsCopy;
+        bool needsSync, isAwaited;
         using (disk.BeginWrite())
         {
             lock (_writeLock)
@@ -55,9 +55,9 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 if (refusal != ErrorCode.None) return Refused(refusal);
                 if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Refused(ConditionalAppend.Conflict);
                 // Read without the lock of the state: a stale value costs only a copy, or a read of the file.
-                (log, keepsCopy) = (state.Log, Replica.HasWaitingFetches);
+                (log, isAwaited) = (state.Log, Replica.HasWaitingFetches);
                 outcome = log.Append(
-                    records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, KeepsCopy = keepsCopy });
+                    records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, SharesBatch = isAwaited });
                 lock (state.Lock)
                 {
                     needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
@@ -70,7 +70,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
 
         if (needsSync) after = after with { Sync = RequestSync() };
         ready.Complete();
-        if (keepsCopy) log.ReleaseCopy();
+        if (isAwaited) log.EndSharing();
         ReportIfDiskFull(outcome.Error);
         return outcome;
     }
