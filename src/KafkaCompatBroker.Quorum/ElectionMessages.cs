@@ -82,7 +82,9 @@ internal static class ElectionMessages
             LeaderEndpoints = leader.ToArray(static endpoint =>
                 new BeginQuorumEpochRequest.LeaderEndpoint
                 {
-                    Name = endpoint.Listener, Host = endpoint.Host, Port = (ushort)endpoint.Port,
+                    Name = endpoint.Listener,
+                    Host = endpoint.Host,
+                    Port = (ushort)endpoint.Port,
                 }),
         };
     }

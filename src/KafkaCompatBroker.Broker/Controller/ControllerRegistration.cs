@@ -36,7 +36,10 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
         Listeners =
             endpoints.ToArray(static endpoint => new ControllerRegistrationRequest.Listener
             {
-                Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
+                Name = endpoint.Listener,
+                Host = endpoint.Host,
+                Port = endpoint.Port,
+                SecurityProtocol = endpoint.SecurityProtocol,
             }),
         Features =
             [.. cluster.Supported.ToArray(static feature => new ControllerRegistrationRequest.Feature

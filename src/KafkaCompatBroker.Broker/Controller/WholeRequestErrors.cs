@@ -66,7 +66,9 @@ internal static class WholeRequestErrors
             Topic = topic.Topic,
             PartitionResult = topic.Partitions.ToArray(index => new ElectLeadersResponse.PartitionResultData
             {
-                PartitionId = index, ErrorCode = code, ErrorMessage = text,
+                PartitionId = index,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };
@@ -101,7 +103,9 @@ internal static class WholeRequestErrors
             Name = topic.Name,
             Partitions = topic.Partitions.ToArray(partition => new AlterPartitionReassignmentsResponse.ReassignablePartitionResponse
             {
-                PartitionIndex = partition.PartitionIndex, ErrorCode = code, ErrorMessage = text,
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };
@@ -151,7 +155,9 @@ internal static class WholeRequestErrors
             .ToArray(user =>
                 new AlterUserScramCredentialsResponse.AlterUserScramCredentialsResult
                 {
-                    User = user, ErrorCode = code, ErrorMessage = text,
+                    User = user,
+                    ErrorCode = code,
+                    ErrorMessage = text,
                 }),
     };
 }

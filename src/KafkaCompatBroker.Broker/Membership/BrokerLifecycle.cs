@@ -82,7 +82,10 @@ public sealed class BrokerLifecycle(
             Listeners =
                 endpoints.ToArray(static endpoint => new BrokerRegistrationRequest.Listener
                 {
-                    Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port, SecurityProtocol = endpoint.SecurityProtocol,
+                    Name = endpoint.Listener,
+                    Host = endpoint.Host,
+                    Port = endpoint.Port,
+                    SecurityProtocol = endpoint.SecurityProtocol,
                 }),
             Features =
                 [.. cluster.Supported.ToArray(static feature => new BrokerRegistrationRequest.Feature

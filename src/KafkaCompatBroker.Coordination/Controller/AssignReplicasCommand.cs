@@ -40,10 +40,10 @@ internal static class AssignReplicasCommand
         {
             TopicId = request.TopicId,
             Partitions = request.Partitions.ToArray(partition => new AssignReplicasToDirsResponse.PartitionData
-        {
-            PartitionIndex = partition.PartitionIndex,
-            ErrorCode = Assign(context, broker, directory, context.Image.Topic(request.TopicId), partition.PartitionIndex, records),
-        }),
+            {
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = Assign(context, broker, directory, context.Image.Topic(request.TopicId), partition.PartitionIndex, records),
+            }),
         };
 
     private static ErrorCode Assign(

@@ -84,12 +84,17 @@ internal static class BrokerCommands
             EndPoints =
                 request.Listeners.ToArray(static listener => new RegisterBrokerRecord.BrokerEndpoint
                 {
-                    Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
+                    Name = listener.Name,
+                    Host = listener.Host,
+                    Port = listener.Port,
+                    SecurityProtocol = listener.SecurityProtocol,
                 }),
             Features =
                 request.Features.ToArray(static feature => new RegisterBrokerRecord.BrokerFeature
                 {
-                    Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
+                    Name = feature.Name,
+                    MinSupportedVersion = feature.MinSupportedVersion,
+                    MaxSupportedVersion =
                         feature.MaxSupportedVersion,
                 }),
             Rack = request.Rack,
@@ -219,12 +224,17 @@ internal static class BrokerCommands
             EndPoints =
                 request.Listeners.ToArray(static listener => new RegisterControllerRecord.ControllerEndpoint
                 {
-                    Name = listener.Name, Host = listener.Host, Port = listener.Port, SecurityProtocol = listener.SecurityProtocol,
+                    Name = listener.Name,
+                    Host = listener.Host,
+                    Port = listener.Port,
+                    SecurityProtocol = listener.SecurityProtocol,
                 }),
             Features =
                 request.Features.ToArray(static feature => new RegisterControllerRecord.ControllerFeature
                 {
-                    Name = feature.Name, MinSupportedVersion = feature.MinSupportedVersion, MaxSupportedVersion =
+                    Name = feature.Name,
+                    MinSupportedVersion = feature.MinSupportedVersion,
+                    MaxSupportedVersion =
                         feature.MaxSupportedVersion,
                 }),
         };

@@ -87,7 +87,9 @@ public abstract class Group(string groupId)
         {
             Members = request.Members.ToArray(static member => new LeaveGroupResponse.MemberResponse
             {
-                MemberId = member.MemberId, GroupInstanceId = member.GroupInstanceId, ErrorCode = ErrorCode.UnknownMemberId,
+                MemberId = member.MemberId,
+                GroupInstanceId = member.GroupInstanceId,
+                ErrorCode = ErrorCode.UnknownMemberId,
             }),
         });
 }

@@ -43,7 +43,9 @@ public static class ImageRecords
                 Features =
                     broker.Features.ToArray(static feature => new RegisterBrokerRecord.BrokerFeature
                     {
-                        Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
+                        Name = feature.Key,
+                        MinSupportedVersion = feature.Value.Lowest,
+                        MaxSupportedVersion = feature.Value.Highest,
                     }),
                 Rack = broker.Rack,
                 Fenced = broker.IsFenced,
@@ -68,7 +70,9 @@ public static class ImageRecords
                 Features =
                     controller.Features.ToArray(static feature => new RegisterControllerRecord.ControllerFeature
                     {
-                        Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
+                        Name = feature.Key,
+                        MinSupportedVersion = feature.Value.Lowest,
+                        MaxSupportedVersion = feature.Value.Highest,
                     }),
             };
         }

@@ -24,7 +24,8 @@ internal static class TransactionDescription
             Topics = state.Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new DescribeTransactionsResponse.TopicData
                 {
-                    Topic = topic.Key, Partitions = topic.ToArray(static partition => partition.Partition),
+                    Topic = topic.Key,
+                    Partitions = topic.ToArray(static partition => partition.Partition),
                 }),
         };
 

@@ -117,7 +117,8 @@ public sealed record TransactionState
                 ? null : Partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new TransactionLogValue.PartitionsSchema
                 {
-                    Topic = topic.Key, PartitionIds = topic.ToArray(static partition => partition.Partition),
+                    Topic = topic.Key,
+                    PartitionIds = topic.ToArray(static partition => partition.Partition),
                 }),
             TransactionLastUpdateTimestampMs = UpdatedMs,
             TransactionStartTimestampMs = StartedMs,

@@ -19,7 +19,8 @@ public static class VoterRecords
             KRaftVersionFeature =
                 new VotersRecord.KRaftVersionFeatureData
                 {
-                    MinSupportedVersion = voter.KRaftVersionMin, MaxSupportedVersion = voter.KRaftVersionMax,
+                    MinSupportedVersion = voter.KRaftVersionMin,
+                    MaxSupportedVersion = voter.KRaftVersionMax,
                 },
         }),
     };

@@ -52,7 +52,8 @@ internal static class LeaderElectionTool
             TopicPartitions = wanted is null ? null
                 : wanted.GroupBy(static partition => partition.Topic).ToArray(static topic => new ElectLeadersRequest.TopicPartitionsData
                 {
-                    Topic = topic.Key, Partitions = topic.ToArray(static partition => partition.Partition),
+                    Topic = topic.Key,
+                    Partitions = topic.ToArray(static partition => partition.Partition),
                 }),
         };
         try

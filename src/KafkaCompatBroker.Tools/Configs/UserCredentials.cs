@@ -44,7 +44,8 @@ internal static class UserCredentials
         {
             Deletions = change.Removed.ToArray(name => new AlterUserScramCredentialsRequest.ScramCredentialDeletion
             {
-                Name = user, Mechanism = ScramHash.Of(name)!.Number,
+                Name = user,
+                Mechanism = ScramHash.Of(name)!.Number,
             }),
             Upsertions = change.Added.ToArray(pair => Hash(user, pair.Key, pair.Value)),
         };

@@ -59,9 +59,10 @@ internal sealed class ClusterMoves(ClusterClient client)
                 Topics =
                     broker.GroupBy(static replica => replica.Partition.Topic)
                         .ToArray(static topic => new DescribeLogDirsRequest.DescribableLogDirTopic
-                {
-                    Topic = topic.Key, Partitions = topic.ToArray(static replica => replica.Partition.Partition),
-                }),
+                        {
+                            Topic = topic.Key,
+                            Partitions = topic.ToArray(static replica => replica.Partition.Partition),
+                        }),
             };
             foreach (
                 DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker<DescribeLogDirsRequest,
@@ -94,13 +95,14 @@ internal sealed class ClusterMoves(ClusterClient client)
             Topics =
                 partitions.GroupBy(static assignment => assignment.Key.Topic)
                     .ToArray(static topic => new AlterPartitionReassignmentsRequest.ReassignableTopic
-            {
-                Name = topic.Key,
-                Partitions = topic.ToArray(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
-                {
-                    PartitionIndex = assignment.Key.Partition, Replicas = assignment.Value,
-                }),
-            }),
+                    {
+                        Name = topic.Key,
+                        Partitions = topic.ToArray(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
+                        {
+                            PartitionIndex = assignment.Key.Partition,
+                            Replicas = assignment.Value,
+                        }),
+                    }),
         };
         return client.Call<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
             "alterPartitionReassignments", request, static response => (response.ErrorCode, response.ErrorMessage))
@@ -121,14 +123,15 @@ internal sealed class ClusterMoves(ClusterClient client)
             {
                 Dirs = broker.GroupBy(static move => move.Value)
                     .ToArray(static directory => new AlterReplicaLogDirsRequest.AlterReplicaLogDir
-                {
-                    Path = directory.Key,
-                    Topics = directory.GroupBy(static move => move.Key.Partition.Topic).ToArray(static topic =>
-                        new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic
-                        {
-                            Name = topic.Key, Partitions = topic.ToArray(static move => move.Key.Partition.Partition),
-                        }),
-                }),
+                    {
+                        Path = directory.Key,
+                        Topics = directory.GroupBy(static move => move.Key.Partition.Topic).ToArray(static topic =>
+                            new AlterReplicaLogDirsRequest.AlterReplicaLogDirTopic
+                            {
+                                Name = topic.Key,
+                                Partitions = topic.ToArray(static move => move.Key.Partition.Partition),
+                            }),
+                    }),
             };
             foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult topic in
                 client.CallBroker<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>("alterReplicaLogDirs", broker.Key,

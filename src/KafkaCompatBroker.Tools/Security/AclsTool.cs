@@ -167,9 +167,13 @@ internal static class AclsTool
             {
                 Creations = fresh.ToArray(line => new CreateAclsRequest.AclCreation
                 {
-                    ResourceType = (sbyte)resource.Type, ResourceName = resource.Name!, ResourcePatternType = (sbyte)resource.Pattern,
-                        Principal = line.Principal,
-                    Host = line.Host, Operation = (sbyte)line.Operation, PermissionType = (sbyte)line.Permission,
+                    ResourceType = (sbyte)resource.Type,
+                    ResourceName = resource.Name!,
+                    ResourcePatternType = (sbyte)resource.Pattern,
+                    Principal = line.Principal,
+                    Host = line.Host,
+                    Operation = (sbyte)line.Operation,
+                    PermissionType = (sbyte)line.Permission,
                 }),
             };
             client.Call<CreateAclsRequest, CreateAclsResponse>(
@@ -201,12 +205,15 @@ internal static class AclsTool
                 Filters =
                     (lines.Length == 0 ? [null] : lines.Select(static line => (AclLine?)line))
                         .ToArray(line => new DeleteAclsRequest.DeleteAclsFilter
-                {
-                    ResourceTypeFilter = (sbyte)resource.Type, ResourceNameFilter = resource.Name,
-                    PatternTypeFilter = (sbyte)resource.Pattern,
-                    PrincipalFilter = line?.Principal, HostFilter = line?.Host, Operation = (sbyte)(line?.Operation ?? AclOperation.Any),
-                    PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
-                }),
+                        {
+                            ResourceTypeFilter = (sbyte)resource.Type,
+                            ResourceNameFilter = resource.Name,
+                            PatternTypeFilter = (sbyte)resource.Pattern,
+                            PrincipalFilter = line?.Principal,
+                            HostFilter = line?.Host,
+                            Operation = (sbyte)(line?.Operation ?? AclOperation.Any),
+                            PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
+                        }),
             };
             client.Call<DeleteAclsRequest, DeleteAclsResponse>(
                 "deleteAcls", request,

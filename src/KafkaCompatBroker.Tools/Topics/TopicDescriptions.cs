@@ -126,7 +126,9 @@ internal static class TopicDescriptions
         {
             Resources = names.ToArray(static name => new DescribeConfigsRequest.DescribeConfigsResource
             {
-                ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = name, ConfigurationKeys = null,
+                ResourceType = (sbyte)ConfigResourceType.Topic,
+                ResourceName = name,
+                ConfigurationKeys = null,
             }),
         };
         return client.Call<DescribeConfigsRequest, DescribeConfigsResponse>(

@@ -80,9 +80,10 @@ internal static class TransactionsTool
                 {
                     Topics = group.GroupBy(static partition => partition.Topic)
                         .ToArray(static topic => new DescribeProducersRequest.TopicRequest
-                    {
-                        Name = topic.Key, PartitionIndexes = topic.ToArray(static partition => partition.Partition),
-                    }),
+                        {
+                            Name = topic.Key,
+                            PartitionIndexes = topic.ToArray(static partition => partition.Partition),
+                        }),
                 };
                 foreach (DescribeProducersResponse.TopicResponse topic in
                     client.Broker(group.Key).Call<DescribeProducersRequest, DescribeProducersResponse>(request).Topics)

@@ -141,7 +141,8 @@ public sealed class MarkerDelivery(
             Topics = partitions.GroupBy(static partition => partition.Topic, StringComparer.Ordinal).ToArray(static topic =>
                 new WriteTxnMarkersRequest.WritableTxnMarkerTopic
                 {
-                    Name = topic.Key, PartitionIndexes = topic.ToArray(static partition => partition.Partition),
+                    Name = topic.Key,
+                    PartitionIndexes = topic.ToArray(static partition => partition.Partition),
                 }),
         };
         MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(

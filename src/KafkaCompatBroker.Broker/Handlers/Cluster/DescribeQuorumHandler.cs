@@ -35,11 +35,16 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
             TopicName = topic.TopicName,
             Partitions = topic.Partitions.ToArray(partition =>
             {
-                if (topic.TopicName != TopicName.ClusterMetadata || partition.PartitionIndex != 0) { return new PartitionData
+                if (topic.TopicName != TopicName.ClusterMetadata || partition.PartitionIndex != 0)
+                {
+                    return new PartitionData
                     {
-                        PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.UnknownTopicOrPartition,
+                        PartitionIndex = partition.PartitionIndex,
+                        ErrorCode = ErrorCode.UnknownTopicOrPartition,
                         ErrorMessage = ErrorCode.UnknownTopicOrPartition.Text(),
-                    }; } isNamed = true;
+                    };
+                }
+                isNamed = true;
                 return Describe(described, context);
             }),
         });

@@ -26,10 +26,10 @@ public sealed class ListPartitionReassignmentsHandler(ClusterView cluster)
             ErrorCode = code,
             ErrorMessage = text,
             Topics = (request.Topics ?? []).ToArray(static topic => new ListPartitionReassignmentsResponse.OngoingTopicReassignment
-        {
-            Name = topic.Name,
-            Partitions = topic.PartitionIndexes.ToArray(static index =>
-                new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index }),
-        }),
+            {
+                Name = topic.Name,
+                Partitions = topic.PartitionIndexes.ToArray(static index =>
+                    new ListPartitionReassignmentsResponse.OngoingPartitionReassignment { PartitionIndex = index }),
+            }),
         };
 }

@@ -89,7 +89,8 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
                 Partitions = topic.SelectMany(static dirTopic => dirTopic.Partitions)
                     .ToArray(index => new AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult
                     {
-                        PartitionIndex = index, ErrorCode = code,
+                        PartitionIndex = index,
+                        ErrorCode = code,
                     }),
             }),
     };

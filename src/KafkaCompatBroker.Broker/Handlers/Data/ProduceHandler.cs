@@ -365,7 +365,9 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         TopicId = topic.TopicId,
         PartitionResponses = topic.PartitionData.ToArray(partition => new ProduceResponse.PartitionProduceResponse
         {
-            Index = partition.Index, ErrorCode = code, BaseOffset = -1,
+            Index = partition.Index,
+            ErrorCode = code,
+            BaseOffset = -1,
         }),
     };
 

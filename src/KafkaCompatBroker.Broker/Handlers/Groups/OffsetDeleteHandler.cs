@@ -102,9 +102,9 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         {
             Name = name,
             Partitions = partitions.ToArray(static partition => new OffsetDeleteResponsePartition
-        {
-            PartitionIndex = partition.PartitionIndex,
-            ErrorCode = ErrorCode.UnknownTopicOrPartition,
-        }),
+            {
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = ErrorCode.UnknownTopicOrPartition,
+            }),
         };
 }

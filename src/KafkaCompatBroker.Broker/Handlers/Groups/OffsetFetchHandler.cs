@@ -206,7 +206,10 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             Name = topic.Name,
             Partitions = topic.PartitionIndexes.ToArray(index => new OffsetFetchResponse.OffsetFetchResponsePartition
             {
-                PartitionIndex = index, CommittedOffset = -1, Metadata = "", ErrorCode = code,
+                PartitionIndex = index,
+                CommittedOffset = -1,
+                Metadata = "",
+                ErrorCode = code,
             }),
         };
 

@@ -66,8 +66,9 @@ public sealed class DescribeUserScramCredentialsHandler(ClusterView cluster)
             ErrorCode = code,
             ErrorMessage = null,
             Results = (request.Users ?? []).ToArray(_ => new DescribeUserScramCredentialsResult
-        {
-            ErrorCode = code, ErrorMessage = null,
-        }),
+            {
+                ErrorCode = code,
+                ErrorMessage = null,
+            }),
         };
 }

@@ -49,7 +49,9 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ToArray(partition => new DeleteShareGroupStateResponse.PartitionResult
             {
-                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };

@@ -52,7 +52,9 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ToArray(partition => new InitializeShareGroupStateResponse.PartitionResult
             {
-                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };

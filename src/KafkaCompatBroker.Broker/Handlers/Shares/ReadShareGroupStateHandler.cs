@@ -58,7 +58,9 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ToArray(partition => new ReadShareGroupStateResponse.PartitionResult
             {
-                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };

@@ -49,12 +49,14 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
         ReadShareGroupStateSummaryRequest request, ErrorCode code, string text) => new()
         {
             Results = request.Topics.ToArray(topic => new ReadShareGroupStateSummaryResponse.ReadStateSummaryResult
-        {
-            TopicId = topic.TopicId,
-            Partitions = topic.Partitions.ToArray(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
             {
-                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
+                TopicId = topic.TopicId,
+                Partitions = topic.Partitions.ToArray(partition => new ReadShareGroupStateSummaryResponse.PartitionResult
+                {
+                    Partition = partition.Partition,
+                    ErrorCode = code,
+                    ErrorMessage = text,
+                }),
             }),
-        }),
         };
 }

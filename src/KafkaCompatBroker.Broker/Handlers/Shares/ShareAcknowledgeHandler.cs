@@ -76,7 +76,8 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
             AcquisitionLockTimeoutMs = session.Settings.Limits.LockMs,
             Responses = acknowledged.GroupBy(static partition => partition.TopicId).ToArray(topic => new ShareAcknowledgeTopicResponse
             {
-                TopicId = topic.Key, Partitions = topic.ToArray(partition => PartitionResponse(partition, leaders)),
+                TopicId = topic.Key,
+                Partitions = topic.ToArray(partition => PartitionResponse(partition, leaders)),
             }),
             NodeEndpoints = host.Endpoints(leaders, context.ListenerName).ToArray(static endpoint =>
                 new NodeEndpoint { NodeId = endpoint.NodeId, Host = endpoint.Host, Port = endpoint.Port, Rack = endpoint.Rack }),

@@ -138,7 +138,9 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
                 Records = read.Records,
                 AcquiredRecords = read.Acquired.ToArray(static range => new AcquiredRecordsData
                 {
-                    FirstOffset = range.First, LastOffset = range.Last, DeliveryCount = range.DeliveryCount,
+                    FirstOffset = range.First,
+                    LastOffset = range.Last,
+                    DeliveryCount = range.DeliveryCount,
                 }),
             });
         }

@@ -44,7 +44,9 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ToArray(partition => new WriteShareGroupStateResponse.PartitionResult
             {
-                Partition = partition.Partition, ErrorCode = code, ErrorMessage = text,
+                Partition = partition.Partition,
+                ErrorCode = code,
+                ErrorMessage = text,
             }),
         }),
     };

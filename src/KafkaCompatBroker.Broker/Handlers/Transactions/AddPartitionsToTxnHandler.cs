@@ -123,7 +123,8 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
                 Name = topic.Name,
                 ResultsByPartition = topic.Partitions.ToArray(index => new AddPartitionsToTxnPartitionResult
                 {
-                    PartitionIndex = index, PartitionErrorCode = errorOf(topic.Name, index),
+                    PartitionIndex = index,
+                    PartitionErrorCode = errorOf(topic.Name, index),
                 }),
             }),
         };

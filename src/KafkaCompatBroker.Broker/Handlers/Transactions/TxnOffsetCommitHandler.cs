@@ -168,7 +168,8 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ToArray(partition => new TxnOffsetCommitResponse.TxnOffsetCommitResponsePartition
             {
-                PartitionIndex = partition.PartitionIndex, ErrorCode = code,
+                PartitionIndex = partition.PartitionIndex,
+                ErrorCode = code,
             }),
         };
 }

@@ -35,7 +35,8 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
                     Name = topic.Name,
                     Partitions = topic.PartitionIndexes.ToArray(static index => new WriteTxnMarkersResponse.WritableTxnMarkerPartitionResult
                     {
-                        PartitionIndex = index, ErrorCode = ErrorCode.ClusterAuthorizationFailed,
+                        PartitionIndex = index,
+                        ErrorCode = ErrorCode.ClusterAuthorizationFailed,
                     }),
                 }),
             }),

@@ -149,12 +149,12 @@ internal sealed class DirectoryAssignments(
                     Id = directory.Key!.Value,
                     Topics = directory.GroupBy(static partition => partition.TopicId)
                         .ToArray(static topic => new AssignReplicasToDirsRequest.TopicData
-                    {
-                        TopicId = topic.Key,
-                        Partitions =
+                        {
+                            TopicId = topic.Key,
+                            Partitions =
                             topic.ToArray(static partition =>
                                 new AssignReplicasToDirsRequest.PartitionData { PartitionIndex = partition.Partition }),
-                    }),
+                        }),
                 }),
         };
         if (request.Directories.Length == 0) return true;

@@ -35,7 +35,12 @@ internal static class SaslStateErrors
                     Coordinators = FindCoordinatorRequest.Read(ref reader, version).CoordinatorKeys.ToArray(static name =>
                         new FindCoordinatorResponse.Coordinator
                         {
-                            Key = name, NodeId = -1, Host = "", Port = -1, ErrorCode = Code, ErrorMessage = Code.Message(),
+                            Key = name,
+                            NodeId = -1,
+                            Host = "",
+                            Port = -1,
+                            ErrorCode = Code,
+                            ErrorMessage = Code.Message(),
                         }),
                 };
             case ApiKey.FindCoordinator:

@@ -114,7 +114,8 @@ internal static class ShareHeartbeat
     {
         TopicPartitions = member.Assigned.Topics.ToArray(static topic => new ShareGroupHeartbeatResponse.TopicPartitionsData
         {
-            TopicId = topic.Topic, Partitions = topic.Partitions,
+            TopicId = topic.Topic,
+            Partitions = topic.Partitions,
         }),
     };
 }

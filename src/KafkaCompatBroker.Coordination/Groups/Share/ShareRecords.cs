@@ -27,7 +27,8 @@ internal static class ShareRecords
         {
             TopicPartitions = target.Topics.ToArray(static topic => new ShareGroupTargetAssignmentMemberValue.TopicPartition
             {
-                TopicId = topic.Topic, Partitions = topic.Partitions,
+                TopicId = topic.Topic,
+                Partitions = topic.Partitions,
             }),
         });
 
@@ -44,7 +45,8 @@ internal static class ShareRecords
             AssignedPartitions =
                 member.Assigned.Topics.ToArray(static topic => new ShareGroupCurrentMemberAssignmentValue.TopicPartitions
                 {
-                    TopicId = topic.Topic, Partitions = topic.Partitions,
+                    TopicId = topic.Topic,
+                    Partitions = topic.Partitions,
                 }),
         });
 

@@ -84,7 +84,9 @@ internal static class StreamsGroupDescription
     private static TaskOffset[] Of(IReadOnlyDictionary<(string Subtopology, int Partition), long> offsets) =>
         offsets.OrderBy(static task => task.Key).ToArray(static task => new TaskOffset
         {
-            SubtopologyId = task.Key.Subtopology, Partition = task.Key.Partition, Offset = task.Value,
+            SubtopologyId = task.Key.Subtopology,
+            Partition = task.Key.Partition,
+            Offset = task.Value,
         });
 
     private static AssignmentData Of(StreamsTasks tasks) => new()
@@ -96,6 +98,7 @@ internal static class StreamsGroupDescription
 
     private static TaskIds[] Of(TaskSet tasks) => tasks.BySubtopology().ToArray(static part => new TaskIds
     {
-        SubtopologyId = part.Subtopology, Partitions = part.Tasks.ToArray(static task => task.Partition),
+        SubtopologyId = part.Subtopology,
+        Partitions = part.Tasks.ToArray(static task => task.Partition),
     });
 }

@@ -43,7 +43,8 @@ internal static class StreamsRecords
             UserEndpoint = member.Endpoint is { } endpoint ? new() { Host = endpoint.Host, Port = endpoint.Port } : null,
             ClientTags = member.Tags.All.ToArray(static tag => new StreamsGroupMemberMetadataValue.KeyValue
             {
-                Key = tag.Key, Value = tag.Value,
+                Key = tag.Key,
+                Value = tag.Value,
             }),
         });
 
@@ -110,7 +111,8 @@ internal static class StreamsRecords
     private static StreamsGroupTargetAssignmentMemberValue.TaskIds[] TargetTasks(TaskSet tasks) =>
         tasks.BySubtopology().ToArray(static part => new StreamsGroupTargetAssignmentMemberValue.TaskIds
         {
-            SubtopologyId = part.Subtopology, Partitions = part.Tasks.ToArray(static task => task.Partition),
+            SubtopologyId = part.Subtopology,
+            Partitions = part.Tasks.ToArray(static task => task.Partition),
         });
 
     private static TaskSet Tasks(StreamsGroupTargetAssignmentMemberValue.TaskIds[] tasks) => TaskSet.Of(tasks.SelectMany(static part =>

@@ -59,11 +59,13 @@ internal static class TopologyDescriptions
         {
             Subtopologies = given.Subtopologies.ToArray(static part => new StreamsGroupDescribeResponse.TopologyDescriptionSubtopology
             {
-                SubtopologyId = part.SubtopologyId, Nodes = part.Nodes.ToArray(Of),
+                SubtopologyId = part.SubtopologyId,
+                Nodes = part.Nodes.ToArray(Of),
             }),
             GlobalStores = given.GlobalStores.ToArray(static store => new StreamsGroupDescribeResponse.TopologyDescriptionGlobalStore
             {
-                Source = Of(store.Source), Processor = Of(store.Processor),
+                Source = Of(store.Source),
+                Processor = Of(store.Processor),
             }),
         };
         return null;

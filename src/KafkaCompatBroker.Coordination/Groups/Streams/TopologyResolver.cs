@@ -107,7 +107,8 @@ internal sealed class TopologyResolver
             ReplicationFactor = topic.ReplicationFactor == 0 ? DefaultReplicationFactor : topic.ReplicationFactor,
             Configs = topic.TopicConfigs.ToArray(static config => new CreateTopicsRequest.CreatableTopicConfig
             {
-                Name = config.Key, Value = config.Value,
+                Name = config.Key,
+                Value = config.Value,
             }),
         }),
         missing.Length == 0 ? null : new TopologyProblem(
