@@ -132,7 +132,7 @@ public sealed class PartitionLog : IDisposable
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
-    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that an idle log holds neither records in memory nor its file open.</summary>
+    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that an idle log holds no records and no open file.</summary>
     public void EndSharing() => Interlocked.Exchange(ref _appended, null)?.Release();
 
     /// <summary>
