@@ -7,6 +7,7 @@ from .model import Sample, Side
 
 # A slice that is cheaper than the one before by less than this share counts as level.
 FALL_TOLERANCE = 0.05
+STEP_TOLERANCE = 0.25
 WARMUP_SECONDS_MAX = 90
 # Our folder is compiled ahead of time, so it only has to open its files and fill its pools.
 NATIVE_WARMUP_SECONDS = 2
@@ -45,10 +46,13 @@ def is_falling(costs: Sequence[float]) -> bool:
 
 
 def fell_after_warm_up(warm_up: Sequence[float], measured: Sequence[float]) -> bool:
-    """Whether a warm-up ended on a plateau: most measured slices are far cheaper than its last, and each is cheaper than the one before."""
-    costs = [*warm_up[-1:], *measured]
+    """Whether a warm-up ended on a plateau: the measured slices keep getting cheaper, or the first is far more costly than the rest."""
+    if not warm_up or not measured:
+        return False
+    costs = [warm_up[-1], *measured]
     falls_throughout = all(later < earlier for earlier, later in zip(costs, costs[1:]))
-    return bool(warm_up and measured) and falls_throughout and statistics.median(measured) < warm_up[-1] * (1 - 3 * FALL_TOLERANCE)
+    has_step = len(measured) > 1 and max(measured[1:]) < measured[0] * (1 - STEP_TOLERANCE)
+    return has_step or (falls_throughout and statistics.median(measured) < warm_up[-1] * (1 - 3 * FALL_TOLERANCE))
 
 
 def cpu_per_unit(sample: Sample) -> float:
