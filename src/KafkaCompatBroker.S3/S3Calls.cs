@@ -36,7 +36,10 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
         {
             cancellation.ThrowIfCancellationRequested();
             (ObjectStoreError error, string reason) = Classify(failure);
-            throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason.ReplaceLineEndings(" ").TrimEnd('.', ' ')}.");
+            throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason.ReplaceLineEndings(" ").TrimEnd('.', ' ')}.")
+            {
+                IsTimeout = failure is OperationCanceledException or TimeoutException,
+            };
         }
     }
 

@@ -41,6 +41,7 @@ public sealed class BadStoreTests : IDisposable
         using CancellationTokenSource cancellation = new(50);
 
         Assert.Contains("timed out", await FailsAsync(ObjectStoreError.Retriable, () => limited.DeleteAsync("a", default)));
+        Assert.True((await Assert.ThrowsAsync<ObjectStoreException>(() => limited.ReadAsync("a", 0, new byte[4], default))).IsTimeout);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => unlimited.DeleteAsync("a", cancellation.Token));
     }
 

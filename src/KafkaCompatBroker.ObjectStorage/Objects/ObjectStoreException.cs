@@ -21,6 +21,9 @@ public sealed class ObjectStoreException(ObjectStoreError error, string message)
 {
     public ObjectStoreError Error { get; } = error;
 
+    /// <summary>Whether the store did not respond in time.</summary>
+    public bool IsTimeout { get; init; }
+
     public static ObjectStoreException TooLarge(string key, long length, int bytesMax) =>
         new(ObjectStoreError.Corrupt, $"The object {key} has {length} bytes; at most {bytesMax} are expected.");
 

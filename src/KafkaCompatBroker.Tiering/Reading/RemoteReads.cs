@@ -87,8 +87,17 @@ public sealed class RemoteReads
         }
 
         _context.Failures.Failed(Work, log.TopicPartition, cause);
-        return (cause is MetadataUnavailableException ? ErrorCode.ReplicaNotAvailable : ErrorCode.UnknownServerError, default);
+        return (ErrorOf(cause), default);
     }
+
+    private static ErrorCode ErrorOf(Exception cause) => cause switch
+    {
+        MetadataUnavailableException => ErrorCode.ReplicaNotAvailable,
+
+        // Fetches share a download, so one of them is waiting when it times out. In Kafka every fetch has expired by then, and is empty.
+        TimeoutException or ObjectStoreException { IsTimeout: true } => ErrorCode.RequestTimedOut,
+        _ => ErrorCode.UnknownServerError,
+    };
 
     private async Task<RemoteRead> ReadWithinQuotaAsync(
         PartitionLog log, (long From, long To) offsets, int bytesMax, bool isCommitted, CancellationToken cancellation)
