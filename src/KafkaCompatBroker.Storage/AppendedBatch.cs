@@ -1,5 +1,6 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
@@ -31,7 +32,7 @@ internal sealed class AppendedBatch
             AvailableBytes = length,
             Segment = segment,
         };
-        if (length > CopiedBytesMax && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
+        if (length > CopiedBytesMax && TryHold(segment, out SafeFileHandle file, out SegmentLease held))
         {
             _slice = _slice with { File = file, Lease = held };
             return;
@@ -53,4 +54,18 @@ internal sealed class AppendedBatch
 
     /// <summary>Releases the log's reference.</summary>
     public void Release() => _slice.Lease.Dispose();
+
+    // The file may have been closed since the write, for lack of descriptors. That must not fail an append that has happened.
+    private static bool TryHold(Segment segment, out SafeFileHandle file, out SegmentLease lease)
+    {
+        try
+        {
+            return segment.TryHold(out file, out lease);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            (file, lease) = (null!, SegmentLease.None);
+            return false;
+        }
+    }
 }
