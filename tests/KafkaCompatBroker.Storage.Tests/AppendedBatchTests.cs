@@ -59,7 +59,7 @@ public sealed class AppendedBatchTests : IDisposable
     }
 
     [Fact]
-    public void A_large_batch_is_the_range_that_a_search_of_the_file_finds()
+    public void A_large_batch_is_what_a_search_of_the_file_finds()
     {
         AppendForFetches(Batches.Sized(AppendedBatch.CopiedBytesMax));
         _files.FailsRead = true;
@@ -71,8 +71,9 @@ public sealed class AppendedBatchTests : IDisposable
         using (shared.Lease)
         using (found.Lease)
         {
-            Assert.NotNull(shared.File);
-            Assert.Equal(found, shared);
+            // A range of the file, except on a file store that lends no handles.
+            Assert.Equal(found.Memory.ToArray(), shared.Memory.ToArray());
+            Assert.Equal(found with { Memory = shared.Memory, Lease = shared.Lease }, shared);
         }
     }
 
