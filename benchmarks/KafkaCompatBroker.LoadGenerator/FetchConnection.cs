@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -9,6 +10,8 @@ internal sealed class FetchConnection(WireClient client, LoadOptions options, in
 {
     private const long MarkedOffset = 0x0123456789ABCDEF;
     private readonly FetchResponseLayout _layout = new(options.Topic);
+    private readonly double _ticksPerByte = Stopwatch.Frequency / (options.MegabytesPerSecond * 1e6) ?? 0;
+    private long _due = Stopwatch.GetTimestamp();
     private int _offsetAt;
     private long _nextOffset;
 
@@ -21,7 +24,11 @@ internal sealed class FetchConnection(WireClient client, LoadOptions options, in
         return frame;
     }
 
-    protected override void BeforeSend(Span<byte> frame) => BinaryPrimitives.WriteInt64BigEndian(frame[_offsetAt..], _nextOffset);
+    protected override void BeforeSend(Span<byte> frame)
+    {
+        PreciseSleep.Until(_due);
+        BinaryPrimitives.WriteInt64BigEndian(frame[_offsetAt..], _nextOffset);
+    }
 
     protected override (int Records, int Bytes) OnResponse(ReadOnlySpan<byte> response)
     {
@@ -36,6 +43,7 @@ internal sealed class FetchConnection(WireClient client, LoadOptions options, in
             _nextOffset = batch.NextOffset;
             batches = batches[batch.SizeInBytes..];
         }
+        _due += (long)(bytes * _ticksPerByte);
         if (records == 0) _nextOffset = 0;
         return (records, bytes);
     }

@@ -39,6 +39,10 @@ internal sealed class LatencyHistogram
         return 0;
     }
 
+    /// <summary>The buckets that are not empty, so that a caller can take percentiles of several runs together.</summary>
+    public IEnumerable<(long FloorNs, long Count)> Buckets() =>
+        _counts.Index().Where(static bucket => bucket.Item > 0).Select(static bucket => ((long)Floor(bucket.Index), bucket.Item));
+
     private static int Index(long ns)
     {
         ulong value = (ulong)Math.Max(0, ns);

@@ -58,6 +58,9 @@ internal sealed class LoadOptions
 
     public int Rate => Number("rate", 1000);
 
+    /// <summary>The most that each connection fetches; null without a limit.</summary>
+    public int? MegabytesPerSecond => _values.ContainsKey("megabytes-per-second") ? Number("megabytes-per-second", 0) : null;
+
     public double Seconds => double.Parse(Text("seconds", "5"), CultureInfo.InvariantCulture);
 
     public double WarmupSeconds => double.Parse(Text("warmup", "2"), CultureInfo.InvariantCulture);

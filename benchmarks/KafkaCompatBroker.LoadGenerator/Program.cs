@@ -19,6 +19,8 @@ internal static class Program
                    [--codec gzip|snappy|lz4|zstd] [--idempotent]
           ping     [--connections C] [--depth D]                        ApiVersions round trips
           fetch    --topic T [--partitions N] [--connections C] [--max-bytes B] [--verify]   from offset 0, again and again
+                   [--megabytes-per-second M]
+          paced    --topic T [--rate REQUESTS] [--batch-records R] [--record-bytes B]   produce to acknowledgement, open loop
           tail     --topic T [--rate R] [--record-bytes B] [--share]    produce to consume, open loop
           share    --topic T [--connections MEMBERS] [--max-records R]  share groups fetch and accept what partition 0 holds
           share-hold  --topic T [--connections GROUPS] --pid P          memory of records that members keep
@@ -64,6 +66,7 @@ internal static class Program
                 "ping" => Load.Run(options, (client, index) => new PingConnection(client, options, index)),
                 "fetch" => Load.Run(options, (client, index) => new FetchConnection(client, options, index)),
                 "tail" => TailLoad.Run(options),
+                "paced" => PacedProduceLoad.Run(options),
                 "share" => ShareLoad.Run(options),
                 "share-hold" => ShareLoad.Hold(options),
                 "idle" => IdleLoad.Run(options),

@@ -13,7 +13,6 @@ namespace KafkaCompatBroker.LoadGenerator;
 /// </summary>
 internal static class TailLoad
 {
-    private const short ProduceVersion = 8;
     private const int BatchCrcAt = 17;
     private const int BatchCrcFromAt = 21;
 
@@ -79,14 +78,7 @@ internal static class TailLoad
         var builder = new RecordBatchBuilder(new RecordBatchOptions());
         builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), null, value);
         byte[] batch = builder.Build();
-        byte[] frame = WireClient.Frame(
-            new ProduceRequest
-            {
-                Acks = 1,
-                TimeoutMs = 30_000,
-                TopicData = [new() { Name = options.Topic, PartitionData = [new() { Index = 0, Records = batch }] }],
-            },
-            ProduceVersion);
+        byte[] frame = new ProduceFrames(options).Request(partition: 0, batch);
         batchAt = frame.AsSpan().IndexOf(batch);
         valueAt = frame.AsSpan().IndexOf(value);
         return frame;

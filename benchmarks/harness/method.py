@@ -1,4 +1,6 @@
 """The rules of the method, without any input or output."""
+import itertools
+import math
 import statistics
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -13,6 +15,7 @@ WARMUP_SECONDS_MAX = 90
 NATIVE_WARMUP_SECONDS = 2
 LIMIT_SECONDS = 2
 LIMIT_GOAL = 1.25
+BUCKET = "bucketNs"
 
 
 @dataclass(frozen=True)
@@ -79,3 +82,19 @@ def spread(values: Sequence[float]) -> Spread | None:
 def ratio(numerators: Sequence[float], denominators: Sequence[float]) -> Spread | None:
     """The ratios of neighbouring slices. A slice without a partner, or with one that is not positive, has none."""
     return spread([numerator / denominator for numerator, denominator in zip(numerators, denominators) if denominator > 0])
+
+
+def median_interval(values: Sequence[float]) -> Spread | None:
+    """The median and its 95 % confidence interval, which assumes no distribution. Fewer than six values have none."""
+    ordered, count = sorted(values), len(values)
+    ranks = [rank for rank in range(count // 2) if sum(math.comb(count, below) for below in range(rank + 1)) <= 0.025 * 2 ** count]
+    return Spread(statistics.median(ordered), ordered[ranks[-1]], ordered[-1 - ranks[-1]]) if ranks else None
+
+
+def pooled_percentile_us(samples: Sequence[Sample], percentile: float) -> float:
+    """A percentile of the requests of all slices together, from the buckets that the load generator prints."""
+    buckets = sorted((int(field.removeprefix(BUCKET)), count)
+                     for sample in samples for field, count in sample.items() if field.startswith(BUCKET))
+    wanted = sum(count for _, count in buckets) * percentile / 100
+    counted = itertools.accumulate(count for _, count in buckets)
+    return next(floor_ns for (floor_ns, _), total in zip(buckets, counted) if total >= wanted) / 1000

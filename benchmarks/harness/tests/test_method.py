@@ -1,6 +1,6 @@
 import unittest
 
-from ..method import PUBLISHED, Method, Spread, cpu_per_unit, fell_after_warm_up, order, ratio
+from ..method import PUBLISHED, Method, Spread, cpu_per_unit, fell_after_warm_up, median_interval, order, pooled_percentile_us, ratio
 
 
 class WarmUpTests(unittest.TestCase):
@@ -46,3 +46,15 @@ class RatioTests(unittest.TestCase):
 
     def test_the_sides_take_turns_at_going_first(self) -> None:
         self.assertEqual(["kafka", "ours", "kafka"], [order(pair, ["kafka", "ours"])[0] for pair in range(3)])
+
+
+class LatencyTests(unittest.TestCase):
+    def test_the_interval_of_a_median_has_the_ranks_of_the_sign_test(self) -> None:
+        self.assertIsNone(median_interval([1, 2, 3, 4, 5]))
+        self.assertEqual(Spread(3.5, 1, 6), median_interval([6, 5, 4, 3, 2, 1]))
+        self.assertEqual(Spread(15.5, 10, 21), median_interval(range(1, 31)))
+
+    def test_a_pooled_percentile_shows_a_stall_of_one_slice(self) -> None:
+        quiet, stalled = {"bucketNs90000": 100.0, "p99Us": 90.0}, {"bucketNs90000": 96.0, "bucketNs1000000": 4.0}
+        self.assertEqual(1000, pooled_percentile_us([quiet, stalled, quiet], 99))
+        self.assertEqual(90, pooled_percentile_us([quiet, stalled, quiet], 98))
