@@ -134,5 +134,6 @@ public sealed class TieredStorage : IAsyncDisposable
 
         _inOrder = replicas.ToArray(replica => _partitions.GetOrAdd(replica, added => new TieredPartition(_services, added)));
         _cache.DropIdle();
+        Counts.MergeDeleted(topic => _context.Host.Image.Topic(topic) is not null);
     }
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace KafkaCompatBroker.Tiering;
 
 /// <summary>The kinds of work on the remote store.</summary>
@@ -19,13 +17,39 @@ public readonly record struct RemoteTraffic(long Requests, long Errors, long Byt
 /// <summary>Counts the work on the remote store, for metrics. Thread-safe.</summary>
 public sealed class TieringCounts
 {
-    private readonly ConcurrentDictionary<(string Topic, RemoteOperation Operation), RemoteTraffic> _counts = new();
+    /// <summary>Stands for all deleted topics together.</summary>
+    private const string Deleted = "";
 
-    public IEnumerable<KeyValuePair<(string Topic, RemoteOperation Operation), RemoteTraffic>> All => _counts;
+    private readonly Dictionary<(string Topic, RemoteOperation Operation), RemoteTraffic> _counts = [];
 
-    internal void Add(string topic, RemoteOperation operation, int requests = 0, int errors = 0, long bytes = 0) => _counts.AddOrUpdate(
-        (topic, operation),
-        static (_, added) => added,
-        static (_, sum, added) => new(sum.Requests + added.Requests, sum.Errors + added.Errors, sum.Bytes + added.Bytes),
-        new RemoteTraffic(requests, errors, bytes));
+    public KeyValuePair<(string Topic, RemoteOperation Operation), RemoteTraffic>[] All
+    {
+        get
+        {
+            lock (_counts) return [.. _counts];
+        }
+    }
+
+    internal void Add(string topic, RemoteOperation operation, long requests = 0, long errors = 0, long bytes = 0)
+    {
+        lock (_counts)
+        {
+            RemoteTraffic sum = _counts.GetValueOrDefault((topic, operation));
+            _counts[(topic, operation)] = new(sum.Requests + requests, sum.Errors + errors, sum.Bytes + bytes);
+        }
+    }
+
+    /// <summary>Keeps the counts of deleted topics only as a sum, so that a new topic of the same name begins at zero.</summary>
+    internal void MergeDeleted(Func<string, bool> exists)
+    {
+        lock (_counts)
+        {
+            foreach (((string topic, RemoteOperation operation), RemoteTraffic traffic) in All)
+            {
+                if (topic == Deleted || exists(topic)) continue;
+                _counts.Remove((topic, operation));
+                Add(Deleted, operation, traffic.Requests, traffic.Errors, traffic.Bytes);
+            }
+        }
+    }
 }

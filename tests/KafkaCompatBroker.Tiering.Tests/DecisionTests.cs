@@ -131,6 +131,21 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    public void The_counts_of_deleted_topics_become_one_sum()
+    {
+        TieringCounts counts = new();
+        foreach (string topic in (string[])["kept", "first", "second"])
+        {
+            counts.Add(topic, RemoteOperation.Copy, requests: 2, errors: 1, bytes: 100);
+            counts.MergeDeleted(name => name == "kept");
+        }
+
+        Assert.Equal(
+            [("", new RemoteTraffic(4, 2, 200)), ("kept", new RemoteTraffic(2, 1, 100))],
+            counts.All.Select(count => (count.Key.Topic, count.Value)).OrderBy(count => count.Topic.Length));
+    }
+
+    [Fact]
     public void Transfers_wait_in_turn_and_a_changed_rate_applies_to_those_that_wait()
     {
         BytePace pace = new();
