@@ -32,6 +32,7 @@ internal sealed class OutgoingBatch
     private int _pieceCount;
     private int _pieceSent;
     private long _laidOutBytes;
+    private bool _endsInPart;
 
     // Where the last piece began in the staging buffer; -1 when the last piece is a large one.
     private int _stagedStart = -1;
@@ -45,6 +46,9 @@ internal sealed class OutgoingBatch
 
     /// <summary>No piece is laid out: <see cref="LayOut"/> is next.</summary>
     public bool IsSent => _pieceSent == _pieceCount;
+
+    /// <summary>Whether this thread sends one part of a large buffer, which is <see cref="BulkWork"/>.</summary>
+    public bool IsBulk => _endsInPart && IsOutsideNetworkThread;
 
     public ReadOnlySpan<ReadOnlyMemory<byte>> Pieces => _pieces.AsSpan(_pieceSent, _pieceCount - _pieceSent);
 
@@ -74,6 +78,7 @@ internal sealed class OutgoingBatch
         _stagingUsed = _readUsed = _pieceCount = _pieceSent = 0;
         _laidOutBytes = 0;
         _stagedStart = -1;
+        _endsInPart = false;
         while (_laidOut is { } frame && HasRoom)
         {
             if (!_prefixWritten && frame.IsSized) WritePrefix(frame);
@@ -112,7 +117,10 @@ internal sealed class OutgoingBatch
         _read = [];
     }
 
-    private bool HasRoom => _pieceCount < _pieces.Length - 1 && _laidOutBytes < SendBytesMax
+    // A network thread must not yield, because its other connections would wait too. On other systems, pool threads serve the sockets.
+    private static bool IsOutsideNetworkThread => OperatingSystem.IsLinux() && Thread.CurrentThread.IsThreadPoolThread;
+
+    private bool HasRoom => !_endsInPart && _pieceCount < _pieces.Length - 1 && _laidOutBytes < SendBytesMax
         && _stagingUsed + PrefixBytes <= StagingBytes && _readUsed < ReadBytesMax;
 
     private void WritePrefix(ResponseFrame frame)
@@ -140,6 +148,10 @@ internal sealed class OutgoingBatch
             {
                 if (sendsFiles && piece.Length >= SentFromFileBytesMin) taken = rest.Length;
                 else rest = Map(file, position, taken) ?? Read(file, position, ref taken);
+            }
+            else if (taken > BulkWork.PieceBytes && IsOutsideNetworkThread)
+            {
+                (taken, _endsInPart) = (BulkWork.PieceBytes, true);
             }
 
             _pieces[_pieceCount++] = rest[..taken];

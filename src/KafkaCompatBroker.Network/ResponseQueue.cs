@@ -167,6 +167,7 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
             if ((_isClosed || _batch is null || _batch.IsSent) && !TryFillBatch()) return;
             TransferStatus status = Send(out int bytes);
             if (status == TransferStatus.WouldBlock && !transport.SendWaiting(_batch!.WaitingPiece, out bytes, out status)) return;
+            if (_batch!.IsBulk) BulkWork.Advance(bytes);
             Account(bytes, status);
         }
     }
