@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using Amazon.S3;
 using Amazon.S3.Model;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -122,8 +123,10 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
         while (!destination.IsEmpty)
         {
             call.ExpectProgress();
-            int count = await body.ReadAsync(destination, call.Token).ConfigureAwait(false);
+            Memory<byte> piece = destination[..Math.Min(destination.Length, BulkWork.PieceBytes)];
+            int count = await body.ReadAsync(piece, call.Token).ConfigureAwait(false);
             if (count == 0) throw new IOException("The response ended early.");
+            BulkWork.Advance(count);
             destination = destination[count..];
         }
     }

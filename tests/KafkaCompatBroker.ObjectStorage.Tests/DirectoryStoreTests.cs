@@ -3,6 +3,7 @@ using System.Text;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage.Files;
 using static KafkaCompatBroker.ObjectStorage.Tests.StoreContract;
 
 namespace KafkaCompatBroker.ObjectStorage.Tests;
@@ -134,6 +135,25 @@ public sealed class DirectoryStoreTests : IDisposable
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => hanging);
         File.OpenHandle(pipe, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite).Dispose();
+    }
+
+    [DiskFact]
+    public async Task A_copy_leaves_no_pages_in_the_cache()
+    {
+        const int Size = 10 * 1024 * 1024;
+        await Store.PutAsync("a", new MemoryContent(Bytes(Size)), default);
+
+        using var file = File.OpenHandle(Path.Join(_root, "a"));
+        Assert.All([0, Size - 1], position => Assert.False(PageCache.IsResident(file, position, 1)));
+        Assert.Equal(Bytes(Size), await Store.ReadAllAsync("a", Size, default));
+        Assert.True(PageCache.IsResident(file, Size - 1, 1));
+    }
+
+    private sealed class DiskFactAttribute : FactAttribute
+    {
+        public DiskFactAttribute() =>
+            Skip = OperatingSystem.IsLinux() && new DriveInfo(Path.GetTempPath()).DriveFormat is "ext2" or "ext3" or "ext4" or "xfs"
+                ? null : "needs a temporary directory on ext4 or XFS";
     }
 
     private sealed class LinuxFactAttribute : FactAttribute

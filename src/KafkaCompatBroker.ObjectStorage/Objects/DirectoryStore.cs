@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -120,9 +121,13 @@ public sealed class DirectoryStore : IObjectStore
     private static int Fill(SafeFileHandle file, long position, Span<byte> destination)
     {
         int filled = 0;
-        while (filled < destination.Length && RandomAccess.Read(file, destination[filled..], position + filled) is > 0 and var count)
+        while (filled < destination.Length)
         {
+            Span<byte> piece = destination.Slice(filled, Math.Min(BulkWork.PieceBytes, destination.Length - filled));
+            int count = RandomAccess.Read(file, piece, position + filled);
+            if (count == 0) break;
             filled += count;
+            BulkWork.Advance(count);
         }
 
         return filled;
@@ -169,13 +174,20 @@ public sealed class DirectoryStore : IObjectStore
 
     private void Write(SafeFileHandle file, string temporary, ReadOnlyMemory<byte> bytes, long position)
     {
-        RandomAccess.Write(file, bytes.Span, position);
-        if ((position + bytes.Length) % UnflushedBytesMax == 0) _files.Flush(temporary);
+        BulkWork.InPieces(bytes.Length, (start, count) => RandomAccess.Write(file, bytes.Span.Slice(start, count), position + start));
+        if ((position + bytes.Length) % UnflushedBytesMax == 0) Flush(file, temporary);
+    }
+
+    // Nobody reads a copy while its segment is still local, so its pages would only displace those that consumers need.
+    private void Flush(SafeFileHandle file, string temporary)
+    {
+        _files.Flush(temporary);
+        PageCache.Evict(file);
     }
 
     private void Publish(SafeFileHandle file, string temporary, string path)
     {
-        _files.Flush(temporary);
+        Flush(file, temporary);
         file.Dispose();
         for (int attempt = 1; ; attempt++)
         {

@@ -4,11 +4,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
 
-/// <summary>Asks the kernel whether bytes of a file can be read without waiting for the device, and loads them.</summary>
-internal static unsafe partial class PageCache
+/// <summary>Asks the kernel whether bytes of a file can be read without waiting for the device, and loads or evicts them.</summary>
+public static unsafe partial class PageCache
 {
     // Pages are loaded and evicted in runs, so a sample of them is enough for a long range.
     private const int StrideBytes = 256 * 1024;
+    private const int DoNotNeed = 4;
     private const int NoWaitFlag = 8;
     private const int TryAgainError = 11;
     private const int InterruptedError = 4;
@@ -70,6 +71,15 @@ internal static unsafe partial class PageCache
             RandomAccess.Read(file, scratch.Memory.Span[..(int)Math.Min(StrideBytes, length - done)], position + done);
         }
     }
+
+    /// <summary>Frees the pages of a file that are already on the device. It is only advice, and does nothing on other systems.</summary>
+    public static void Evict(SafeFileHandle file)
+    {
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess) _ = Advise(file, 0, 0, DoNotNeed);
+    }
+
+    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
+    private static partial int Advise(SafeFileHandle file, long position, long length, int advice);
 
     [LibraryImport("libc", EntryPoint = "preadv2", SetLastError = true)]
     private static partial nint ReadPieces(SafeFileHandle file, nint* pieces, int count, long position, int flags);

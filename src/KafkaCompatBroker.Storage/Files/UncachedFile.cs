@@ -9,7 +9,6 @@ internal sealed unsafe partial class UncachedFile : IDisposable
     private const int BlockBytes = 4096;
     private const int BufferBytes = (1024 * 1024) + BlockBytes;
     private const int SetStatusFlags = 4;
-    private const int DoNotNeed = 4;
 
     private readonly SafeFileHandle _file;
     private byte* _buffer = (byte*)NativeMemory.AlignedAlloc(BufferBytes, BlockBytes);
@@ -64,7 +63,7 @@ internal sealed unsafe partial class UncachedFile : IDisposable
     }
 
     /// <summary>Drops the cached pages of the file, so that ordinary reads see what the device has.</summary>
-    public void DropCachedPages() => _ = Advise(_file, 0, 0, DoNotNeed);
+    public void DropCachedPages() => PageCache.Evict(_file);
 
     public void Dispose()
     {
@@ -89,7 +88,4 @@ internal sealed unsafe partial class UncachedFile : IDisposable
 
     [LibraryImport("libc", EntryPoint = "fcntl")]
     private static partial int Control(SafeFileHandle file, int command, int argument);
-
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    private static partial int Advise(SafeFileHandle file, long position, long length, int advice);
 }
