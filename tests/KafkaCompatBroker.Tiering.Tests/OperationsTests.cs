@@ -65,6 +65,25 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         await UntilMetricsAsync($"{Series}remotecopybytes_total {bytes}");
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(999_000)]
+    public async Task A_damaged_segment_is_not_copied(int position)
+    {
+        await StartAsync();
+        await _partition.ProduceAsync(13, 16);
+        string segment = Directory.GetFiles(_broker.Directory, $"{12:D20}.log", SearchOption.AllDirectories).Single();
+        using (var file = File.OpenHandle(segment, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
+        {
+            RandomAccess.Write(file, "!"u8, position);
+        }
+
+        await _partition.ProduceAsync(16, 17);
+
+        await UntilMetricsAsync("kafka_tier_failing_partitions 1", $"{Series}remotecopylagsegments 1");
+        Assert.Equal(3, _store.Objects("*.log").Length);
+    }
+
     [Fact]
     public async Task An_outage_of_the_store_is_logged_once_for_all_partitions_and_retries_and_so_is_its_end()
     {

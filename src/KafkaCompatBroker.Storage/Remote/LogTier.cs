@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -12,6 +13,8 @@ public readonly record struct LocalSegment(long BaseOffset, long NextOffset, int
 /// <summary>The local side of a tiered log (KIP-405). Storage itself never calls a remote store.</summary>
 public readonly struct LogTier
 {
+    private const int CheckedBytesMax = 128 * 1024;
+
     private readonly LogState _log;
     private readonly LogDamage _damage;
 
@@ -67,17 +70,13 @@ public readonly struct LogTier
     public void PersistLogStart() => _log.Environment.WriteLogStarts();
 
     /// <summary>Flushes a full segment and checks its batches, because the copy will be the only one. It waits for the disk.</summary>
+    /// <param name="onChecked">Gets the size of each small part that was checked, outside of any lock.</param>
     /// <exception cref="IOException">The segment is damaged or gone, or the disk has failed.</exception>
-    public CopyableSegment PrepareCopy(LocalSegment full, long nowMs)
+    public CopyableSegment PrepareCopy(LocalSegment full, long nowMs, Action<int> onChecked)
     {
         _log.Flusher.Flush(_log.Lock, full.NextOffset);
         Segment segment = Find(full);
-        if (BatchScanner.Scan(
-            segment.File, 0, full.BaseOffset, full.NextOffset, static (in RecordBatchView _, int _) => { }) < full.SizeBytes)
-        {
-            segment.FindDamage();
-        }
-
+        if (!IsIntact(segment.File, full, onChecked)) segment.FindDamage();
         if (!segment.Damage.IsEmpty) _damage.Report();
         if (!segment.Damage.IsEmpty || _damage.AreTransactionsInDoubt)
         {
@@ -103,6 +102,19 @@ public readonly struct LogTier
             // Retention deletes a segment's snapshot together with the segment.
             if (_log.LocalStartOffset == localStart) return head;
         }
+    }
+
+    private static bool IsIntact(ISegmentFile file, LocalSegment full, Action<int> onChecked)
+    {
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, full.BaseOffset, full.NextOffset);
+        for (int start = 0; start < full.SizeBytes; start = scanner.Position)
+        {
+            int end = start + Math.Min(CheckedBytesMax, full.SizeBytes - start);
+            if (!scanner.TryScanTo(end, static (in RecordBatchView _, int _) => { }) || scanner.Position < end) return false;
+            onChecked(scanner.Position - start);
+        }
+
+        return true;
     }
 
     private EpochStart[] EpochsBefore(long offset) => [.. _log.Epochs.History.Entries.Where(entry => entry.StartOffset < offset)];

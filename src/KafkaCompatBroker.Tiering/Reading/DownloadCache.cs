@@ -1,4 +1,4 @@
-using System.Buffers;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -21,6 +21,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     private long _usedBytes;
     private long _uses;
 
+    public BlockPool Buffers { get; } = new(context.Options.BlockBytes);
+
     private int BlockBytes => context.Options.BlockBytes;
 
     /// <summary>Fills the destination with bytes of a segment's log.</summary>
@@ -31,7 +33,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
             (int block, int start) = Math.DivRem(position, BlockBytes);
             Entry entry = await HoldAsync(key, block, LengthOf(block, sizeBytes), cancellation).ConfigureAwait(false);
             int length = Math.Min(destination.Length, entry.Length - start);
-            entry.Bytes.AsMemory(start, length).CopyTo(destination);
+            BulkWork.InPieces(length, (at, count) => entry.Bytes.AsSpan(start + at, count).CopyTo(destination.Span[at..]));
             Release(entry);
             destination = destination[length..];
             position += length;
@@ -156,7 +158,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
                 .ConfigureAwait(false);
         }
 
-        byte[] bytes = ArrayPool<byte>.Shared.Rent(entry.Length);
+        byte[] bytes = Buffers.Rent(entry.Length);
         await context.CallStoreAsync(
             deadline => context.Store.ReadAsync(key, part * BlockBytes, bytes.AsMemory(0, entry.Length), deadline.Token), stopping)
             .ConfigureAwait(false);
@@ -215,7 +217,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     private void Free(Entry entry)
     {
         _usedBytes -= entry.Length;
-        if (!entry.IsIndex && entry.Bytes.Length > 0) ArrayPool<byte>.Shared.Return(entry.Bytes);
+        if (!entry.IsIndex && entry.Bytes.Length > 0) Buffers.Return(entry.Bytes);
     }
 
     /// <summary>A block, whose part is its number, or an index, whose part is the complement of its kind.</summary>

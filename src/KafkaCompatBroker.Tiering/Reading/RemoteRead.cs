@@ -1,4 +1,3 @@
-using System.Buffers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -7,11 +6,13 @@ namespace KafkaCompatBroker.Tiering.Reading;
 /// <summary>Whole, verified batches of one remote segment, or an error. Dispose it when the records are not used any more.</summary>
 public sealed class RemoteRead : IDisposable
 {
+    private readonly BlockPool? _pool;
     private byte[]? _pooled;
 
     internal RemoteRead(ErrorCode error) => Error = error;
 
-    internal RemoteRead(byte[] pooled, int start, int length) => (_pooled, Records) = (pooled, pooled.AsMemory(start, length));
+    internal RemoteRead(BlockPool pool, byte[] pooled, int start, int length) =>
+        (_pool, _pooled, Records) = (pool, pooled, pooled.AsMemory(start, length));
 
     public ErrorCode Error { get; }
 
@@ -27,6 +28,6 @@ public sealed class RemoteRead : IDisposable
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _pooled, null) is { } pooled) ArrayPool<byte>.Shared.Return(pooled);
+        if (Interlocked.Exchange(ref _pooled, null) is { } pooled) _pool?.Return(pooled);
     }
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -40,7 +40,7 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
         for (long wanted = (long)bytesMax + SkipBytes; cursor.Position < segment.SizeBytes;)
         {
             int length = (int)Math.Min(wanted + BatchCheck.PrefixBytes, segment.SizeBytes - cursor.Position);
-            byte[] buffer = ArrayPool<byte>.Shared.Rent(length);
+            byte[] buffer = cache.Buffers.Rent(length);
             RemoteRead? read = null;
             try
             {
@@ -52,7 +52,7 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
             }
             finally
             {
-                if (read is null) ArrayPool<byte>.Shared.Return(buffer);
+                if (read is null) cache.Buffers.Return(buffer);
             }
 
             if (read is null) continue;
@@ -130,6 +130,7 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
             }
 
             if (isPastEnd = batch.LastOffset >= part.EndOffset) break;
+            BulkWork.Advance(batch.SizeInBytes);
             end += batch.SizeInBytes;
             cursor = cursor with { NextOffset = batch.NextOffset };
             if (batch.LastOffset < request.Offset) start = end;
@@ -138,7 +139,7 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
 
         cursor = cursor with { Position = cursor.Position + end, RunBytes = cursor.RunBytes + end - start };
         return end > start || isPastEnd
-            ? new RemoteRead(buffer.Array, start, end - start) { NextOffset = cursor.NextOffset, HasTransactions = hasTransactions }
+            ? new(cache.Buffers, buffer.Array, start, end - start) { NextOffset = cursor.NextOffset, HasTransactions = hasTransactions }
             : null;
     }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -58,8 +59,8 @@ internal sealed class SegmentCopier(TieringContext context)
         // A retry keeps its segment id, so an outage of the store adds no records and does not read the segment again and again.
         if (leader.Unfinished?.Local != local)
         {
-            CopyableSegment prepared = await log.OnDiskAsync(() => log.Tier.PrepareCopy(local, context.NowMs), cancellation)
-                .ConfigureAwait(false);
+            CopyableSegment prepared = await log.OnDiskAsync(
+                () => log.Tier.PrepareCopy(local, context.NowMs, BulkWork.Advance), cancellation).ConfigureAwait(false);
             leader.Unfinished = new UnfinishedCopy(local, prepared, Describe(log, local, prepared));
         }
 
