@@ -178,12 +178,13 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         released?.SetResult();
     }
 
-    // Blocks that were passed may use a quarter of the memory, and those that are read ahead three quarters.
+    // Blocks that were passed may use a quarter of the memory, those whose reader has left one half, and read-ahead three quarters.
     private bool TryMakeRoom(int length, bool isPrefetch)
     {
         long limit = context.Options.ReadMemoryBytes;
         Evict(limit / 4, static entry => entry.IsPassed);
-        if (isPrefetch) return Evict((limit / 4 * 3) - length, entry => context.MonotonicMs - entry.UsedMs >= UnclaimedMs);
+        Evict((limit / 2) - length, entry => context.MonotonicMs - entry.UsedMs >= UnclaimedMs);
+        if (isPrefetch) return _usedBytes + length <= limit / 4 * 3;
         return Evict(limit - length, static _ => true) || _usedBytes == 0;
     }
 
