@@ -185,7 +185,8 @@ def run(options: argparse.Namespace) -> int:
         for reader in options.readers:
             load = find_load(subjects[0], reader, options.batch_records, warmup_slices)
             samples = measure(subjects, load, options.rounds, warmup_slices)
-            print(f"\n{load.rate} requests/s of {load.batch_records} KiB; reader: {reader}; {options.rounds} rounds\n{table(samples)}", flush=True)
+            print(f"\n{load.rate} requests/s of {load.batch_records} KiB; reader: {reader}; {options.rounds} rounds")
+            print(table(samples), flush=True)
     return 0
 
 

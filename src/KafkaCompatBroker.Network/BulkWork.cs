@@ -12,23 +12,20 @@ public static class BulkWork
     /// <summary>The most that one system call or one copy should move. That takes about as long as a small request.</summary>
     public const int PieceBytes = 128 * 1024;
 
-    [ThreadStatic]
-    private static long _bytes;
-
-    [ThreadStatic]
-    private static YieldPace _pace;
+    // Time slices belong to threads, so the pace does too.
+    private static readonly ThreadLocal<YieldPace> Pace = new(static () => new YieldPace(PieceBytes));
 
     private static TimeSpan Now => Stopwatch.GetElapsedTime(0);
 
     /// <summary>Counts bytes that this thread has moved, and yields the processor after each piece. Hold no lock meanwhile.</summary>
     public static void Advance(int bytes)
     {
-        if ((_bytes += bytes) < PieceBytes) return;
-        _bytes = 0;
+        YieldPace pace = Pace.Value!;
+        if (!pace.CompletesPiece(bytes)) return;
         TimeSpan began = Now;
-        if (!_pace.MayYield(began)) return;
+        if (!pace.MayYield(began)) return;
         Thread.Yield();
-        _pace.NoteYield(began, Now);
+        pace.NoteYield(began, Now);
     }
 
     /// <summary>Calls <paramref name="move"/> with the start and the length of each piece.</summary>

@@ -45,7 +45,7 @@ public sealed class BulkWorkTests
 
     private static (int Yields, TimeSpan Elapsed) Work(int pieces, Func<int, TimeSpan> yieldTime)
     {
-        (YieldPace pace, TimeSpan now, int yields) = (default, TimeSpan.Zero, 0);
+        (YieldPace pace, TimeSpan now, int yields) = (new(BulkWork.PieceBytes), TimeSpan.Zero, 0);
         for (int number = 0; number < pieces; number++)
         {
             now += Piece;
