@@ -3,9 +3,9 @@ using System.Diagnostics;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// Lets requests pass work that copies or checks megabytes. When no processor is idle, the system makes a woken network thread wait until
-/// the running thread's time slice ends, which takes milliseconds. A lower priority is no remedy: it does not interrupt a long system call,
-/// it can starve the work, and the thread pool also serves requests.
+/// Makes work that copies or checks megabytes yield the processor to requests. When no processor is idle, the system makes a woken network
+/// thread wait until the running thread's time slice ends, which takes milliseconds. A lower priority is no remedy: it does not interrupt a
+/// long system call, it can starve the work, and the thread pool also serves requests.
 /// </summary>
 public static class BulkWork
 {
