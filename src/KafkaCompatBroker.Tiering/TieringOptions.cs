@@ -38,7 +38,7 @@ public sealed record TieringOptions
 
     public long MetadataRetentionMs { get; init; } = -1;
 
-    /// <summary>The size of one read from the store.</summary>
+    /// <summary>The size of the largest read from the store, a power of two.</summary>
     public int BlockBytes { get; init; } = 2 * 1024 * 1024;
 
     /// <summary>How many metadata records of a partition make a new checkpoint worth writing.</summary>

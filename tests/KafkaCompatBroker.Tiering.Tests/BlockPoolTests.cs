@@ -23,6 +23,15 @@ public sealed class BlockPoolTests
         Assert.NotSame(block, _pool.Rent(length));
     }
 
+    [Theory]
+    [InlineData(100, 128)]
+    [InlineData(BlockBytes / 4, BlockBytes / 4)]
+    [InlineData((1024 + 9) * 1024, (1024 + 16) * 1024)]
+    [InlineData((1024 + 17) * 1024, BlockBytes)]
+    [InlineData(BlockBytes + 1, 2 * BlockBytes)]
+    public void The_size_of_a_buffer_is_known_before_it_is_rented(int length, int size) =>
+        Assert.Equal((size, size), (_pool.SizeFor(length), _pool.Rent(length).Length));
+
     [Fact]
     public void A_full_collection_frees_spare_blocks()
     {

@@ -4,35 +4,40 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tiering.Reading;
 
+/// <summary>The log of a remote segment, and the least size of the downloads from it.</summary>
+internal readonly record struct DownloadSource(RemoteSegmentKey Key, int SizeBytes, int BytesMin);
+
 /// <summary>
-/// Blocks and indexes of remote segments in bounded memory, shared by all readers. A download continues when its reader gives up, so a
-/// fetch that has timed out finds its bytes when it is retried. A reader holds one entry at a time, so waits for memory cannot deadlock.
-/// Thread-safe.
+/// Ranges and indexes of remote segments in bounded memory, shared by all readers. A range is at most a block long, and overlaps no other.
+/// A download continues when its reader gives up, so a fetch that has timed out finds its bytes when it is retried. A reader holds one
+/// entry at a time, so waits for memory cannot deadlock. Thread-safe.
 /// </summary>
 internal sealed class DownloadCache(TieringContext context, CancellationToken stopping)
 {
-    private const long UnclaimedMs = 5_000;
     private const long IdleMs = 30_000;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<(Uuid Segment, int Part), Entry> _entries = [];
+    private readonly List<Entry> _entries = [];
     private readonly AsyncGate _downloads = new(() => context.Host.Values.Int("remote.log.reader.threads"));
     private TaskCompletionSource? _released;
     private long _usedBytes;
-    private long _uses;
+    private long _passedBytes;
 
     public BlockPool Buffers { get; } = new(context.Options.BlockBytes);
+
+    /// <summary>How much all readers have read.</summary>
+    public long PassedBytes => Volatile.Read(ref _passedBytes);
 
     private int BlockBytes => context.Options.BlockBytes;
 
     /// <summary>Fills the destination with bytes of a segment's log.</summary>
-    public async Task ReadAsync(RemoteSegmentKey key, int sizeBytes, int position, Memory<byte> destination, CancellationToken cancellation)
+    public async Task ReadAsync(DownloadSource source, int position, Memory<byte> destination, CancellationToken cancellation)
     {
         while (!destination.IsEmpty)
         {
-            (int block, int start) = Math.DivRem(position, BlockBytes);
-            Entry entry = await HoldAsync(key, block, LengthOf(block, sizeBytes), cancellation).ConfigureAwait(false);
-            int length = Math.Min(destination.Length, entry.Length - start);
+            Entry entry = await HoldAsync(source.Key, () => FindRange(source, position, destination.Length), cancellation)
+                .ConfigureAwait(false);
+            (int start, int length) = (position - entry.Start, Math.Min(destination.Length, entry.End - position));
             BulkWork.InPieces(length, (at, count) => entry.Bytes.AsSpan(start + at, count).CopyTo(destination.Span[at..]));
             Release(entry);
             destination = destination[length..];
@@ -43,62 +48,85 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     /// <summary>Reads an index, which the caller must not change.</summary>
     public async Task<byte[]> ReadIndexAsync(RemoteSegmentKey key, SegmentIndexKind kind, CancellationToken cancellation)
     {
-        Entry entry = await HoldAsync(key, ~(int)kind, length: 0, cancellation).ConfigureAwait(false);
+        Entry entry = await HoldAsync(key, () => FindIndex(key.SegmentId, kind), cancellation).ConfigureAwait(false);
         Release(entry);
         return entry.Bytes;
     }
 
-    /// <summary>Starts to download the blocks of a range, as far as that displaces nothing that is still needed.</summary>
-    public void Prefetch(RemoteSegmentKey key, int sizeBytes, int position, long length)
+    /// <summary>Starts to download what is missing of a range, as far as that displaces nothing that is still needed.</summary>
+    public void Prefetch(DownloadSource source, int position, long length)
     {
-        for (int block = position / BlockBytes; (long)block * BlockBytes < Math.Min(sizeBytes, position + length); block++)
+        for (int end = (int)Math.Min(source.SizeBytes, position + length); position < end;)
         {
             Entry entry;
             lock (_lock)
             {
-                if (_entries.ContainsKey((key.SegmentId, block))) continue;
-                if (!TryMakeRoom(LengthOf(block, sizeBytes), isPrefetch: true)) return;
-                entry = Add(key, block, LengthOf(block, sizeBytes));
+                entry = FindRange(source, position, end - position);
+                position = entry.End;
+                Claim(entry);
+                if (entry.IsListed) continue;
+                if (!TryAdd(entry, isPrefetch: true)) return;
             }
 
-            _ = DownloadAsync(key, entry);
+            _ = DownloadAsync(source.Key, entry);
         }
     }
 
-    /// <summary>Notes that a reader has left the blocks before a position behind. Other readers may still find them for a while.</summary>
-    public void Pass(Uuid segment, long position)
+    /// <summary>Notes that a reader has moved from one position to another. Other readers may still find those bytes for a while.</summary>
+    public void Pass(Uuid segment, int from, int to)
     {
         lock (_lock)
         {
-            for (int block = (int)(position / BlockBytes) - 1; block >= 0; block--)
+            _passedBytes += to - from;
+            foreach (Entry entry in _entries)
             {
-                if (_entries.GetValueOrDefault((segment, block)) is not { IsPassed: false } entry) return;
-                entry.IsPassed = true;
+                if (entry.Segment != segment || entry.End <= from) continue;
+
+                // A download for a single read ends with the beginning of the next batch, which is not worth its whole buffer.
+                int left = entry.End - to;
+                if (left > 0 && left < entry.Length / 16 && entry.Length < BlockBytes && entry.IsFree) entry.Length -= left;
+                entry.IsPassed |= entry.End <= to;
             }
         }
     }
 
     /// <summary>Drops what was downloaded of a segment, because some of it is wrong.</summary>
-    public void Discard(Uuid segment) => RemoveAll(entry => entry.Key.Segment == segment);
+    public void Discard(Uuid segment) => RemoveAll(entry => entry.Segment == segment);
 
-    public void DropIdle() => RemoveAll(entry => entry.IsFree && context.MonotonicMs - entry.UsedMs >= IdleMs);
+    public void DropIdle() => RemoveAll(entry => entry.IsFree && context.MonotonicMs - entry.ClaimedMs >= IdleMs);
 
-    private int LengthOf(int block, int sizeBytes) => Math.Min(BlockBytes, sizeBytes - (block * BlockBytes));
-
-    private async Task<Entry> HoldAsync(RemoteSegmentKey key, int part, int length, CancellationToken cancellation)
+    // The entry that has the position, or a new one that begins there and is not listed yet.
+    private Entry FindRange(DownloadSource source, int position, int wanted)
     {
-        Entry? entry;
+        int length = Math.Min(Math.Clamp(wanted, source.BytesMin, BlockBytes), source.SizeBytes - position);
+        foreach (Entry entry in _entries)
+        {
+            if (entry.Segment != source.Key.SegmentId || entry.End <= position) continue;
+            if (entry.Start <= position) return entry;
+            length = Math.Min(length, entry.Start - position);
+        }
+
+        return new Entry(source.Key.SegmentId) { Start = position, Length = length, MemoryBytes = Buffers.SizeFor(length) };
+    }
+
+    private Entry FindIndex(Uuid segment, SegmentIndexKind kind) =>
+        _entries.Find(entry => entry.Segment == segment && entry.Index == kind) ?? new Entry(segment) { Index = kind };
+
+    private async Task<Entry> HoldAsync(RemoteSegmentKey key, Func<Entry> find, CancellationToken cancellation)
+    {
+        Entry entry;
         bool isNew;
         while (true)
         {
             Task released;
             lock (_lock)
             {
-                isNew = !_entries.TryGetValue((key.SegmentId, part), out entry);
-                if (isNew && TryMakeRoom(length, isPrefetch: false)) entry = Add(key, part, length);
-                if (entry is not null)
+                entry = find();
+                isNew = !entry.IsListed;
+                if (!isNew || TryAdd(entry, isPrefetch: false))
                 {
-                    (entry.Holders, entry.Use, entry.UsedMs) = (entry.Holders + 1, ++_uses, context.MonotonicMs);
+                    entry.Holders++;
+                    Claim(entry);
                     break;
                 }
 
@@ -121,13 +149,17 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         }
     }
 
-    private Entry Add(RemoteSegmentKey key, int part, int length)
+    private void Claim(Entry entry) => (entry.ClaimedAtBytes, entry.ClaimedMs) = (_passedBytes, context.MonotonicMs);
+
+    private bool TryAdd(Entry entry, bool isPrefetch)
     {
-        _usedBytes += length;
+        if (!TryMakeRoom(entry.MemoryBytes, isPrefetch)) return false;
+        _usedBytes += entry.MemoryBytes;
+        _entries.Add(entry);
 
         // The download is the first holder.
-        return _entries[(key.SegmentId, part)] =
-            new Entry((key.SegmentId, part)) { Length = length, Holders = 1, Use = ++_uses, UsedMs = context.MonotonicMs };
+        (entry.IsListed, entry.Holders) = (true, 1);
+        return true;
     }
 
     private async Task DownloadAsync(RemoteSegmentKey key, Entry entry)
@@ -138,29 +170,31 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         {
             if (download.IsCompletedSuccessfully) entry.Bytes = download.Result;
             else Remove(entry);
-            if (entry.IsIndex) _usedBytes += entry.Length = entry.Bytes.Length;
+            if (entry.Index is not null) _usedBytes += entry.MemoryBytes = entry.Bytes.Length;
+
+            // A fetch that has timed out meanwhile needs time to come back.
+            Claim(entry);
         }
 
+        // First, because readers continue inline and should find the entry free when they pass it.
+        Release(entry);
         entry.Loaded.SetFromTask(download);
         _ = entry.Loaded.Task.Exception;
-        Release(entry);
     }
 
     // After a failure the store may still write to the buffer, so it does not return to the pool.
     private async Task<byte[]> FetchAsync(RemoteSegmentKey key, Entry entry)
     {
         using AsyncGate.Pass pass = await _downloads.EnterAsync(stopping).ConfigureAwait(false);
-        int part = entry.Key.Part;
-        if (entry.IsIndex)
+        if (entry.Index is { } kind)
         {
-            return await context.CallStoreAsync(
-                deadline => context.Store.ReadIndexAsync(key, (SegmentIndexKind)~part, deadline.Token), stopping)
+            return await context.CallStoreAsync(deadline => context.Store.ReadIndexAsync(key, kind, deadline.Token), stopping)
                 .ConfigureAwait(false);
         }
 
         byte[] bytes = Buffers.Rent(entry.Length);
         await context.CallStoreAsync(
-            deadline => context.Store.ReadAsync(key, part * BlockBytes, bytes.AsMemory(0, entry.Length), deadline.Token), stopping)
+            deadline => context.Store.ReadAsync(key, entry.Start, bytes.AsMemory(0, entry.Length), deadline.Token), stopping)
             .ConfigureAwait(false);
         return bytes;
     }
@@ -171,20 +205,24 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         lock (_lock)
         {
             if (--entry.Holders > 0) return;
-            if (entry.IsRemoved) Free(entry);
+            if (!entry.IsListed) Free(entry);
             (released, _released) = (_released, null);
         }
 
         released?.SetResult();
     }
 
-    // Blocks that were passed may use a quarter of the memory, those whose reader has left one half, and read-ahead three quarters.
-    private bool TryMakeRoom(int length, bool isPrefetch)
+    // Ranges that were passed may use a quarter of the memory, those whose reader has left one half, and read-ahead three quarters.
+    private bool TryMakeRoom(long length, bool isPrefetch)
     {
-        long limit = context.Options.ReadMemoryBytes;
-        Evict(limit / 4, static entry => entry.IsPassed);
-        Evict((limit / 2) - length, entry => context.MonotonicMs - entry.UsedMs >= UnclaimedMs);
-        if (isPrefetch) return _usedBytes + length <= limit / 4 * 3;
+        (long limit, long aheadLimit) = (context.Options.ReadMemoryBytes, ReadAhead.MemoryBytes(context.Options));
+
+        // What was passed only just now stays for a second reader at the same offset, or a retry.
+        Evict(limit / 4, entry => entry.IsPassed && _passedBytes - entry.ClaimedAtBytes > BlockBytes);
+
+        // A slow reader claims its ranges again before others have read so much, or its share would not have given it any.
+        Evict((limit / 2) - length, entry => _passedBytes - entry.ClaimedAtBytes > aheadLimit);
+        if (isPrefetch) return _usedBytes + length <= aheadLimit;
         return Evict(limit - length, static _ => true) || _usedBytes == 0;
     }
 
@@ -192,7 +230,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     {
         while (_usedBytes > targetBytes)
         {
-            if (_entries.Values.Where(entry => entry.IsFree && mayGo(entry)).MinBy(static entry => entry.Use) is not { } oldest)
+            if (_entries.Where(entry => entry.IsFree && mayGo(entry)).MinBy(static entry => entry.ClaimedAtBytes) is not { } oldest)
             {
                 return false;
             }
@@ -203,47 +241,54 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         return true;
     }
 
-    private void RemoveAll(Func<Entry, bool> matches)
+    private void RemoveAll(Predicate<Entry> matches)
     {
-        lock (_lock) Array.ForEach([.. _entries.Values.Where(matches)], Remove);
+        lock (_lock) _entries.FindAll(matches).ForEach(Remove);
     }
 
     private void Remove(Entry entry)
     {
-        if (entry.IsRemoved) return;
-        entry.IsRemoved = _entries.Remove(entry.Key);
+        if (!_entries.Remove(entry)) return;
+        entry.IsListed = false;
         if (entry.IsFree) Free(entry);
     }
 
     private void Free(Entry entry)
     {
-        _usedBytes -= entry.Length;
-        if (!entry.IsIndex && entry.Bytes.Length > 0) Buffers.Return(entry.Bytes);
+        _usedBytes -= entry.MemoryBytes;
+        if (entry.Index is null && entry.Bytes.Length > 0) Buffers.Return(entry.Bytes);
     }
 
-    /// <summary>A block, whose part is its number, or an index, whose part is the complement of its kind.</summary>
-    private sealed class Entry((Uuid Segment, int Part) key)
+    /// <summary>A range of a segment's log, or one of its indexes, whose range is empty.</summary>
+    private sealed class Entry(Uuid segment)
     {
-        public (Uuid Segment, int Part) Key => key;
+        public Uuid Segment => segment;
+
+        public SegmentIndexKind? Index { get; init; }
+
+        public int Start { get; init; }
+
+        public int Length { get; set; }
+
+        public int End => Start + Length;
 
         public TaskCompletionSource Loaded { get; } = new();
 
         public byte[] Bytes { get; set; } = [];
 
-        public int Length { get; set; }
+        public long MemoryBytes { get; set; }
 
         public int Holders { get; set; }
 
-        public long Use { get; set; }
+        /// <summary>How much all readers had passed when one last read this entry or had it in its read-ahead.</summary>
+        public long ClaimedAtBytes { get; set; }
 
-        public long UsedMs { get; set; }
+        public long ClaimedMs { get; set; }
 
         public bool IsPassed { get; set; }
 
-        public bool IsRemoved { get; set; }
+        public bool IsListed { get; set; }
 
         public bool IsFree => Holders == 0;
-
-        public bool IsIndex => key.Part < 0;
     }
 }

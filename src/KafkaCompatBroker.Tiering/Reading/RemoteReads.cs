@@ -30,7 +30,7 @@ public sealed class RemoteReads
     internal RemoteReads(TieringContext context, RemoteMetadata metadata, DownloadCache cache)
     {
         (_context, _metadata, _cache) = (context, metadata, cache);
-        _reader = new SegmentReader(cache, context.Options.BlockBytes);
+        _reader = new SegmentReader(cache, context.Options);
     }
 
     /// <summary>remote.fetch.max.wait.ms</summary>

@@ -13,10 +13,9 @@ namespace KafkaCompatBroker.Tiering.Reading;
 /// Reads batches of remote segments by offset. It remembers where each read ended, so a reader that continues needs no index, and the
 /// further such a reader has come, the further it reads ahead. Thread-safe.
 /// </summary>
-internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
+internal sealed class SegmentReader(DownloadCache cache, TieringOptions options)
 {
     private const int CursorsMax = 4096;
-    private const int BlocksAheadMax = 8;
 
     // Covers the usual distance from an index entry to the batch that is wanted.
     private const int SkipBytes = 8 * 1024;
@@ -36,17 +35,18 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
     {
         RemoteSegment segment = part.Segment;
         Cursor cursor = await LocateAsync(key, segment, offset, cancellation).ConfigureAwait(false);
-        cache.Pass(segment.Id, cursor.Position);
-        for (long wanted = (long)bytesMax + SkipBytes; cursor.Position < segment.SizeBytes;)
+        (long totalBytes, long wanted) = (cache.PassedBytes, (long)bytesMax + SkipBytes);
+        var ahead = ReadAhead.For(options, wanted + BatchCheck.PrefixBytes, cursor.RunBytes, cursor.Traffic.At(totalBytes));
+        DownloadSource source = new(key, segment.SizeBytes, ahead.DownloadBytesMin);
+        while (cursor.Position < segment.SizeBytes)
         {
-            int length = (int)Math.Min(wanted + BatchCheck.PrefixBytes, segment.SizeBytes - cursor.Position);
+            int position = cursor.Position, length = (int)Math.Min(wanted + BatchCheck.PrefixBytes, segment.SizeBytes - position);
             byte[] buffer = cache.Buffers.Rent(length);
             RemoteRead? read = null;
             try
             {
-                Task reading = cache.ReadAsync(key, segment.SizeBytes, cursor.Position, buffer.AsMemory(0, length), cancellation);
-                ReadAhead(
-                    key, segment, following, cursor.Position, length + Math.Min(4 * cursor.RunBytes, BlocksAheadMax * (long)blockBytes));
+                Task reading = cache.ReadAsync(source, position, buffer.AsMemory(0, length), cancellation);
+                cache.Prefetch(source, position, length);
                 await reading.ConfigureAwait(false);
                 read = Take(key, part, (buffer, length), (offset, bytesMax), ref cursor, ref wanted);
             }
@@ -55,15 +55,12 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
                 if (read is null) cache.Buffers.Return(buffer);
             }
 
+            cache.Pass(segment.Id, position, cursor.Position);
             if (read is null) continue;
-            if (cursor.Position < segment.SizeBytes)
-            {
-                Remember(segment, read.NextOffset, cursor);
-                return read;
-            }
-
-            cache.Pass(segment.Id, (long)segment.SizeBytes + blockBytes - 1);
-            if (following?.StartOffset == read.NextOffset) Remember(following, read.NextOffset, cursor with { Position = 0 });
+            Prefetch(source, following, cursor.Position, ahead.Bytes);
+            cursor = cursor with { Traffic = cursor.Traffic.After(read.Records.Length, totalBytes) };
+            if (cursor.Position < segment.SizeBytes) Remember(segment, read.NextOffset, cursor);
+            else if (following?.StartOffset == read.NextOffset) Remember(following, read.NextOffset, cursor with { Position = 0 });
             return read;
         }
 
@@ -93,14 +90,13 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
         }
     }
 
-    private void ReadAhead(RemoteSegmentKey key, RemoteSegment segment, RemoteSegment? following, int position, long length)
+    private void Prefetch(DownloadSource source, RemoteSegment? following, int position, long length)
     {
-        cache.Prefetch(key, segment.SizeBytes, position, length);
-        long beyond = position + length - segment.SizeBytes;
-        if (following is not null && beyond > 0)
-        {
-            cache.Prefetch(key with { StartOffset = following.StartOffset, SegmentId = following.Id }, following.SizeBytes, 0, beyond);
-        }
+        cache.Prefetch(source, position, length);
+        long beyond = position + length - source.SizeBytes;
+        if (following is null || beyond <= 0) return;
+        RemoteSegmentKey key = source.Key with { StartOffset = following.StartOffset, SegmentId = following.Id };
+        cache.Prefetch(source with { Key = key, SizeBytes = following.SizeBytes }, 0, beyond);
     }
 
     // Moves the cursor past the batches that were skipped or taken. Null if the caller has to read on, then at least `wanted` bytes.
@@ -154,5 +150,7 @@ internal sealed class SegmentReader(DownloadCache cache, int blockBytes)
     /// <param name="NextOffset">Where the previous batch ended; -1 if the position comes from the index.</param>
     /// <param name="IndexedOffset">The last offset of the batch according to the index.</param>
     /// <param name="RunBytes">How much the reader has read without a jump.</param>
-    private readonly record struct Cursor(int Position, long NextOffset, long IndexedOffset = -1, long RunBytes = 0);
+    /// <param name="Traffic">Its part of all reads.</param>
+    private readonly record struct Cursor(
+        int Position, long NextOffset, long IndexedOffset = -1, long RunBytes = 0, TrafficShare Traffic = default);
 }

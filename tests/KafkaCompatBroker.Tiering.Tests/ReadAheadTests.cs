@@ -1,0 +1,104 @@
+namespace KafkaCompatBroker.Tiering.Tests;
+
+/// <summary>A store charges for bytes and for requests, so read-ahead must not be evicted and downloaded again.</summary>
+public sealed class ReadAheadTests
+{
+    private const int MiB = 1024 * 1024;
+
+    private readonly TestDownloads _downloads = new();
+
+    [Theory]
+    [InlineData(1, 1, 0)]
+    [InlineData(1, 1, 10_000)]
+    [InlineData(2, 1, 10_000)]
+    [InlineData(4, 1, 2_000)]
+    [InlineData(4, 4, 10_000)]
+    [InlineData(6, 6, 10_000)]
+    [InlineData(12, 12, 10_000)]
+    [InlineData(12, 1, 10_000)]
+    [InlineData(14, 14, 10_000)]
+    [InlineData(24, 24, 10)]
+    [InlineData(24, 1, 10_000)]
+    [InlineData(32, 32, 10_000)]
+    [InlineData(45, 32, 10)]
+    [InlineData(64, 32, 10)]
+    public async Task Each_byte_is_downloaded_about_once(int partitions, int partitionsPerFetch, int pauseMs)
+    {
+        TestCursor[] cursors = [.. Enumerable.Range(0, partitions).Select(_ => _downloads.NewCursor(batches: 1_500))];
+
+        while (!cursors[0].IsAtEnd)
+        {
+            foreach (TestCursor[] fetch in cursors.Chunk(partitionsPerFetch)) await _downloads.FetchAsync(fetch);
+            _downloads.Advance(pauseMs);
+        }
+
+        Assert.InRange((double)_downloads.DownloadedBytes / _downloads.FetchedBytes, 1, 1.05);
+        Assert.InRange(_downloads.FetchedBytes / _downloads.Requests, MiB * 0.9, 2 * MiB);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(10)]
+    [InlineData(20)]
+    [InlineData(32)]
+    public async Task The_next_fetch_of_a_consumer_is_downloaded_before_it_is_requested(int partitions)
+    {
+        TestCursor[] cursors = [.. Enumerable.Range(0, partitions).Select(_ => _downloads.NewCursor())];
+        for (int fetches = 0; fetches < 5; fetches++) await _downloads.FetchAsync(cursors);
+
+        for (int fetches = 0; fetches < 10; fetches++) Assert.False(await _downloads.FetchAsync(cursors));
+    }
+
+    [Fact]
+    public async Task Readers_that_jump_get_no_read_ahead_and_take_none_from_one_that_continues()
+    {
+        for (int jumps = 0; jumps < 50; jumps++) await _downloads.FetchAsync(_downloads.NewCursor());
+        long unreadBytes = _downloads.DownloadedBytes - _downloads.FetchedBytes;
+        Assert.InRange(unreadBytes, 0, 2 * MiB);
+
+        await ReadAsync(fetches: 8);
+
+        Assert.InRange(_downloads.DownloadedBytes - _downloads.FetchedBytes - unreadBytes, 16 * MiB, 19 * MiB);
+    }
+
+    [Fact]
+    public async Task Read_ahead_whose_reader_has_left_is_reused_before_more_memory_is_taken()
+    {
+        for (int readers = 0; readers < 4; readers++) await ReadAsync(fetches: 50);
+
+        Assert.InRange(_downloads.BufferBytes, 16 * MiB, 44 * MiB);
+    }
+
+    [Fact]
+    public async Task Two_readers_of_one_segment_share_its_downloads()
+    {
+        TestCursor first = _downloads.NewCursor(), second = new(first.Segment);
+
+        while (!first.IsAtEnd)
+        {
+            await _downloads.FetchAsync(first);
+            await _downloads.FetchAsync(second);
+        }
+
+        Assert.InRange((double)_downloads.DownloadedBytes / first.Segment.SizeBytes, 1, 1.01);
+    }
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(11)]
+    public async Task A_fetch_that_is_repeated_does_not_wait_for_the_store(int fetchesBefore)
+    {
+        TestCursor cursor = await ReadAsync(fetchesBefore);
+        TestCursor retry = new(cursor.Segment) { Offset = cursor.Offset };
+        await _downloads.FetchAsync(cursor);
+
+        Assert.False(await _downloads.FetchAsync(retry));
+    }
+
+    private async Task<TestCursor> ReadAsync(int fetches)
+    {
+        TestCursor cursor = _downloads.NewCursor();
+        for (int done = 0; done < fetches; done++) await _downloads.FetchAsync(cursor);
+        return cursor;
+    }
+}
