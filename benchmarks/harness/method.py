@@ -79,9 +79,13 @@ def spread(values: Sequence[float]) -> Spread | None:
     return Spread(statistics.median(values), min(values), max(values)) if values else None
 
 
-def ratio(numerators: Sequence[float], denominators: Sequence[float]) -> Spread | None:
+def ratios(numerators: Sequence[float], denominators: Sequence[float]) -> list[float]:
     """The ratios of neighbouring slices. A slice without a partner, or with one that is not positive, has none."""
-    return spread([numerator / denominator for numerator, denominator in zip(numerators, denominators) if denominator > 0])
+    return [numerator / denominator for numerator, denominator in zip(numerators, denominators) if denominator > 0]
+
+
+def ratio(numerators: Sequence[float], denominators: Sequence[float]) -> Spread | None:
+    return spread(ratios(numerators, denominators))
 
 
 def median_interval(values: Sequence[float]) -> Spread | None:

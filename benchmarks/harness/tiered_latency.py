@@ -91,10 +91,12 @@ class Subject:
 
     def run_undisturbed(self, topic: str, load: Load) -> Sample:
         """Repeats the slice while the host takes processors away. The latency has no part in that decision."""
+        peak_mib = 0.0
         for repeats in range(ATTEMPTS_MAX):
             sample = self.run_slice(topic, load.reader, "paced", "--rate", load.rate, "--batch-records", load.batch_records)
+            peak_mib = max(peak_mib, sample["anonymousMib"])
             if sample["stolenMs"] <= STOLEN_MS_MAX:
-                return {**sample, "repeats": repeats}
+                return {**sample, "repeats": repeats, "anonymousMib": peak_mib}
         raise BenchmarkError(f"the host of this machine took more than {STOLEN_MS_MAX} ms from {ATTEMPTS_MAX} slices in a row")
 
     def _await_retention(self, topic: str) -> None:
@@ -158,7 +160,7 @@ def table(samples: dict[str, list[Sample]]) -> str:
     reference = next(iter(samples.values()))
     for name, slices in samples.items():
         p50, p99, speed = (statistics.median(one[field] for one in slices) for field in ("p50Us", "p99Us", "readerSpeed"))
-        ratios = [one["p99Us"] / other["p99Us"] for one, other in zip(slices, reference)]
+        ratios = method.ratios([one["p99Us"] for one in slices], [one["p99Us"] for one in reference])
         interval = method.median_interval(ratios)
         bounds = f"{interval.low:.2f} to {interval.high:.2f}" if interval and slices is not reference else ""
         lines.append(f"| {name} | {p50:.0f} | {p99:.0f} | {statistics.median(ratios):.2f} | {bounds} | "
