@@ -2,6 +2,7 @@
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import time
 
@@ -121,6 +122,11 @@ class Seaweed:
             "-s3.port.iceberg=0", f"-s3.config={directory}/s3.json", f"-s3.localSocket={directory}/s.sock",
             *(f"-{name}={self.port + index}" for index, name in enumerate(ports)), log="seaweed", env={**os.environ, "TMPDIR": str(directory)})
         until("SeaweedFS has a bucket", lambda: self.request("PUT", "").returncode == 0)
+
+    def remove(self):
+        self.process.kill()
+        self.process.wait()
+        shutil.rmtree(WORK / "seaweed")
 
     def request(self, method, query):
         return subprocess.run(["curl", "-sf", "--noproxy", "*", "-X", method, "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", f"{KEY_ID}:{SECRET}",
