@@ -172,11 +172,11 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
             else Remove(entry);
             if (entry.Index is not null) _usedBytes += entry.MemoryBytes = entry.Bytes.Length;
 
-            // A fetch that has timed out meanwhile needs time to come back.
+            // The fetch may have timed out during the download. This keeps the entry for its retry.
             Claim(entry);
         }
 
-        // First, because readers continue inline and should find the entry free when they pass it.
+        // Released before the readers continue, because Pass shortens only an entry that nobody holds.
         Release(entry);
         entry.Loaded.SetFromTask(download);
         _ = entry.Loaded.Task.Exception;
@@ -220,7 +220,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         // What was passed only just now stays for a second reader at the same offset, or a retry.
         Evict(limit / 4, entry => entry.IsPassed && _passedBytes - entry.ClaimedAtBytes > BlockBytes);
 
-        // A slow reader claims its ranges again before others have read so much, or its share would not have given it any.
+        // A reader gets read-ahead only if others read less than this limit between two of its reads. After more, it has probably left.
         Evict((limit / 2) - length, entry => _passedBytes - entry.ClaimedAtBytes > aheadLimit);
         if (isPrefetch) return _usedBytes + length <= aheadLimit;
         return Evict(limit - length, static _ => true) || _usedBytes == 0;

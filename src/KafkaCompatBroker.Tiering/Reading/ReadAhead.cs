@@ -23,7 +23,7 @@ internal readonly record struct ReadAhead(int DownloadBytesMin, long Bytes)
     {
         (double shareBytes, int block) = (MemoryBytes(options) * trafficShare, options.BlockBytes);
 
-        // Downloads that do not end where a read ends get half of the share, because a reader holds two while it crosses into the next.
+        // Only half of the share is planned, because a read that spans two downloads keeps both in memory.
         int downloadBytes = 1 << BitOperations.Log2((uint)Math.Clamp(shareBytes / 2, block / 16, block));
         long blocksAhead = (long)Math.Clamp((shareBytes / 2 / block) - 1, 0, BlocksMax);
 
