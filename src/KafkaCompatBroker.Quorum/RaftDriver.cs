@@ -15,7 +15,6 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class RaftDriver
 {
-    private const long FullDiskRetryMs = 1_000;
     private const long HandOverMs = 2_000;
 
     private readonly MetadataLogOptions _options;
@@ -29,6 +28,7 @@ internal sealed class RaftDriver
     private readonly CommittedFeed _feed;
     private readonly SnapshotKeeper _keeper;
     private readonly LeaderWatch _leaderWatch;
+    private readonly FullDiskRecovery _fullDisk;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Thread _thread;
@@ -41,7 +41,6 @@ internal sealed class RaftDriver
     private VoterSet? _known;
     private RaftNode? _node;
     private Leadership? _unannounced;
-    private long _retryMs;
     private long _initialHighWatermark = -1;
     private long _cleanMs;
     private volatile bool _isStopping;
@@ -54,6 +53,7 @@ internal sealed class RaftDriver
         (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, clock, logger);
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
+        _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
         _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
@@ -210,7 +210,7 @@ internal sealed class RaftDriver
         if (waitMs > 0) _wake.WaitOne(waitMs);
         try
         {
-            if (_node is null && _clock.NowMs >= _retryMs) StartNode();
+            if (_node is null && _clock.NowMs >= _fullDisk.RestartMs) StartNode();
             Drain();
             if (_node is { } node)
             {
@@ -289,7 +289,7 @@ internal sealed class RaftDriver
 
     private void FailPendingRequests()
     {
-        foreach (var (response, _) in _pendingRequests.Values) response.TrySetException(new NotLeaderException("The node is stopping."));
+        foreach (var (response, _) in _pendingRequests.Values) response.TrySetException(new NotLeaderException("The log has stopped."));
         _pendingRequests.Clear();
     }
 
@@ -309,11 +309,13 @@ internal sealed class RaftDriver
     private void StartOverLater(DiskFullException full)
     {
         QuorumLog.MetadataLogFull(_logger, full.Message);
-        _retryMs = _clock.NowMs + FullDiskRetryMs;
-        if (_node is not { } node) return;
+        Leadership known = _fullDisk.Failed(Leadership, _clock.NowMs);
+        if (_node is null) return;
         lock (_gate) _node = null;
+        _unannounced = null;
+        FailPendingRequests();
         _feed.FailProposed(new NotLeaderException("The disk of the metadata log is full.", full));
-        _machine.LeadershipChanged(new Leadership(node.Epoch, QuorumStateRecord.NoLeader));
+        _machine.LeadershipChanged(known);
     }
 
     private void ProcessReady(RaftNode node, Ready ready, long endOffset)
@@ -333,7 +335,7 @@ internal sealed class RaftDriver
         }
 
         if (Transport is { } transport && !ReferenceEquals(node.Voters, _known)) transport.Endpoints.Learn(_known = node.Voters);
-        foreach (var message in ready.Messages) Send(message);
+        foreach (var message in ready.Messages) Send(node, message);
         if (ready.Leadership is { } leadership)
         {
             _unannounced = leadership;
@@ -349,7 +351,7 @@ internal sealed class RaftDriver
         AnnounceLeadership();
     }
 
-    private void Send(RaftMessage message)
+    private void Send(RaftNode node, RaftMessage message)
     {
         switch (message)
         {
@@ -361,7 +363,7 @@ internal sealed class RaftDriver
 
                 break;
             case var request when Transport is { } transport:
-                transport.Send(request, received => Post(() => Receive(request, received)));
+                transport.Send(request, received => Post(() => Receive(node, request, received)));
                 break;
             default:
                 throw new InvalidOperationException($"A quorum of one has no other node to send {message.GetType().Name} to.");
@@ -389,11 +391,13 @@ internal sealed class RaftDriver
         }
     }
 
-    private void Receive(RaftMessage request, RaftMessage response)
+    private void Receive(RaftNode node, RaftMessage request, RaftMessage response)
     {
         // Do not wait for an unreachable voter: it has stopped too, or will notice by itself.
         if (request is RaftEndQuorumEpochRequest) _notifiedVoters.Add(request.Destination);
-        if (_node is not { } node) return;
+
+        // A restarted core uses the same correlation ids again, and would take this for the response to a request of its own.
+        if (node != _node) return;
         var endEpoch = request is RaftFetchRequest fetch ? _leaderWatch.Note(fetch, response, node, _clock.NowMs) : null;
         lock (_gate)
         {
@@ -412,6 +416,7 @@ internal sealed class RaftDriver
         var isOwn = leadership.LeaderId == _options.Raft.Local.Id;
         if (isOwn && _feed.Epoch != leadership.Epoch) return;
         _unannounced = null;
+        if (_fullDisk.IsOutdated(leadership)) return;
         QuorumLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
         // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
         if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
@@ -443,7 +448,7 @@ internal sealed class RaftDriver
 
     private int WaitMs()
     {
-        var nextMs = _node is { } node ? Math.Min(_cleanMs, node.DeadlineMs) : _retryMs;
+        var nextMs = _node is { } node ? Math.Min(_cleanMs, node.DeadlineMs) : _fullDisk.RestartMs;
         var nowMs = _clock.NowMs;
         // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
         return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);

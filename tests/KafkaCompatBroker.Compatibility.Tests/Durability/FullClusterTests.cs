@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 
@@ -71,6 +69,28 @@ public sealed class FullClusterTests : IDisposable
         await deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
+    [SmallDiskFact]
+    public async Task An_active_controller_that_cannot_store_a_new_epoch_hands_over_the_partition_that_it_leads()
+    {
+        // With this timeout the partition does not get a new leader merely because the broker is fenced.
+        await using NodeCluster cluster = await StartAsync("broker.session.timeout.ms=600000");
+        ReplicatedTopics topics = new(cluster);
+        (int full, _) = await cluster.ActiveControllerAsync(1);
+        int[] others = [.. cluster.RunningBrokers.Where(id => id != full)];
+        await topics.CreateAsync(Topic, [full, .. others]);
+        string filler = Path.Combine(_disks[full - 1].Path, "filler");
+        SmallDisk.Fill(filler);
+
+        // This record does not fit into the last block of the metadata log.
+        await topics.ConfigureAsync(Topic, "leader.replication.throttled.replicas", string.Join(',', Enumerable.Repeat("0:9", 4_000)));
+        await using OrderedLoad load = new(topics.Bootstrap, Topic);
+        await load.MoreAsync(500);
+
+        File.Delete(filler);
+        await load.StopAsync();
+        await AssertEachOnceAsync(cluster, topics, Topic, load.Acknowledged);
+    }
+
     [SmallDiskAndKafkaFact]
     public async Task Java_and_librdkafka_producers_continue_without_duplicates_while_their_leaders_disk_is_full()
     {
@@ -80,28 +100,25 @@ public sealed class FullClusterTests : IDisposable
         await topics.CreateAsync(Topic, 1, 2, 3);
         await topics.CreateAsync("java", 1, 2, 3);
         await using OrderedLoad load = new(topics.Bootstrap, Topic);
+
+        // Unlike an application, this tool does not retry by default.
+        using ScratchDirectory scratch = new();
+        await File.WriteAllLinesAsync(scratch["producer.properties"], [$"retries={int.MaxValue}", "enable.idempotence=true"]);
         Task<CommandResult> java = KafkaTools.RunAsync(
             "kafka-verifiable-producer", "--bootstrap-server", topics.Bootstrap, "--topic", "java", "--acks", "-1",
-            "--max-messages", $"{JavaRecords}", "--throughput", "500");
+            "--max-messages", $"{JavaRecords}", "--throughput", "500", "--command-config", scratch["producer.properties"]);
         await UntilAsync(() => ReplicaLogs.Of(cluster, 1, "java-0").Length > 0);
 
         string filler = Path.Combine(_disks[0].Path, "filler");
         SmallDisk.Fill(filler);
         await load.MoreAsync(2_000);
-        int[] acknowledged = [.. (await java).Lines.Where(static line => line.Contains("producer_send_success", StringComparison.Ordinal))
-            .Select(static line => int.Parse(JsonNode.Parse(line)!["value"]!.ToString(), CultureInfo.InvariantCulture))];
+        int acknowledged = (await java).Lines.Count(static line => line.Contains("producer_send_success", StringComparison.Ordinal));
         File.Delete(filler);
         await load.StopAsync();
 
         await AssertEachOnceAsync(cluster, topics, Topic, load.Acknowledged);
-        await topics.UntilInSyncAsync("java", 1, 2, 3);
-        using IConsumer<string, string> consumer = ConfluentClients.Consumer(topics.Bootstrap);
-        int stored = (int)consumer.QueryWatermarkOffsets(new TopicPartition("java", 0), TimeSpan.FromMinutes(1)).High.Value;
-        await ReplicaLogs.EqualAsync(cluster, "java", partitions: 1, stored);
-        ILookup<string, Offset> read = ConfluentClients.Read(topics.Bootstrap, "java", 0, stored)
-            .ToLookup(static record => record.Message.Value, static record => record.Offset);
-        Assert.All(acknowledged, number => Assert.Single(read[$"{number}"]));
-        Assert.InRange(acknowledged.Length, JavaRecords / 2, JavaRecords);
+        Assert.Equal(JavaRecords, acknowledged);
+        await AssertEachOnceAsync(cluster, topics, "java", JavaRecords);
     }
 
     public void Dispose() => Array.ForEach(_disks, static disk => disk.Dispose());
@@ -143,16 +160,16 @@ public sealed class FullClusterTests : IDisposable
             ConfluentClients.Read(topics.Bootstrap, topic, 0, records).Select(static record => record.Message.Value));
     }
 
-    private Task<NodeCluster> StartAsync() => NodeCluster.StartAsync(
+    private Task<NodeCluster> StartAsync(params string[] properties) => NodeCluster.StartAsync(
     [
-        .. _disks.Select(static disk => NodeCluster.Ours() with
+        .. _disks.Select(disk => NodeCluster.Ours() with
         {
             DataDirectory = Path.Combine(disk.Path, "data"),
             Properties =
             [
                 "min.insync.replicas=2", "offsets.topic.replication.factor=3", "offsets.topic.num.partitions=3",
                 "log.segment.delete.delay.ms=100", "replica.lag.time.max.ms=4000", "http.listener=",
-                "log.initial.task.delay.ms=0", "log.retention.check.interval.ms=500",
+                "log.initial.task.delay.ms=0", "log.retention.check.interval.ms=500", .. properties,
             ],
         }),
     ]);
