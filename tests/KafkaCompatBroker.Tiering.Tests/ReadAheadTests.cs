@@ -37,6 +37,52 @@ public sealed class ReadAheadTests
     }
 
     [Theory]
+    [InlineData(1, 300_000)]
+    [InlineData(1, 600_000)]
+    [InlineData(1, 1_000_000)]
+    [InlineData(1, 3_000_000)]
+    [InlineData(12, 600_000)]
+    [InlineData(32, 300_000)]
+    [InlineData(32, 600_000)]
+    [InlineData(32, 1_000_000)]
+    [InlineData(32, 1_500_000)]
+    public async Task Large_batches_are_downloaded_about_once(int partitions, int valueBytes)
+    {
+        TestDownloads downloads = new(valueBytes);
+        TestCursor[] cursors = [.. Enumerable.Range(0, partitions).Select(_ => downloads.NewCursor(batches: 21))];
+
+        while (!cursors[0].IsAtEnd) await downloads.FetchAsync(cursors);
+
+        Assert.InRange((double)downloads.DownloadedBytes / downloads.FetchedBytes, 1, 1.1);
+    }
+
+    [Fact]
+    public async Task A_consumer_that_pauses_for_longer_than_downloads_are_kept_gets_no_read_ahead()
+    {
+        TestCursor cursor = await ReadAsync(fetches: 10);
+        long unreadBytes = _downloads.DownloadedBytes - _downloads.FetchedBytes;
+
+        for (int fetches = 0; fetches < 20; fetches++)
+        {
+            _downloads.Advance(60_000);
+            await _downloads.FetchAsync(cursor);
+        }
+
+        Assert.InRange(_downloads.DownloadedBytes - _downloads.FetchedBytes - unreadBytes, 0, MiB);
+    }
+
+    [Fact]
+    public async Task A_search_through_thousands_of_segments_keeps_only_the_latest_indexes()
+    {
+        for (ulong segment = 0; segment < 2_000; segment++) await _downloads.ReadIndexAsync(segment);
+
+        await _downloads.ReadIndexAsync(1_900);
+        Assert.Equal(2_000, _downloads.Requests);
+        await _downloads.ReadIndexAsync(1_000);
+        Assert.Equal(2_001, _downloads.Requests);
+    }
+
+    [Theory]
     [InlineData(1)]
     [InlineData(10)]
     [InlineData(20)]

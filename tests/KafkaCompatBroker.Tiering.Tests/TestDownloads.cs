@@ -29,22 +29,26 @@ internal sealed class TestCursor(RemoteSegment segment)
 internal sealed class TestDownloads : TimeProvider
 {
     private const int FetchBytes = 1024 * 1024;
-    private const int BatchesMax = 4_000;
+    private const int LogBytes = 64_000_000;
+    private const int UsualValueBytes = 16_000;
 
-    private static readonly byte[] Log =
-    [
-        .. Enumerable.Range(0, BatchesMax).SelectMany(offset => Batches.Build(new() { BaseOffset = offset }, new string('x', 16_000))),
-    ];
+    private static readonly byte[] UsualLog = BuildLog(UsualValueBytes);
 
-    private readonly CountingStore _store = new();
+    private readonly byte[] _log;
+    private readonly int _batches;
+    private readonly CountingStore _store;
+    private readonly DownloadCache _cache;
     private readonly SegmentReader _reader;
     private long _nowMs;
     private ulong _segments;
 
-    public TestDownloads()
+    public TestDownloads(int valueBytes = UsualValueBytes)
     {
+        (_log, _batches) = (valueBytes == UsualValueBytes ? UsualLog : BuildLog(valueBytes), LogBytes / valueBytes);
+        _store = new CountingStore(_log);
         TieringContext context = new(new DefaultsHost(), new LocalTieredLayout(_store), new TieringOptions(), this, NullLogger.Instance);
-        _reader = new SegmentReader(new DownloadCache(context, CancellationToken.None), context.Options);
+        _cache = new DownloadCache(context, CancellationToken.None);
+        _reader = new SegmentReader(_cache, context);
     }
 
     public long DownloadedBytes => _store.Bytes;
@@ -58,23 +62,30 @@ internal sealed class TestDownloads : TimeProvider
 
     public override long TimestampFrequency => 1000;
 
-    private static int BatchBytes => Log.Length / BatchesMax;
+    private int BatchBytes => _log.Length / _batches;
 
     /// <summary>A reader at the start of a new segment.</summary>
-    public TestCursor NewCursor(int batches = BatchesMax) =>
-        new(new() { Id = new Uuid(1, ++_segments), NextOffset = batches, SizeBytes = batches * BatchBytes });
+    public TestCursor NewCursor(int? batches = null) =>
+        new(new() { Id = new Uuid(1, ++_segments), NextOffset = batches ?? _batches, SizeBytes = (batches ?? _batches) * BatchBytes });
 
     public override long GetTimestamp() => _nowMs;
 
-    public void Advance(long ms) => _nowMs += ms;
+    /// <summary>Moves the clock, and does what the broker's periodic task does.</summary>
+    public void Advance(long ms)
+    {
+        _nowMs += ms;
+        _cache.DropIdle();
+    }
+
+    public Task ReadIndexAsync(ulong segment) => _cache.ReadIndexAsync(KeyOf(new Uuid(2, segment)), SegmentIndexKind.Time, default);
 
     /// <summary>Reads segments side by side, as a fetch of several partitions does, and moves their offsets on.</summary>
     /// <returns>Whether it had to wait for the store.</returns>
     public async Task<bool> FetchAsync(params TestCursor[] cursors)
     {
         Task<RemoteRead[]> reading = Task.WhenAll(cursors.Select(cursor => _reader.ReadAsync(
-            new RemoteSegmentKey("topic", cursor.Segment.Id, 0, 0, cursor.Segment.Id),
-            new RemotePart(cursor.Segment, cursor.Segment.NextOffset), following: null, cursor.Offset, FetchBytes, default)));
+            KeyOf(cursor.Segment.Id), new RemotePart(cursor.Segment, cursor.Segment.NextOffset), following: null, cursor.Offset, FetchBytes,
+            default)));
         bool waits = !reading.IsCompleted;
 
         // Without the test's synchronization context all continuations run inline, so every run is the same.
@@ -82,7 +93,7 @@ internal sealed class TestDownloads : TimeProvider
         Assert.True(reading.IsCompleted);
         foreach ((TestCursor cursor, RemoteRead read) in cursors.Zip(await reading))
         {
-            Assert.True(Log.AsSpan((int)cursor.Offset * BatchBytes).StartsWith(read.Records.Span));
+            Assert.True(_log.AsSpan((int)cursor.Offset * BatchBytes).StartsWith(read.Records.Span));
             (FetchedBytes, cursor.Offset) = (FetchedBytes + read.Records.Length, read.NextOffset);
             read.Dispose();
         }
@@ -90,7 +101,15 @@ internal sealed class TestDownloads : TimeProvider
         return waits;
     }
 
-    private sealed class CountingStore : IObjectStore
+    private static RemoteSegmentKey KeyOf(Uuid segment) => new("topic", segment, 0, 0, segment);
+
+    private static byte[] BuildLog(int valueBytes) =>
+    [
+        .. Enumerable.Range(0, LogBytes / valueBytes)
+            .SelectMany(offset => Batches.Build(new() { BaseOffset = offset }, new string('x', valueBytes))),
+    ];
+
+    private sealed class CountingStore(byte[] log) : IObjectStore
     {
         private readonly Queue<TaskCompletionSource> _waiting = [];
 
@@ -115,11 +134,15 @@ internal sealed class TestDownloads : TimeProvider
             TaskCompletionSource response = new();
             _waiting.Enqueue(response);
             await response.Task.ConfigureAwait(false);
-            Log.AsSpan((int)position, destination.Length).CopyTo(destination.Span);
+            log.AsSpan((int)position, destination.Length).CopyTo(destination.Span);
             return destination.Length;
         }
 
-        public Task<byte[]> ReadAllAsync(string key, int bytesMax, CancellationToken cancellation) => throw new NotSupportedException();
+        public Task<byte[]> ReadAllAsync(string key, int bytesMax, CancellationToken cancellation)
+        {
+            Requests++;
+            return Task.FromResult<byte[]>([]);
+        }
 
         public Task PutAsync(string key, IObjectContent content, CancellationToken cancellation) => throw new NotSupportedException();
 

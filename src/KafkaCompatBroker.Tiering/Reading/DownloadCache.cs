@@ -14,7 +14,11 @@ internal readonly record struct DownloadSource(RemoteSegmentKey Key, int SizeByt
 /// </summary>
 internal sealed class DownloadCache(TieringContext context, CancellationToken stopping)
 {
-    private const long IdleMs = 30_000;
+    /// <summary>How long an entry is kept without a reader.</summary>
+    public const long IdleMs = 30_000;
+
+    // Every read scans the entries, and indexes may be too small for the memory to limit their number.
+    private const int IndexesMax = 256;
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
@@ -154,6 +158,11 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     private bool TryAdd(Entry entry, bool isPrefetch)
     {
         if (!TryMakeRoom(entry.MemoryBytes, isPrefetch)) return false;
+        if (entry.Index is not null && _entries.FindAll(static listed => listed.Index is not null) is { Count: >= IndexesMax } indexes)
+        {
+            Remove(indexes.MinBy(static index => index.ClaimedMs)!);
+        }
+
         _usedBytes += entry.MemoryBytes;
         _entries.Add(entry);
 

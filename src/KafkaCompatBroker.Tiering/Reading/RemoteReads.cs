@@ -30,7 +30,7 @@ public sealed class RemoteReads
     internal RemoteReads(TieringContext context, RemoteMetadata metadata, DownloadCache cache)
     {
         (_context, _metadata, _cache) = (context, metadata, cache);
-        _reader = new SegmentReader(cache, context.Options);
+        _reader = new SegmentReader(cache, context);
     }
 
     /// <summary>remote.fetch.max.wait.ms</summary>

@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Tiering.Reading;
 /// Reads batches of remote segments by offset. It remembers where each read ended, so a reader that continues needs no index, and the
 /// further such a reader has come, the further it reads ahead. Thread-safe.
 /// </summary>
-internal sealed class SegmentReader(DownloadCache cache, TieringOptions options)
+internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 {
     private const int CursorsMax = 4096;
 
@@ -35,8 +35,12 @@ internal sealed class SegmentReader(DownloadCache cache, TieringOptions options)
     {
         RemoteSegment segment = part.Segment;
         Cursor cursor = await LocateAsync(key, segment, offset, cancellation).ConfigureAwait(false);
+
+        // The read-ahead of such a slow reader was dropped, and would be again.
+        long nowMs = context.MonotonicMs;
+        if (nowMs - cursor.ReadMs >= DownloadCache.IdleMs) cursor = cursor with { RunBytes = 0, Traffic = default };
         (long totalBytes, long wanted) = (cache.PassedBytes, (long)bytesMax + SkipBytes);
-        var ahead = ReadAhead.For(options, wanted + BatchCheck.PrefixBytes, cursor.RunBytes, cursor.Traffic.At(totalBytes));
+        var ahead = ReadAhead.For(context.Options, wanted + BatchCheck.PrefixBytes, cursor.RunBytes, cursor.Traffic.At(totalBytes));
         DownloadSource source = new(key, segment.SizeBytes, ahead.DownloadBytesMin);
         while (cursor.Position < segment.SizeBytes)
         {
@@ -58,7 +62,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringOptions options)
             cache.Pass(segment.Id, position, cursor.Position);
             if (read is null) continue;
             Prefetch(source, following, cursor.Position, ahead.Bytes);
-            cursor = cursor with { Traffic = cursor.Traffic.After(read.Records.Length, totalBytes) };
+            cursor = cursor with { Traffic = cursor.Traffic.After(read.Records.Length, totalBytes), ReadMs = nowMs };
             if (cursor.Position < segment.SizeBytes) Remember(segment, read.NextOffset, cursor);
             else if (following?.StartOffset == read.NextOffset) Remember(following, read.NextOffset, cursor with { Position = 0 });
             return read;
@@ -151,6 +155,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringOptions options)
     /// <param name="IndexedOffset">The last offset of the batch according to the index.</param>
     /// <param name="RunBytes">How much the reader has read without a jump.</param>
     /// <param name="Traffic">Its part of all reads.</param>
+    /// <param name="ReadMs">When its last read began.</param>
     private readonly record struct Cursor(
-        int Position, long NextOffset, long IndexedOffset = -1, long RunBytes = 0, TrafficShare Traffic = default);
+        int Position, long NextOffset, long IndexedOffset = -1, long RunBytes = 0, TrafficShare Traffic = default, long ReadMs = 0);
 }
