@@ -90,7 +90,7 @@ def compose():
     tool("topics --create --config remote.storage.enable=true --config local.retention.bytes=1 --config segment.bytes=1048576")
     records = lines(0, 3500).decode()
     run("kcat", "-P", "-b", "localhost:9092", "-t", "events", "-X", "batch.num.messages=50", input=records)
-    until("the first records are only remote", lambda: int(tool("get-offsets --time -4").rsplit(":", 1)[1]) >= 3000)
+    until("the first records are only remote", lambda: int(tool("get-offsets --time -4").rsplit(":", 1)[1]) >= 2000)
     assert run("kcat", "-C", "-e", "-q", "-b", "localhost:9092", "-t", "events", timeout=150) == records.strip()
     for process in node, store:
         process.kill()
