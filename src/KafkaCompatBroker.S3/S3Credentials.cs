@@ -11,6 +11,9 @@ namespace KafkaCompatBroker.S3;
 /// <summary>Chooses the source of credentials. The SDK renews those that expire.</summary>
 internal static class S3Credentials
 {
+    // The SDK's registry belongs to the process, so its clients outlive any one store.
+    private static readonly PoolHttpClients StsHttp = new(S3Call.StallTimeout);
+
     /// <returns>Null to let the SDK search its default chain.</returns>
     public static AWSCredentials? Of(S3Settings settings)
     {
@@ -24,9 +27,7 @@ internal static class S3Credentials
 
         // For a web identity the SDK would load this client by reflection, which a native executable does not have.
         GlobalRuntimeDependencyRegistry.Instance.RegisterSecurityTokenServiceClient(context =>
-            (context.SecurityTokenServiceClientContextData?.Region ?? Region(settings)) is { } region
-                ? new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials(), region)
-                : new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials()));
+            CreateStsClient(context.SecurityTokenServiceClientContextData?.Region ?? Region(settings)));
         return settings.CredentialSource switch
         {
             S3CredentialSource.Environment => new EnvironmentVariablesAWSCredentials(),
@@ -35,6 +36,14 @@ internal static class S3Credentials
             S3CredentialSource.InstanceRole => new InstanceProfileAWSCredentials(),
             _ => null,
         };
+    }
+
+    // The SDK parses a response with blocking reads, which would wait for ever on the thread that polls the socket.
+    private static AmazonSecurityTokenServiceClient CreateStsClient(RegionEndpoint? region)
+    {
+        AmazonSecurityTokenServiceConfig config = new() { HttpClientFactory = StsHttp };
+        if (region is not null) config.RegionEndpoint = region;
+        return new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials(), config);
     }
 
     private static RegionEndpoint? Region(S3Settings settings) => settings.Region is { } name ? RegionEndpoint.GetBySystemName(name) : null;
