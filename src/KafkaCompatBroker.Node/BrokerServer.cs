@@ -219,6 +219,7 @@ public sealed class BrokerServer : IAsyncDisposable
             Metrics = [quorumMetrics, new DirectoryMetrics(directories.Logs), new QuotaMetrics(quotas)],
         });
         _services.Add(StartPhase.QuorumJoined, new TopicRuleWarnings(cluster, _logger).CreateService());
+        _services.Add(StartPhase.Serving, new UnusedSecurity(_config, publisher, _logger).CreateService());
         BindListeners(context, directories.Logs, cluster, metadataLog, quotas, (brokers, controllers));
 
         ControllerActivation activation = new(
