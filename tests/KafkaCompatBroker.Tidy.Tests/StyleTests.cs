@@ -136,7 +136,9 @@ public sealed partial class StyleTests
 
     private static bool IsNamespaceOf(string path, string name)
     {
-        string[] parts = Path.GetDirectoryName(path)!.Replace('\\', '/').Split('/');
+        // The two projects of test support share one namespace.
+        string folder = Path.GetDirectoryName(path)!.Replace(".Testing.Common", ".Testing", StringComparison.Ordinal);
+        string[] parts = folder.Replace('\\', '/').Split('/');
 
         // The language looks for this marker type in the name space of the runtime.
         return name == string.Join('.', parts.Skip(1)) || name == "System.Runtime.CompilerServices";
