@@ -76,7 +76,8 @@ class Container:
             exec {shlex.join(self.as_image(command or self.site.config["Cmd"]))}"""
         with open(self.volumes / "log", "w") as log:
             self.process = subprocess.Popen(
-                ["ip", "netns", "exec", self.network, "unshare", "--pid", "--kill-child", "--uts", "sh", "-ec", script], stdout=log, stderr=log)
+                ["ip", "netns", "exec", self.network, "unshare", "--pid", "--kill-child", "--uts", "sh", "-ec", script],
+                stdout=log, stderr=log)
 
     def as_image(self, command):
         return ["chroot", f"--userspec={self.site.config['User']}", self.site.root, "env", "-i", *self.variables, *command]

@@ -120,7 +120,8 @@ class Seaweed:
             seaweed_program(), "server", f"-dir={directory}", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false",
             "-master.peers=none", "-master.volumeSizeLimitMB=1024", "-volume.max=64", f"-filer.localSocket={directory}/f.sock", "-s3",
             "-s3.port.iceberg=0", f"-s3.config={directory}/s3.json", f"-s3.localSocket={directory}/s.sock",
-            *(f"-{name}={self.port + index}" for index, name in enumerate(ports)), log="seaweed", env={**os.environ, "TMPDIR": str(directory)})
+            *(f"-{name}={self.port + index}" for index, name in enumerate(ports)),
+            log="seaweed", env={**os.environ, "TMPDIR": str(directory)})
         until("SeaweedFS has a bucket", lambda: self.request("PUT", "").returncode == 0)
 
     def remove(self):
@@ -129,7 +130,8 @@ class Seaweed:
         shutil.rmtree(WORK / "seaweed")
 
     def request(self, method, query):
-        return subprocess.run(["curl", "-sf", "--noproxy", "*", "-X", method, "--aws-sigv4", "aws:amz:us-east-1:s3", "-u", f"{KEY_ID}:{SECRET}",
+        return subprocess.run(["curl", "-sf", "--noproxy", "*", "-X", method, "--aws-sigv4", "aws:amz:us-east-1:s3",
+                               "-u", f"{KEY_ID}:{SECRET}",
                                "-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", f"http://127.0.0.1:{self.port}/segments{query}"],
                               capture_output=True, text=True, check=False)
 

@@ -15,7 +15,8 @@ PRIMITIVES = ["null", "boolean", "int", "long", "float", "double", "bytes", "str
 
 
 def new_type(depth, in_union=False):
-    kind = random.choice(PRIMITIVES + (["record", "record", "enum", "fixed", "array", "map"] + ["union"] * 3 * (not in_union)) * (depth > 0))
+    kind = random.choice(
+        PRIMITIVES + (["record", "record", "enum", "fixed", "array", "map"] + ["union"] * 3 * (not in_union)) * (depth > 0))
     if kind == "union":
         branches = [new_type(depth - 1, True) for _ in range(random.randint(1, 3))]
         return union_of(branches)

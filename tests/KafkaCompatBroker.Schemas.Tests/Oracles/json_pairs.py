@@ -1,4 +1,7 @@
-"""Prints generated pairs of JSON Schemas as JSON lines, with documents and the verdicts of python3-jsonschema. Usage: json_pairs.py COUNT"""
+"""Prints generated pairs of JSON Schemas as JSON lines, with documents and the verdicts of python3-jsonschema.
+
+Usage: json_pairs.py COUNT
+"""
 import copy
 import json
 import random
@@ -85,7 +88,8 @@ def document(schema, depth):
                 if name in schema.get("required", []) or random.random() < (0.5 if name in schema.get("properties", {}) else 0.15)}
     if kind == "array" and depth > 0:
         return [document(schema.get("items"), depth - 1) for _ in range(random.randint(0, 3))]
-    return random.choice(schema.get("enum") or [value for value in SCALARS if jsonschema.Draft7Validator.TYPE_CHECKER.is_type(value, kind)] or [{}])
+    return random.choice(schema.get("enum")
+                         or [value for value in SCALARS if jsonschema.Draft7Validator.TYPE_CHECKER.is_type(value, kind)] or [{}])
 
 
 def main():

@@ -16,11 +16,13 @@ from google.protobuf import descriptor_pb2, descriptor_pool, json_format, messag
 INTEGERS = ["int32", "int64", "uint32", "uint64", "sint32", "sint64", "fixed32", "sfixed32", "fixed64", "sfixed64"]
 TYPES = INTEGERS + ["bool", "string", "bytes", "float", "double", "Color", "Inner", "Other", "google.protobuf.Timestamp",
                     "google.protobuf.Duration", "google.protobuf.StringValue", "google.protobuf.Struct"]
-WELL_KNOWN = {"Timestamp": "2024-02-29T12:00:00.250Z", "Duration": "-1.500s", "StringValue": "text", "Struct": {"a": [1.5, None, {"b": True}]}}
+WELL_KNOWN = {"Timestamp": "2024-02-29T12:00:00.250Z", "Duration": "-1.500s", "StringValue": "text",
+              "Struct": {"a": [1.5, None, {"b": True}]}}
 
 
 def new_field(number, syntax):
-    labels = ["", "", "optional", "repeated", "map", "oneof"] if syntax == "proto3" else ["optional"] * 3 + ["required", "repeated", "map", "oneof"]
+    labels = (["", "", "optional", "repeated", "map", "oneof"] if syntax == "proto3"
+              else ["optional"] * 3 + ["required", "repeated", "map", "oneof"])
     return {"number": number, "label": random.choice(labels), "type": random.choice(TYPES), "name": f"field_{number}",
             "option": random.choice([""] * 5 + [" [deprecated = true]", f' [json_name = "j{number}", deprecated = false]'])}
 
@@ -35,7 +37,8 @@ def text_of(package, syntax, fields, inner):
     return f"""syntax = "{syntax}"; package {package}; {imports} option java_package = "a.b"; option optimize_for = SPEED;
         message Other {{ optional string name = 1; }}
         message Main {{ message Inner {{ optional {inner} value = 1; }} reserved 100 to 200, 300; reserved "gone";
-            {"".join(declaration(field) for field in fields if field["label"] != "oneof")} {"oneof choice {" + oneof + "}" if oneof else ""} }}
+            {"".join(declaration(field) for field in fields if field["label"] != "oneof")}
+            {"oneof choice {" + oneof + "}" if oneof else ""} }}
         enum Color {{ NONE = 0; RED = 1; }}"""
 
 

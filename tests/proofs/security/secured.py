@@ -115,11 +115,13 @@ def client(mechanism, user):
 
 
 def kcat(server, mechanism, user, *arguments, **options):
-    settings = ["security.protocol=SSL", f"ssl.certificate.location={user}.pem", f"ssl.key.location={user}.key"] if mechanism == "SSL" else [
+    settings = [
+        "security.protocol=SSL", f"ssl.certificate.location={user}.pem", f"ssl.key.location={user}.key"] if mechanism == "SSL" else [
         "security.protocol=SASL_SSL", f"sasl.mechanism={mechanism}", f"sasl.username={user}", "sasl.password=secret",
         "enable.sasl.oauthbearer.unsecure.jwt=true", f"sasl.oauthbearer.config=principal={user} scope={scope(user)}",
         "sasl.kerberos.kinit.cmd=true"]
-    return run("kcat", "-b", server, "-Xssl.ca.location=ca.pem", "-Xbroker.address.family=v4", *(f"-X{one}" for one in settings), *arguments,
+    return run("kcat", "-b", server, "-Xssl.ca.location=ca.pem", "-Xbroker.address.family=v4",
+               *(f"-X{one}" for one in settings), *arguments,
                env=REALM | {"KRB5CCNAME": f"{user}.tickets"}, **options)
 
 
