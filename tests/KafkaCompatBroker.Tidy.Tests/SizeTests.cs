@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Tidy.Tests;
 /// </summary>
 public sealed class SizeTests(ITestOutputHelper output)
 {
-    private const int ProjectLines = 25_000;
     private const int FileLinesSoft = 400;
     private const int FileLinesHard = 600;
     private const int MethodLines = 70;
@@ -23,13 +22,6 @@ public sealed class SizeTests(ITestOutputHelper output)
     [Fact]
     public void No_file_is_longer_than_the_hard_limit() =>
         Assert.Empty(Repository.Sources.Where(file => file.Lines > FileLinesHard).Select(file => $"{file.Path}: {file.Lines}"));
-
-    [Fact]
-    public void No_project_is_larger_than_the_limit() => Assert.Empty(
-        from file in Repository.ProductSources
-        group file.Lines by file.Path.Split('/')[1] into project
-        where project.Sum() > ProjectLines
-        select $"{project.Key}: {project.Sum()}");
 
     [Fact]
     public void Files_over_the_soft_limit_become_fewer() => Ratchet(

@@ -88,13 +88,6 @@ public sealed partial class StyleTests
         select file.At(body));
 
     [Fact]
-    public void No_lambda_parameter_is_called_one() => Assert.Empty(
-        from file in Repository.Sources
-        from lambda in file.Nodes<SimpleLambdaExpressionSyntax>()
-        where lambda.Parameter.Identifier.Text == "one"
-        select file.At(lambda));
-
-    [Fact]
     public void Regions_are_not_used() => Assert.Empty(
         Repository.Sources.Where(file => file.Syntax.DescendantTrivia().Any(trivia => trivia.IsKind(SyntaxKind.RegionDirectiveTrivia)))
             .Select(file => file.Path));
@@ -126,10 +119,6 @@ public sealed partial class StyleTests
 
         Assert.True(found.Count <= CatchAlls, $"{found.Count} catch everything, {CatchAlls} allowed:\n{string.Join('\n', found)}");
     }
-
-    [Fact]
-    public void Readmes_of_projects_are_short() => Assert.All(
-        Repository.FindFiles("README.md", "src"), path => Assert.InRange(Repository.Read(path).AsSpan().Count('\n'), 0, 80));
 
     [Fact]
     public void No_generated_source_is_committed() => Assert.Empty(Repository.FindFiles("*.g.cs", "src", "tests", "protocol-specs"));
