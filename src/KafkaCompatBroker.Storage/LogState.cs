@@ -139,6 +139,16 @@ internal sealed class LogState
     /// <summary>First offset of an undecided or unreplicated transaction; -1 without any.</summary>
     public long FirstUnstableOffset => Volatile.Read(ref _firstUnstableOffset);
 
+    /// <summary>Called under <see cref="MemoryLock"/> after a change, so that a defect is found before anybody acts on it.</summary>
+    public void CheckOffsets()
+    {
+        long lastStable = LastStableOffset;
+        if (LogStartOffset <= lastStable && lastStable <= HighWatermark && HighWatermark <= LogEndOffset) return;
+        throw new InvalidOperationException(
+            $"The offsets of {TopicPartition} are out of order: start {LogStartOffset}, last stable {lastStable}, "
+            + $"high watermark {HighWatermark}, end {LogEndOffset}");
+    }
+
     /// <summary>The segments are being disposed of.</summary>
     public void Close()
     {

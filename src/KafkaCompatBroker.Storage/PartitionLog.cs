@@ -227,6 +227,7 @@ public sealed class PartitionLog : IDisposable
             _log.HighWatermark = highWatermark;
             _log.Producers.States.HighWatermarkMovedTo(HighWatermark);
             _log.PublishUnstable();
+            _log.CheckOffsets();
         }
     }
 
@@ -282,6 +283,7 @@ public sealed class PartitionLog : IDisposable
             }
 
             _log.MoveStart(offset);
+            lock (_log.MemoryLock) _log.CheckOffsets();
             return true;
         }
     }
@@ -456,6 +458,7 @@ public sealed class PartitionLog : IDisposable
             try
             {
                 change();
+                lock (_log.MemoryLock) _log.CheckOffsets();
             }
             catch (Exception cause) when (FileErrors.IsFileFailure(cause) && cause is not DiskFullException)
             {

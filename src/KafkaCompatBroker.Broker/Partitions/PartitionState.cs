@@ -82,6 +82,19 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
     {
         Log.UpdateHighWatermark(Replica.HighWatermark);
         Replica.MoveLastStableOffset(Log.LastStableOffset);
+        CheckOffsets();
+    }
+
+    // The log may be ahead of the replica at both ends: retention does not notify it, and an append does so afterwards.
+    private void CheckOffsets()
+    {
+        bool isInOrder = Replica.LogStartOffset <= Replica.HighWatermark && Replica.LastStableOffset <= Replica.HighWatermark
+            && Replica.HighWatermark <= Replica.LogEndOffset && Replica.LogEndOffset <= Log.LogEndOffset;
+        if (isInOrder) return;
+        throw new InvalidOperationException(
+            $"The offsets of the replica of {Log.TopicPartition} are out of order: start {Replica.LogStartOffset}, last stable "
+            + $"{Replica.LastStableOffset}, high watermark {Replica.HighWatermark}, end {Replica.LogEndOffset}, end of the log "
+            + $"{Log.LogEndOffset}");
     }
 }
 
