@@ -47,6 +47,9 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         writer.Add(
             Metric.Gauge("kafka_server_withdrawn_replicas", "Replicas that have left the ISR because of a full, stalled or damaged log."),
             host.Partitions.Count(static partition => partition.IsWithdrawn));
+        writer.Add(
+            Metric.Gauge("kafka_server_incomplete_replicas", "Replicas that have lost records and are not in sync again."),
+            host.IncompleteCount);
 
         all.RemoveAll(replica => !writer.Config.Topics.Admits(replica.Report.Name.Topic));
         List<LeaderSeries> led = [.. all.Where(static replica => replica.Report.IsLeader).Select(static replica => Lead(replica.Report))];

@@ -38,6 +38,7 @@ internal sealed class BrokerRole
     private readonly NodeDirectories _directories;
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
+    private readonly ReplicaReporter _reporter;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
@@ -56,14 +57,13 @@ internal sealed class BrokerRole
             proposals.Dispose();
         });
         ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
-        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, replicaLogger);
+        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, replicaLogger)
+        {
+            DoesControllerAcceptReports = () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
+        };
         DirectoryAssignments assignments = new(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
-        LeaderLookups lookups = new(host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => host.Image), node.Time);
-        host.Withdrawals.Changed += _ => lookups.Start();
-        node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
-        WithdrawnLogStarts starts = new(host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => host.Image), node.Time);
-        host.Withdrawals.Changed += _ => starts.Start();
-        node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
+        _reporter = new ReplicaReporter(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
+        QueryPeersAfterFaults(cluster, peers);
         CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
         ShareServices shares = new(context, peers, creation);
         GroupCoordinator coordinator = new(
@@ -89,6 +89,7 @@ internal sealed class BrokerRole
             .. Housekeeping(),
             NodeService.Of("partitions", () => host.Follow(publisher), host.Stop),
             NodeService.Of("directories of replicas", () => assignments.Follow(publisher), assignments.Dispose),
+            NodeService.Of("reports of replicas", () => _reporter.Follow(publisher), _reporter.Dispose),
             new("replica fetchers", static () => { }, fetchers.StopAsync)
             {
                 Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
@@ -118,7 +119,7 @@ internal sealed class BrokerRole
     /// </summary>
     public void WatchDisks(NetworkServer network)
     {
-        StalledDirectories stalls = new(_host, network, _node.Loggers.CreateLogger<PartitionHost>());
+        StalledDirectories stalls = new(_host, network, _reporter.Wake, _node.Loggers.CreateLogger<PartitionHost>());
         DiskWatcher watcher = new(_directories.Data, _node.Config.Failures.StallTimeoutMs, network, stalls);
         _node.Stops.Add("disk watcher", _ => watcher.Dispose());
     }
@@ -165,6 +166,17 @@ internal sealed class BrokerRole
             _lifecycle.Dispose();
         });
         await alive.Task.WaitAsync(token).ConfigureAwait(false);
+    }
+
+    // A broker with a faulty disk may get neither metadata nor records, so it asks the other brokers for what it must still know.
+    private void QueryPeersAfterFaults(ClusterView cluster, PeerListener peers)
+    {
+        LeaderLookups lookups = new(_host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => _host.Image), _node.Time);
+        _host.Withdrawals.Changed += _ => lookups.Start();
+        _node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
+        WithdrawnLogStarts starts = new(_host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => _host.Image), _node.Time);
+        _host.Withdrawals.Changed += _ => starts.Start();
+        _node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
     }
 
     private BrokerLifecycle CreateLifecycle(ActiveController controller, ClusterView cluster)

@@ -19,6 +19,7 @@ public sealed class DiskActivity(IStorageLane lane)
     private volatile Action? _wakeWatcher;
     private volatile TaskCompletionSource? _stall;
     private volatile bool _isSlow;
+    private volatile bool _isHanging;
     private int _longWrites;
 
     /// <summary>Appends and truncations, with their waits for the log.</summary>
@@ -35,6 +36,13 @@ public sealed class DiskActivity(IStorageLane lane)
     {
         get => _isSlow;
         set => _isSlow = value;
+    }
+
+    /// <summary>Whether the disk is stalled, or will be unless a write completes soon. Set by the watcher.</summary>
+    public bool IsHanging
+    {
+        get => _isHanging;
+        set => _isHanging = value;
     }
 
     /// <summary>Whether writes or syncs are in progress and none has completed for long. Set by the watcher.</summary>

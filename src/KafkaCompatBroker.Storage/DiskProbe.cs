@@ -25,8 +25,18 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
     {
         if (!disk.IsWatched) return true;
         if (disk.IsStalled) return false;
-        Task probe;
-        TimeSpan left;
+        (Task probe, TimeSpan left) = Begin();
+        return probe.IsCompleted || (left > TimeSpan.Zero && probe.Wait(left));
+    }
+
+    /// <summary>Gives the watcher a write to judge, without waiting for it.</summary>
+    public void Start()
+    {
+        if (disk.IsWatched) Begin();
+    }
+
+    private (Task Probe, TimeSpan Left) Begin()
+    {
         lock (_lock)
         {
             if (_probe.IsCompleted && Stopwatch.GetElapsedTime(_endedTicks) > ValidFor)
@@ -36,10 +46,8 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
                 disk.Start(() => Run(done));
             }
 
-            (probe, left) = (_probe, Timeout - Stopwatch.GetElapsedTime(_startedTicks));
+            return (_probe, Timeout - Stopwatch.GetElapsedTime(_startedTicks));
         }
-
-        return probe.IsCompleted || (left > TimeSpan.Zero && probe.Wait(left));
     }
 
     private void Run(TaskCompletionSource done)

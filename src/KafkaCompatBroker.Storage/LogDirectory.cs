@@ -75,6 +75,12 @@ public sealed class LogDirectory : IDisposable
     /// <inheritdoc cref="DiskProbe.IsResponsive"/>
     public bool IsResponsive() => IsOffline || _probe.IsResponsive();
 
+    /// <inheritdoc cref="DiskProbe.Start"/>
+    public void StartProbe()
+    {
+        if (!IsOffline) _probe.Start();
+    }
+
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)
     {

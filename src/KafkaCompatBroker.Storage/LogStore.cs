@@ -43,6 +43,7 @@ public sealed class LogStore : IDisposable
         Directories = directories;
         _housekeeping = new Housekeeping(options, directories, _logs, NowMs);
         _deletions = new LogDeletions(directories, _housekeeping, time);
+        Incomplete = new IncompleteLogs(directories);
         Futures = new FutureLogs(_logs, _deletions, _housekeeping, logger);
         foreach (LogDirectory directory in directories)
         {
@@ -65,6 +66,9 @@ public sealed class LogStore : IDisposable
 
     /// <summary>Copies of logs that move to another directory.</summary>
     public FutureLogs Futures { get; }
+
+    /// <summary>The logs that have lost records while the broker was down.</summary>
+    public IncompleteLogs Incomplete { get; }
 
     /// <summary>How many of the logs that <see cref="Load"/> has found so far it is done with. Any thread.</summary>
     public (int Done, int All) LoadProgress => (Volatile.Read(ref _loadedCount), Volatile.Read(ref _foundCount));
@@ -146,6 +150,7 @@ public sealed class LogStore : IDisposable
             directory.Attempt("load copies", () => LoadFutures(directory));
         }
 
+        Incomplete.Find(Find);
         foreach (LogDirectory directory in Directories)
         {
             directory.JudgeLastRun(() => Flush(directory));

@@ -10,6 +10,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     private const string Replica = "Partitions/LocalReplica.cs";
     private const string InSync = "Partitions/InSyncReplicas.cs";
     private const string Transition = "Controller/PartitionTransition.cs";
+    private const string Recovery = "Controller/UncleanRecovery.cs";
 
     private static readonly Mutant[] OfPartitions = Mutant.In("Coordination",
     [
@@ -38,7 +39,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("believes_no_broker", "Controller/BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "true"),
         new("keeps_no_eligible_replicas", Transition, "EligibleLeaderReplicas.Concat(partition.Isr)", "EligibleLeaderReplicas"),
         new("prefers_the_last_leader_to_eligible_replicas", Transition, " && elr.Length == 0", ""),
-        new("elects_whoever_is_up", Transition, "if (Election == ElectionKind.Unclean)", "if (true)"),
+        new("elects_whoever_is_up", Transition, "if (Election >= ElectionKind.Unclean)", "if (true)"),
         new("takes_proposals_of_old_epochs", "Controller/AlterPartitionCommand.cs",
             "proposal.PartitionEpoch < partition.PartitionEpoch", "false"),
         new("leaves_decided_transactions_unfinished", "Transactions/TransactionShard.cs",
@@ -78,7 +79,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         .. Mutant.In("Coordination",
         [
             new("commits_before_the_sync", Replica, "= (recoveryPoint, logEndOffset);", "= (long.MaxValue, logEndOffset);"),
-            new("stays_withdrawn_for_ever", "Partitions/ReplicaWithdrawal.cs", "Faults &= ~faults;", ""),
+            new("stays_withdrawn_for_ever", "Partitions/ReplicaWithdrawal.cs", "Faults &= ~faults", "_ = faults"),
             new("fences_the_last_replica_early", "Controller/EarlyFencing.cs", "topic.Partitions.Any(IsLast)", "false"),
         ]),
         .. Mutant.In("Storage",
@@ -99,6 +100,22 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
     ];
 
+    private static readonly Mutant[] OfGuesses =
+    [
+        .. Mutant.In("Coordination",
+        [
+            new("withdraws_down_to_one_copy", "Image/EarlyLeave.cs", "Math.Max(OthersMin, minInSyncReplicas)", "minInSyncReplicas"),
+            new("grants_every_withdrawal", "Controller/AssignReplicasCommand.cs", "if (!broker.IsOwn())", "if (true)"),
+            new("elects_the_last_leader_whatever_its_log", Recovery, "else if (IsAhead(log, best))", "else if (false)"),
+            new("does_not_wait_for_a_replica_that_is_down", Recovery, "needsAll && !areAllLive", "false"),
+        ]),
+        .. Mutant.In("Storage",
+        [
+            new("does_not_notice_a_missing_log", "LogStore.cs", "Incomplete.Find(Find);", ""),
+            new("forgets_a_loss_at_the_next_start", "IncompleteLogs.cs", "(find(name)?.LogEndOffset ?? 0) < end", "false"),
+        ]),
+    ];
+
     private static readonly Mutant[] OfRepairs =
     [
         .. Mutant.In("Coordination",
@@ -115,7 +132,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     ];
 
     internal static readonly Mutant[] Mutants =
-        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks, .. OfRepairs];
+        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks, .. OfGuesses, .. OfRepairs];
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 

@@ -47,7 +47,8 @@ public sealed class BalanceView
     public static bool IsInUse(MetadataImage image, ConfigResolver resolver) =>
         OwnSettings.ValueOf(BalanceDefinitions.Mode, resolver, image.ConfigsOf(ConfigResource.AllBrokers)) is not "manual"
         || OwnNotes.Of(image).Keys.Any(static name =>
-            name != BalanceNotes.Paused && !name.StartsWith(BalanceNotes.Pin, StringComparison.Ordinal));
+            name != BalanceNotes.Paused && !name.StartsWith(BalanceNotes.Pin, StringComparison.Ordinal)
+            && !name.StartsWith(DiskNotes.Prefix, StringComparison.Ordinal));
 
     internal object Setting(ConfigDefinition setting) => OwnSettings.ValueOf(setting, Context.Resolver, Context.Dynamic.OfCluster)!;
 
@@ -66,8 +67,7 @@ public sealed class BalanceView
     /// <summary>min.insync.replicas as it is configured, not limited by the replication factor.</summary>
     internal int MinInSync(TopicImage topic) => Context.MinInSyncReplicas(topic.Name, int.MaxValue);
 
-    internal PartitionTransition Transition(TopicImage topic, int index) => new(
-        Image, topic.Id, index, topic.Partitions[index], Context.MinInSyncReplicas(topic.Name, topic.Partitions[index].Replicas.Length));
+    internal PartitionTransition Transition(TopicImage topic, int index) => new(Context, topic, index);
 
     /// <summary>The view as it would be after some records.</summary>
     internal BalanceView After(IEnumerable<IMessage> records)

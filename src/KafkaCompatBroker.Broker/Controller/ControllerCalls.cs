@@ -54,6 +54,13 @@ public static class ControllerCalls
             static response => response.ErrorCode,
             static () => new() { ErrorCode = TimedOut }), token);
 
+    public static Task<ReportReplicasResponse> ReportReplicasAsync(
+        this IActiveController controller, ReportReplicasRequest request, CancellationToken token) =>
+        controller.SendAsync(request, new ControllerCall<ReportReplicasResponse>(
+            shell => shell.ExecuteAsync((active, nowMs) => active.ReportReplicas(request, nowMs), token),
+            static response => response.ErrorCode,
+            static () => new() { ErrorCode = TimedOut }), token);
+
     public static Task<AllocateProducerIdsResponse> AllocateProducerIdsAsync(
         this IActiveController controller, AllocateProducerIdsRequest request, CancellationToken token) =>
         controller.SendAsync(request, new ControllerCall<AllocateProducerIdsResponse>(

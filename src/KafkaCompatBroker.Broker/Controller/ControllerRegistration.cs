@@ -45,7 +45,7 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
             [.. cluster.Supported.ToArray(static feature => new ControllerRegistrationRequest.Feature
             {
                 Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-            }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],
+            }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }],
     };
 
     private async Task RegisterAsync(ControllerRegistrationRequest request, CancellationToken token)

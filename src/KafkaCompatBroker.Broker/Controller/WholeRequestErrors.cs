@@ -132,6 +132,8 @@ internal static class WholeRequestErrors
     public static AssignReplicasToDirsResponse To(AssignReplicasToDirsRequest request, ErrorCode code, string text) =>
         new() { ErrorCode = code };
 
+    public static ReportReplicasResponse To(ReportReplicasRequest request, ErrorCode code, string text) => new() { ErrorCode = code };
+
     public static UnregisterControllerResponse To(UnregisterControllerRequest request, ErrorCode code, string text) =>
         new() { ErrorCode = code, ErrorMessage = text };
 

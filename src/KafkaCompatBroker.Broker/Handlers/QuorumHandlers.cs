@@ -29,6 +29,7 @@ public sealed class QuorumHandlers(
             .AddActive(new BrokerHeartbeatHandler(active, watch), WholeRequestErrors.To)
             .AddActive(new AllocateProducerIdsHandler(active), WholeRequestErrors.To)
             .AddActive(new AssignReplicasToDirsHandler(active), WholeRequestErrors.To)
+            .AddActive(new ReportReplicasHandler(active), WholeRequestErrors.To)
             .AddActive(new AlterPartitionHandler(active), WholeRequestErrors.To)
             .AddActive(new ControllerRegistrationHandler(active), WholeRequestErrors.To)
             .Add(new EnvelopeHandler(table, controller, quotas));

@@ -91,7 +91,7 @@ public sealed class BrokerLifecycle(
                 [.. cluster.Supported.ToArray(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-                }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = 1 }],
+                }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }],
             Rack = rack,
             LogDirs = [.. logDirs],
             PreviousBrokerEpoch = previousEpoch,
@@ -128,11 +128,12 @@ public sealed class BrokerLifecycle(
 
     /// <summary>
     /// Sends a heartbeat early in three cases: a new controller is active (it only watches brokers it has heard from), another broker's
-    /// controlled shutdown waits for this broker to report its metadata offset, or the cordoned directories may have changed.
+    /// controlled shutdown or withdrawal waits for this broker to report its metadata offset, or the cordoned directories may have changed.
     /// </summary>
     public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
         if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
+            || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))
             || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId)))
         {
             _ = publisher.AppliedAsync(after.Offset).ContinueWith(_ => Volatile.Read(ref _early).TrySetResult(), TaskScheduler.Default);

@@ -34,6 +34,7 @@ public sealed class PartitionHost(
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
     private readonly UnsupportedTopics _tieredTopics = new();
     private readonly ReplicaLogs _replicaLogs = new(logs);
+    private readonly IncompleteReplicas _incomplete = new(config.NodeId, logs, logger);
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
@@ -49,6 +50,12 @@ public sealed class PartitionHost(
 
     /// <summary>Null if tiered storage is switched off. It uses this object, so it is set afterwards, before the logs are loaded.</summary>
     public TieredStorage? Tier { get; set; }
+
+    /// <summary>Whether the active controller is known to accept ReportReplicas.</summary>
+    public Func<bool> DoesControllerAcceptReports { get; init; } = static () => true;
+
+    /// <summary>How many replicas have lost records while the broker was down, and are not in sync again.</summary>
+    public int IncompleteCount => logs.Incomplete.FormerEnds.Count;
 
     /// <summary>The broker whose replicas these are.</summary>
     public int BrokerId => _brokerId;
@@ -213,6 +220,7 @@ public sealed class PartitionHost(
     public void Follow(MetadataPublisher publisher) => publisher.Follow(
         image =>
         {
+            _incomplete.Confirm(image);
             MetadataChanges everything = new();
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
             Apply(image, everything);
@@ -254,6 +262,7 @@ public sealed class PartitionHost(
 
         if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
+        if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
         ReportFaults();
     }
 

@@ -20,7 +20,7 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
     public bool IsClusterAction { get; } = key is ApiKey.WriteTxnMarkers
         or ApiKey.Vote or ApiKey.BeginQuorumEpoch or ApiKey.EndQuorumEpoch or ApiKey.FetchSnapshot or ApiKey.UpdateRaftVoter
         or ApiKey.AlterPartition or ApiKey.AllocateProducerIds or ApiKey.AssignReplicasToDirs or ApiKey.Envelope
-        or ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration
+        or ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration or ApiKey.ReportReplicas
         or ApiKey.InitializeShareGroupState or ApiKey.ReadShareGroupState or ApiKey.WriteShareGroupState
         or ApiKey.DeleteShareGroupState or ApiKey.ReadShareGroupStateSummary;
 

@@ -35,12 +35,11 @@ internal static class AlterPartitionCommand
             ? [.. proposal.NewIsrWithEpochs.Select(static broker => (broker.BrokerId, broker.BrokerEpoch))]
             : [.. proposal.NewIsr.Select(static id => (id, -1L))];
         if (Check(context.Image, brokerId, partition, proposal, members) is { } code) return Refuse(proposal, code);
-        PartitionChangeRecord? record = new PartitionTransition(
-            context.Image, topic.Id, proposal.PartitionIndex, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
+        PartitionChangeRecord? record = new PartitionTransition(context, topic, proposal.PartitionIndex)
         {
             TargetIsr = members.ToArray(static member => member.Id),
             TargetRecoveryState = proposal.LeaderRecoveryState,
-            Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
+            Election = context.ElectionOf(topic.Name),
         }.Build();
         PartitionImage after = partition;
         if (record is not null)

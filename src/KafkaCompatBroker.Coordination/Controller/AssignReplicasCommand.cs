@@ -54,9 +54,7 @@ internal static class AssignReplicasCommand
         int at = Array.IndexOf(partition.Replicas, broker.Id);
         if (at < 0) return ErrorCode.NotLeaderOrFollower;
 
-        // Only this product's brokers send LOST, for a replica that is degraded but still works. Several brokers may do so at once, and one
-        // replica must stay in the ISR.
-        if (directory == Uuid.LostDirectory && partition.Isr is [var last] && last == broker.Id)
+        if (directory == Uuid.LostDirectory && !MayWithdraw(context, topic, partition, broker))
         {
             return ErrorCode.EligibleLeadersNotAvailable;
         }
@@ -66,11 +64,12 @@ internal static class AssignReplicasCommand
             Uuid[] directories = [.. partition.Directories];
             directories[at] = directory;
 
-            // A replica that had lost its directory can become leader again in its new directory.
-            PartitionChangeRecord record = new PartitionTransition(
-                context.Image, topic.Id, index, partition with { Directories = directories },
-                context.MinInSyncReplicas(topic.Name, partition.Replicas.Length)).Build()
-                ?? new PartitionChangeRecord { PartitionId = index, TopicId = topic.Id };
+            // A replica that had lost its directory can become leader again in its new directory, but it may have begun empty there.
+            bool isReplaced = !partition.Directories[at].IsReserved && !context.Image.HasDirectory(broker.Id, partition.Directories[at]);
+            PartitionChangeRecord record = new PartitionTransition(context, topic, index, partition with { Directories = directories })
+            {
+                UncleanShutdownBroker = isReplaced ? broker.Id : -1,
+            }.Build() ?? new PartitionChangeRecord { PartitionId = index, TopicId = topic.Id };
             record.Directories = directories;
             records.Add(record);
         }
@@ -82,5 +81,17 @@ internal static class AssignReplicasCommand
         }
 
         return ErrorCode.None;
+    }
+
+    // Our brokers send LOST for a replica that still has its records, and several of them may do so at once.
+    private static bool MayWithdraw(ControllerContext context, TopicImage topic, PartitionImage partition, BrokerImage broker)
+    {
+        if (!broker.IsOwn()) return partition.Isr is not [var last] || last != broker.Id;
+
+        // A broker whose storage has stalled too may not know it yet. But it then cannot have stored and read the note on this one.
+        long? notedAt = context.Image.DiskNoteOf(broker.Id)?.Offset;
+        int others = EarlyLeave.WritingOthers(context.Image, partition, broker.Id)
+            .Count(other => notedAt is not { } offset || context.Sessions.HasRead(other, offset));
+        return others >= EarlyLeave.OthersRequired(context.MinInSyncReplicas(topic.Name, partition.Replicas.Length));
     }
 }

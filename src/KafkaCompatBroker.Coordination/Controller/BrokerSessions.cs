@@ -47,6 +47,9 @@ internal sealed class BrokerSessions(int timeoutMs)
     /// <summary>Records the metadata offset that a heartbeat reports.</summary>
     public void SetMetadataOffset(int broker, long offset) => _readOffsets[broker] = offset;
 
+    /// <summary>Whether a heartbeat of a broker has reported that it has read the metadata log up to an offset.</summary>
+    public bool HasRead(int broker, long offset) => _readOffsets.GetValueOrDefault(broker, -1) >= offset;
+
     /// <summary>Starts a session for a broker that has not contacted this controller yet.</summary>
     public void StartIfAbsent(int broker, long nowMs) => _lastContactMs.TryAdd(broker, nowMs);
 
@@ -65,7 +68,6 @@ internal sealed class BrokerSessions(int timeoutMs)
         }
 
         return image.Brokers.Values.All(
-            other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id)
-                || _readOffsets.GetValueOrDefault(other.Id, -1) >= required.Offset);
+            other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id) || HasRead(other.Id, required.Offset));
     }
 }

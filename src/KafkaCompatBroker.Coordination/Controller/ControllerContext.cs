@@ -11,6 +11,10 @@ internal sealed record ControllerContext(
 {
     public TopicRules Rules { get; init; } = TopicRules.None;
 
+    public required BrokerSessions Sessions { get; init; }
+
+    public required ReportedLogs Logs { get; init; }
+
     /// <summary>The client's principal, which a rule may exempt; null when a node acts by itself.</summary>
     public string? Principal { get; init; }
 
@@ -21,13 +25,20 @@ internal sealed record ControllerContext(
     public DynamicBrokerConfigs Dynamic => Image.DynamicConfigsOf(Settings.NodeId);
 
     /// <summary>min.insync.replicas of a topic, not above its replication factor.</summary>
-    public int MinInSyncReplicas(string topic, int replicationFactor)
+    public int MinInSyncReplicas(string topic, int replicationFactor) =>
+        MinInSyncReplicas(Image.ConfigsOf(ConfigResource.Topic(topic)), replicationFactor);
+
+    /// <summary>The same for a topic with these properties.</summary>
+    public int MinInSyncReplicas(IReadOnlyDictionary<string, string> topicConfigs, int replicationFactor)
     {
-        string? text = Image.ConfigsOf(ConfigResource.Topic(topic)).GetValueOrDefault("min.insync.replicas")
+        string? text = topicConfigs.GetValueOrDefault("min.insync.replicas")
             ?? Image.ConfigsOf(ConfigResource.AllBrokers).GetValueOrDefault("min.insync.replicas")
             ?? Resolver.BrokerValue("min.insync.replicas", DynamicBrokerConfigs.None);
         return Math.Min(int.TryParse(text?.Trim(), out int least) ? least : 1, replicationFactor);
     }
+
+    /// <summary>How the leader of a topic's partitions is chosen when nobody has requested an election.</summary>
+    public ElectionKind ElectionOf(string topic) => AllowsUncleanElection(topic) ? ElectionKind.Unclean : ElectionKind.Online;
 
     /// <summary>unclean.leader.election.enable of a topic.</summary>
     public bool AllowsUncleanElection(string topic)

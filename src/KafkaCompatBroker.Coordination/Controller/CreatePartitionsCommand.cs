@@ -67,9 +67,11 @@ internal static class CreatePartitionsCommand
 
         CommandError? error = Place(context, topic, request, additional, out int[][] replicas);
         var added = new List<IMessage>(additional);
+        int minInSyncReplicas = context.MinInSyncReplicas(topic.Name, topic.Partitions[0].Replicas.Length);
         for (int index = 0; error is null && index < additional; index++)
         {
             error = ReplicaPlacement.Build(context.Image, topic.Id, current + index, replicas[index], out PartitionRecord record);
+            ReplicaPlacement.AvoidFaultyBrokers(context.Image, record, minInSyncReplicas);
             added.Add(record);
         }
 

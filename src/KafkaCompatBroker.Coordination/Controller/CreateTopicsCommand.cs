@@ -81,6 +81,8 @@ internal static class CreateTopicsCommand
                 new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = topic.Name, Name = name, Value = value });
         }
 
+        int minInSyncReplicas = context.MinInSyncReplicas(configs, partitions[0].Replicas.Length);
+        partitions.ForEach(partition => ReplicaPlacement.AvoidFaultyBrokers(context.Image, partition, minInSyncReplicas));
         records.AddRange(partitions);
         if (topic.Assignments.Length > 0) records.AddRange(ManualPlacement.Pin(context, id));
         return new CreatableTopicResult

@@ -68,10 +68,9 @@ internal static class LeaderElectionCommand
 
         bool isNeeded = isUnclean ? partition.Leader == PartitionImage.NoLeader : partition.Leader != partition.Replicas[0];
         if (!isNeeded) return new CommandError(ErrorCode.ElectionNotNeeded, "Leader election not needed for topic partition.");
-        PartitionChangeRecord? record = new PartitionTransition(
-            context.Image, topic.Id, index, partition, context.MinInSyncReplicas(name, partition.Replicas.Length))
+        PartitionChangeRecord? record = new PartitionTransition(context, topic, index)
         {
-            Election = isUnclean ? ElectionKind.Unclean : ElectionKind.Preferred,
+            Election = isUnclean ? ElectionKind.Forced : ElectionKind.Preferred,
         }.Build();
         bool isDone = record is not null && record.Leader >= 0 && (isUnclean || record.Leader == partition.Replicas[0]);
         if (!isDone)

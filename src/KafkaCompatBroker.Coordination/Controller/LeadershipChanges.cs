@@ -23,13 +23,12 @@ internal static class LeadershipChanges
                 PartitionImage partition = topic.Partitions[index];
                 bool isEligible = partition.EligibleLeaderReplicas.Contains(broker);
                 if (partition.Leader != broker && !partition.Isr.Contains(broker) && !(isUncleanShutdown && isEligible)) continue;
-                PartitionChangeRecord? record = new PartitionTransition(
-                    context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
+                PartitionChangeRecord? record = new PartitionTransition(context, topic, index)
                 {
                     TargetIsr = [.. partition.Isr.Where(id => id != broker)],
                     LeavingBroker = broker,
                     UncleanShutdownBroker = isUncleanShutdown ? broker : -1,
-                    Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
+                    Election = context.ElectionOf(topic.Name),
                 }.Build();
                 if (record is not null) yield return record;
             }
@@ -59,14 +58,20 @@ internal static class LeadershipChanges
         PartitionImage partition = topic.Partitions[index];
         return partition.Leader != broker && !partition.Isr.Contains(broker)
             ? null
-            : new PartitionTransition(
-                context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
+            : new PartitionTransition(context, topic, index)
             {
                 TargetIsr = [.. partition.Isr.Where(id => id != broker)],
                 LeavingBroker = broker,
-                Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
+                Election = context.ElectionOf(topic.Name),
             }.Build();
     }
+
+    /// <summary>Moves the leaderships in a broker's full or stalled directories to in-sync replicas that write. No ISR changes.</summary>
+    public static IEnumerable<IMessage> HandOverFromFaultyDirectories(ControllerContext context, int broker) => Elect(
+        context,
+        ElectionKind.Online,
+        partition => partition.Leader == broker && partition.Isr.Length > 1 && context.Image.ConditionOf(broker, partition).IsFaulty(),
+        static _ => true);
 
     /// <summary>Elects the preferred leader where it is in the ISR, for a limited number of partitions.</summary>
     public static IEnumerable<IMessage> Balance(ControllerContext context, int recordsMax) => Elect(
@@ -92,11 +97,10 @@ internal static class LeadershipChanges
             {
                 PartitionImage partition = topic.Partitions[index];
                 if (partition.Leader != PartitionImage.NoLeader || !partition.Replicas.Contains(broker)) continue;
-                PartitionChangeRecord? record = new PartitionTransition(
-                    context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
+                PartitionChangeRecord? record = new PartitionTransition(context, topic, index)
                 {
                     ReturningBroker = broker,
-                    Election = context.AllowsUncleanElection(topic.Name) ? ElectionKind.Unclean : ElectionKind.Online,
+                    Election = context.ElectionOf(topic.Name),
                 }.Build();
                 if (record is not null) yield return record;
             }
@@ -112,9 +116,7 @@ internal static class LeadershipChanges
             {
                 PartitionImage partition = topic.Partitions[index];
                 if (!isWanted(partition) || !isAllowed(topic.Name)) continue;
-                PartitionChangeRecord? record = new PartitionTransition(
-                    context.Image, topic.Id, index, partition, context.MinInSyncReplicas(topic.Name, partition.Replicas.Length))
-                { Election = election }.Build();
+                PartitionChangeRecord? record = new PartitionTransition(context, topic, index) { Election = election }.Build();
                 if (record is { Leader: >= 0 }) yield return record;
             }
         }

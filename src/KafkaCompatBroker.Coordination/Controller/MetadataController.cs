@@ -20,6 +20,7 @@ public sealed class MetadataController
     private readonly CollidingNames _directoryNames;
 
     private readonly BrokerSessions _sessions;
+    private readonly ReportedLogs _reportedLogs;
 
     private TopicRules _rules = TopicRules.None;
     private string? _principal;
@@ -32,6 +33,7 @@ public sealed class MetadataController
         _directoryNames = CollidingNames.InDirectories(settings.NameRules);
         _newTopicId = newTopicId;
         _sessions = new BrokerSessions(settings.SessionTimeoutMs);
+        _reportedLogs = new ReportedLogs(settings.SessionTimeoutMs);
     }
 
     /// <summary>The state after the last record applied.</summary>
@@ -41,6 +43,8 @@ public sealed class MetadataController
     {
         Rules = _rules = _rules.Update(_settings.Resolver, Image),
         Principal = _principal,
+        Sessions = _sessions,
+        Logs = _reportedLogs,
     };
 
     /// <summary>Decides a command on behalf of a client, whom topic rules may exempt.</summary>
@@ -86,7 +90,11 @@ public sealed class MetadataController
     }
 
     /// <summary>Clears all broker sessions. A newly active controller gives every broker a fresh one.</summary>
-    public void ForgetSessions() => _sessions.Forget();
+    public void ForgetSessions()
+    {
+        _sessions.Forget();
+        _reportedLogs.Forget();
+    }
 
     /// <summary>
     /// The records that a controller writes when it becomes active: the feature levels of a new cluster, or records that an older cluster
@@ -208,6 +216,10 @@ public sealed class MetadataController
     /// <summary>Records which log directories hold a broker's replicas. Returns STALE_BROKER_EPOCH to an earlier incarnation.</summary>
     public Decision<AssignReplicasToDirsResponse> AssignReplicasToDirs(AssignReplicasToDirsRequest request) =>
         AssignReplicasCommand.Decide(Context, request);
+
+    /// <summary>Notes what a broker reports of its disks and logs, and elects leaders by it.</summary>
+    public Decision<ReportReplicasResponse> ReportReplicas(ReportReplicasRequest request, long nowMs) =>
+        ReportReplicasCommand.Decide(Context, request, nowMs);
 
     /// <summary>
     /// Changes client quotas, each entity independently. The caller resolves host names first; the unknown ones are rejected.

@@ -15,15 +15,35 @@ internal enum ElectionKind
 
     /// <summary>Take any live replica when no better one is left; acknowledged records may be lost.</summary>
     Unclean,
+
+    /// <summary>An unclean election that an operator has requested. It waits for no broker's report.</summary>
+    Forced,
 }
 
 /// <summary>
 /// Builds the PartitionChangeRecord that gives a partition a new ISR or leader, and maintains the eligible leader replicas (ELR, KIP-966).
 /// The result is null when nothing would change.
 /// </summary>
-internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int index, PartitionImage partition, int minInSyncReplicas)
+internal sealed class PartitionTransition(ControllerContext context, TopicImage topic, int index, PartitionImage partition)
 {
     private const sbyte Recovering = 1;
+
+    private readonly MetadataImage _image = context.Image;
+    private readonly int _minInSyncReplicas = context.MinInSyncReplicas(topic.Name, partition.Replicas.Length);
+
+    public PartitionTransition(ControllerContext context, TopicImage topic, int index)
+        : this(context, topic, index, topic.Partitions[index])
+    {
+    }
+
+    /// <summary>How well an in-sync replica is suited to lead, from the best to the worst.</summary>
+    private enum Fitness
+    {
+        Fit,
+        OnProbation,
+        InMaintenance,
+        NotWriting,
+    }
 
     /// <summary>The target ISR; the current one if not set.</summary>
     public int[] TargetIsr { get; set; } = partition.Isr;
@@ -45,6 +65,9 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     /// <summary>A broker that shut down uncleanly and may have lost its last writes; -1 for none.</summary>
     public int UncleanShutdownBroker { get; init; } = -1;
 
+    /// <summary>Whether the leader has damaged records, and should hand over if another in-sync replica can lead.</summary>
+    public bool IsLeaderDamaged { get; init; }
+
     /// <summary>Recovery state that the leader reports; null keeps it.</summary>
     public sbyte? TargetRecoveryState { get; init; }
 
@@ -52,7 +75,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     public PartitionChangeRecord? Build()
     {
         FinishReassignment();
-        bool keepsElr = image.HasEligibleLeaderReplicas;
+        bool keepsElr = _image.HasEligibleLeaderReplicas;
         int[] isr = TargetIsr;
         int[] elr = keepsElr ? EligibleAfter(isr) : [];
         (int leader, int[] electedIsr, bool isUnclean) = Elect(isr, elr);
@@ -63,7 +86,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         int[] lastKnown = !keepsElr || leader != PartitionImage.NoLeader ? []
             : [.. (partition.Leader != PartitionImage.NoLeader ? [partition.Leader] : partition.LastKnownElr)
                 .Where(TargetReplicas.Contains)];
-        var record = new PartitionChangeRecord { PartitionId = index, TopicId = topicId };
+        var record = new PartitionChangeRecord { PartitionId = index, TopicId = topic.Id };
         bool changes = Set(TargetReplicas, partition.Replicas, value => record.Replicas = value);
         changes |= Set(TargetRemoving, partition.RemovingReplicas, value => record.RemovingReplicas = value);
         changes |= Set(TargetAdding, partition.AddingReplicas, value => record.AddingReplicas = value);
@@ -77,7 +100,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         // Bump the leader epoch so that removed replicas stop acting as followers. It is also the only way for old nodes to learn that the
         // ISR shrank.
         if (leader != partition.Leader || partition.Replicas.Any(id => !TargetReplicas.Contains(id))
-            || (RecordVersions.RaisesEpochWhenIsrShrinks(image.MetadataVersion) && partition.Isr.Any(id => !isr.Contains(id))))
+            || (RecordVersions.RaisesEpochWhenIsrShrinks(_image.MetadataVersion) && partition.Isr.Any(id => !isr.Contains(id))))
         {
             record.Leader = leader;
             changes = true;
@@ -90,7 +113,7 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
             changes = true;
         }
 
-        if (record.Replicas is not null && RecordVersions.KeepsDirectories(image.MetadataVersion))
+        if (record.Replicas is not null && RecordVersions.KeepsDirectories(_image.MetadataVersion))
         {
             record.Directories = DirectoriesFor(record.Replicas);
         }
@@ -98,7 +121,9 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
         return changes ? record : null;
     }
 
-    private int MinInSync => Math.Min(minInSyncReplicas, TargetReplicas.Length);
+    private int MinInSync => Math.Min(_minInSyncReplicas, TargetReplicas.Length);
+
+    private UncleanRecovery Recovery => new(context, new TopicIdPartition(topic.Id, index), partition);
 
     // A replica that stays may be down, but every adding replica must be in the ISR. If the replication factor shrinks, all remaining
     // replicas must be in the ISR, or the last in-sync replicas could be removed.
@@ -120,13 +145,13 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
     }
 
     private bool IsUp(int broker) =>
-        (broker == ReturningBroker || (broker != LeavingBroker && image.IsActive(broker))) && HasDirectory(broker);
+        (broker == ReturningBroker || (broker != LeavingBroker && _image.IsActive(broker))) && HasDirectory(broker);
 
     // A live broker may have lost the log directory of this replica (KIP-858).
     private bool HasDirectory(int broker)
     {
         int at = Array.IndexOf(partition.Replicas, broker);
-        return at < 0 || at >= partition.Directories.Length || image.HasDirectory(broker, partition.Directories[at]);
+        return at < 0 || at >= partition.Directories.Length || _image.HasDirectory(broker, partition.Directories[at]);
     }
 
     // Replicas that leave the ISR while it is below min.insync.replicas still have every acknowledged record.
@@ -141,54 +166,89 @@ internal sealed class PartitionTransition(MetadataImage image, Uuid topicId, int
 
     private (int Leader, int[] Isr, bool IsUnclean) Elect(int[] isr, int[] elr)
     {
-        bool canStay = partition.Leader != PartitionImage.NoLeader && isr.Contains(partition.Leader) && IsUp(partition.Leader)
-            && TargetReplicas.Contains(partition.Leader);
-        if (Election == ElectionKind.Preferred && isr.Contains(TargetReplicas[0]) && IsUp(TargetReplicas[0])
-            && !image.IsInMaintenance(TargetReplicas[0]))
+        // Without ELR, the last in-sync replica stays in the ISR whatever happens to its log while its broker is down.
+        if (partition.Leader == PartitionImage.NoLeader && isr is [var only] && IsUp(only) && !Recovery.IsComplete(only))
         {
-            return (TargetReplicas[0], isr, false);
+            return Recover(only, isr);
         }
 
-        if (canStay && !image.IsInMaintenance(partition.Leader)) return (partition.Leader, isr, false);
+        if (ElectInSync(isr) is not PartitionImage.NoLeader and var inSync) return (inSync, isr, false);
         foreach (int broker in TargetReplicas)
         {
-            if (isr.Contains(broker) && IsUp(broker) && !image.IsInMaintenance(broker)) return (broker, isr, false);
+            if (isr.Length == 0 && elr.Contains(broker) && IsUp(broker) && HasItsLog(broker)) return (broker, [broker], false);
         }
 
-        // A broker in maintenance leads only if no other in-sync replica can.
-        if (canStay) return (partition.Leader, isr, false);
-        foreach (int broker in TargetReplicas)
-        {
-            if (isr.Contains(broker) && IsUp(broker)) return (broker, isr, false);
-        }
-
-        foreach (int broker in TargetReplicas)
-        {
-            if (isr.Length == 0 && elr.Contains(broker) && IsUp(broker)) return (broker, [broker], false);
-        }
-
-        // No replica is known to have all committed records; the last known leader has the most (KIP-966).
-        if (image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0 && partition.LastKnownElr is [var last]
+        // No replica is known to have all committed records; the last known leader had the most (KIP-966).
+        if (_image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0 && partition.LastKnownElr is [var last]
             && TargetReplicas.Contains(last) && IsUp(last))
         {
-            return (last, [last], true);
+            return Recover(last, isr);
         }
 
-        if (Election == ElectionKind.Unclean)
+        if (Election >= ElectionKind.Unclean)
         {
             foreach (int broker in TargetReplicas)
             {
-                if (IsUp(broker)) return (broker, [broker], true);
+                if (IsUp(broker)) return Recover(broker, isr);
             }
         }
 
         return (PartitionImage.NoLeader, isr, false);
     }
 
+    // The leader stays unless another replica is fitter. Otherwise the first of the fittest is elected.
+    private int ElectInSync(int[] isr)
+    {
+        if (Election == ElectionKind.Preferred && CanLead(TargetReplicas[0]) && FitnessOf(TargetReplicas[0]) == Fitness.Fit)
+        {
+            return TargetReplicas[0];
+        }
+
+        int elected = CanLead(partition.Leader) ? partition.Leader : PartitionImage.NoLeader;
+        Fitness? best = elected == PartitionImage.NoLeader ? null : FitnessOfLeader();
+        foreach (int broker in TargetReplicas)
+        {
+            if (best == Fitness.Fit) break;
+            if (broker == partition.Leader || !CanLead(broker) || FitnessOf(broker) >= best) continue;
+            elected = broker;
+            best = FitnessOf(broker);
+        }
+
+        return elected;
+
+        bool CanLead(int broker) => isr.Contains(broker) && TargetReplicas.Contains(broker) && IsUp(broker);
+    }
+
+    // A broker that returns learns only from the metadata that a directory of another topic id has taken the place of its log.
+    private bool HasItsLog(int broker) =>
+        partition.Leader != PartitionImage.NoLeader || Election == ElectionKind.Forced || Recovery.IsComplete(broker);
+
+    private Fitness FitnessOf(int broker)
+    {
+        DirectoryCondition condition = _image.ConditionOf(broker, partition);
+        if (!condition.IsWriting()) return Fitness.NotWriting;
+        if (_image.IsInMaintenance(broker)) return Fitness.InMaintenance;
+        return condition == DirectoryCondition.OnProbation ? Fitness.OnProbation : Fitness.Fit;
+    }
+
+    // Probation and a write that hangs for a moment are no reasons to take a leadership away.
+    private Fitness FitnessOfLeader()
+    {
+        if (IsLeaderDamaged || _image.ConditionOf(partition.Leader, partition).IsFaulty()) return Fitness.NotWriting;
+        return _image.IsInMaintenance(partition.Leader) ? Fitness.InMaintenance : Fitness.Fit;
+    }
+
+    private (int Leader, int[] Isr, bool IsUnclean) Recover(int first, int[] isr)
+    {
+        int[] live = Array.FindAll(TargetReplicas, IsUp);
+        int leader = Recovery.Choose(first, live, areAllLive: live.Length == TargetReplicas.Length, Election);
+        return leader == PartitionImage.NoLeader ? (leader, isr, false) : (leader, [leader], true);
+    }
+
     private Uuid[] DirectoriesFor(int[] replicas) => replicas.ToArray(broker =>
     {
         int at = Array.IndexOf(partition.Replicas, broker);
         return at >= 0 && at < partition.Directories.Length
-            ? partition.Directories[at] : ReplicaPlacement.DefaultDirectoryOf(image, broker);
+            ? partition.Directories[at] : ReplicaPlacement.DefaultDirectoryOf(_image, broker);
     });
 }

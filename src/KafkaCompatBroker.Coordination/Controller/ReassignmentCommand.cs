@@ -54,8 +54,7 @@ internal static class ReassignmentCommand
             return new CommandError(ErrorCode.UnknownTopicOrPartition, $"Unable to find partition {topicName}:{request.PartitionIndex}.");
         }
 
-        PartitionTransition transition = new(
-            context.Image, topic.Id, request.PartitionIndex, partition, context.MinInSyncReplicas(topicName, partition.Replicas.Length));
+        PartitionTransition transition = new(context, topic, request.PartitionIndex);
         CommandError? error = request.Replicas is { } target
             ? Change(context, partition, target, allowsReplicationFactorChange, transition)
             : Cancel(context, $"{topicName}:{request.PartitionIndex}", topicName, partition, transition);

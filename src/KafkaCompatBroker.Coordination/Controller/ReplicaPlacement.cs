@@ -6,8 +6,8 @@ namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
 /// Spreads replicas over brokers and racks. Leaders are placed round-robin over the racks and over the brokers of each rack, and each
-/// further replica goes to another rack while one is left. Brokers that are drained, full or down get replicas only when too few others
-/// are left. The placement is deterministic.
+/// further replica goes to another rack while one is left. Brokers that are drained, full, stalled or down get replicas only when too
+/// few others are left. The placement is deterministic.
 /// </summary>
 internal static class ReplicaPlacement
 {
@@ -33,8 +33,8 @@ internal static class ReplicaPlacement
             return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");
         }
 
-        int[][] up = RacksOf(usable.Where(broker => broker.IsActive && !image.IsAvoided(broker.Id)));
-        int[][] avoided = RacksOf(usable.Where(broker => broker.IsActive && image.IsAvoided(broker.Id)));
+        int[][] up = RacksOf(usable.Where(broker => broker.IsActive && !IsAvoided(image, broker.Id)));
+        int[][] avoided = RacksOf(usable.Where(broker => broker.IsActive && IsAvoided(image, broker.Id)));
         int[][] down = RacksOf(usable.Where(static broker => !broker.IsActive));
         replicas = new int[count][];
         for (int index = 0; index < count; index++)
@@ -103,6 +103,22 @@ internal static class ReplicaPlacement
                 $"All brokers specified in the manual partition assignment for partition {index} are fenced or in controlled shutdown.");
     }
 
+    /// <summary>
+    /// Keeps a broker with a full or stalled directory from leading a new partition, and from holding up its producers. It may not even
+    /// learn of the partition, because its metadata log may be on that disk.
+    /// </summary>
+    public static void AvoidFaultyBrokers(MetadataImage image, PartitionRecord record, int minInSyncReplicas)
+    {
+        if (!Array.Exists(record.Isr, id => image.ConditionOf(id).IsFaulty())) return;
+        int[] writing = Array.FindAll(record.Isr, id => image.ConditionOf(id).IsWriting());
+        if (writing.Length == 0) return;
+        record.Leader = writing.FirstOrDefault(id => !image.IsInMaintenance(id), writing[0]);
+        if (writing.Length >= EarlyLeave.OthersRequired(minInSyncReplicas))
+        {
+            record.Isr = Array.FindAll(record.Isr, id => !image.ConditionOf(id).IsFaulty());
+        }
+    }
+
     /// <summary>The only log directory of a broker, or the id for "not assigned yet".</summary>
     public static Uuid DefaultDirectoryOf(MetadataImage image, int brokerId)
     {
@@ -114,6 +130,8 @@ internal static class ReplicaPlacement
 
     private static CommandError Refuse(short replicationFactor, string reason) =>
         new(ErrorCode.InvalidReplicationFactor, $"Unable to replicate the partition {replicationFactor} time(s): {reason}");
+
+    private static bool IsAvoided(MetadataImage image, int brokerId) => image.IsAvoided(brokerId) || image.ConditionOf(brokerId).IsFaulty();
 
     private static bool HasOnlyCordonedDirs(BrokerImage broker) =>
         !broker.CordonedLogDirs.IsDefaultOrEmpty && broker.LogDirs.Length > 0

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Coordination.Partitions;
 
-/// <summary>Why a replica should neither lead nor be in the ISR for now.</summary>
+/// <summary>Why a replica should not lead for now.</summary>
 [Flags]
 public enum ReplicaFaults
 {

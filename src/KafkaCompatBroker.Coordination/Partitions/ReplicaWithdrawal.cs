@@ -1,24 +1,31 @@
+using KafkaCompatBroker.Coordination.Image;
+
 namespace KafkaCompatBroker.Coordination.Partitions;
 
+/// <summary>What a broker knows of a partition when it decides about its faulty replica.</summary>
+/// <param name="IsLeader">Whether the replica leads.</param>
+/// <param name="OthersInSync">How many other replicas are in the ISR.</param>
+/// <param name="OthersWriting">How many of those have reported nothing against their directories.</param>
+/// <param name="InSyncRequired"><c>min.insync.replicas</c>, at most the number of replicas.</param>
+/// <param name="IsCheckedByController">
+/// Whether the controller checks the request against what all brokers report. That of Apache Kafka grants every one.
+/// </param>
+public readonly record struct WithdrawalFacts(
+    bool IsLeader, int OthersInSync, int OthersWriting, int InSyncRequired, bool IsCheckedByController);
+
 /// <summary>
-/// Decides when a replica with a fault leaves the ISR, and with it the leadership, and when it returns. It leaves only while the partition
-/// can do without it, so that replicas which all have a fault do not pass the leadership around. Pure and not thread-safe; times are
-/// milliseconds of a monotonic clock.
+/// Decides when a replica with a fault requests to leave the ISR (<see cref="EarlyLeave"/>), and when it returns. Pure and not
+/// thread-safe; times are milliseconds of a monotonic clock.
 /// </summary>
 public sealed class ReplicaWithdrawal
 {
-    // A disk that fails again soon has to stay healthy for longer each time.
-    private const long FirstProbationMs = 2_000;
-    private const long ProbationMsMax = 300_000;
-    private const int ProbationGrowth = 4;
-    private const long RelapseWindowMs = 600_000;
-
-    // Replicas that leave at the same moment all find the ISR too small and return; they must not repeat that at once.
+    // A replica that the partition has called back must not leave again as soon as another one has joined.
     private const long PauseAfterForcedReturnMs = 60_000;
 
-    private long _probationMs;
-    private long _healthySinceMs;
-    private long _returnedMs;
+    private const long FirstBackoffMs = 100;
+    private const long BackoffMsMax = 5_000;
+
+    private long _backoffMs = FirstBackoffMs;
     private long _withdrawsFromMs = long.MinValue;
 
     /// <summary>The faults that are reported and not cleared.</summary>
@@ -27,54 +34,52 @@ public sealed class ReplicaWithdrawal
     /// <summary>Whether the replica should be out of the ISR now.</summary>
     public bool IsWanted { get; private set; }
 
+    /// <summary>Whether the replica led at the last decision.</summary>
+    public bool IsLeader { get; private set; }
+
+    /// <summary>Whether this object holds no state that is still needed.</summary>
+    public bool CanBeDiscarded => Faults == ReplicaFaults.None && !IsWanted;
+
     /// <summary>Adds faults.</summary>
     /// <param name="faults">The faults.</param>
     public void Report(ReplicaFaults faults) => Faults |= faults;
 
-    /// <summary>Removes faults; the probation begins when none is left.</summary>
+    /// <summary>Removes faults.</summary>
     /// <param name="faults">The faults.</param>
-    /// <param name="nowMs">The time.</param>
-    public void Clear(ReplicaFaults faults, long nowMs)
-    {
-        if ((Faults & faults) == 0) return;
-        Faults &= ~faults;
-        _healthySinceMs = nowMs;
-    }
+    public void Clear(ReplicaFaults faults) => Faults &= ~faults;
 
     /// <summary>Updates <see cref="IsWanted"/>.</summary>
-    /// <param name="othersInSync">How many other replicas are in the ISR.</param>
-    /// <param name="inSyncRequired"><c>min.insync.replicas</c>, at most the number of replicas.</param>
+    /// <param name="facts">The state of the partition.</param>
     /// <param name="nowMs">The time.</param>
     /// <returns>True when <see cref="IsWanted"/> changed.</returns>
-    public bool Decide(int othersInSync, int inSyncRequired, long nowMs)
+    public bool Decide(in WithdrawalFacts facts, long nowMs)
     {
-        // Leaving for a slow or full disk gains nothing if producers are then refused; corrupt batches must not be served at all.
-        bool isDispensable = othersInSync >= (Faults.HasFlag(ReplicaFaults.Damaged) ? 1 : Math.Max(1, inSyncRequired));
+        IsLeader = facts.IsLeader;
+        int required = EarlyLeave.OthersRequired(facts.InSyncRequired);
+
+        // A damaged replica still takes records. It leaves only where there is no other way to hand over.
+        bool hasReason = (facts.IsCheckedByController ? Faults & ~ReplicaFaults.Damaged : Faults) != ReplicaFaults.None;
         if (!IsWanted)
         {
-            if (Faults == ReplicaFaults.None || !isDispensable || nowMs < _withdrawsFromMs) return false;
-            bool isRelapse = _probationMs > 0 && nowMs - _returnedMs < RelapseWindowMs;
-            _probationMs = isRelapse ? Math.Min(_probationMs * ProbationGrowth, ProbationMsMax) : FirstProbationMs;
-            IsWanted = true;
-            return true;
+            // Without a check, all replicas could leave at the same moment. That cannot happen if only the leader may leave, and does no
+            // harm if min.insync.replicas keeps a single replica from acknowledging.
+            bool isSafe = facts.IsCheckedByController || facts.IsLeader || facts.InSyncRequired > 1;
+            IsWanted = hasReason && isSafe && facts.OthersWriting >= required && nowMs >= _withdrawsFromMs;
+            return IsWanted;
         }
 
-        if (isDispensable && (Faults != ReplicaFaults.None || nowMs - _healthySinceMs < _probationMs)) return false;
-        Return(nowMs);
+        if (hasReason && facts.OthersInSync >= required) return false;
+        IsWanted = false;
+        if (hasReason) _withdrawsFromMs = nowMs + PauseAfterForcedReturnMs;
         return true;
     }
 
-    /// <summary>Ends the withdrawal whatever the faults are: the partition needs the replica.</summary>
+    /// <summary>The controller keeps the replica in the ISR, perhaps only until it has heard from the other brokers.</summary>
     /// <param name="nowMs">The time.</param>
-    public void Return(long nowMs)
+    public void Refused(long nowMs)
     {
         IsWanted = false;
-        _returnedMs = nowMs;
-        if (Faults != ReplicaFaults.None) _withdrawsFromMs = nowMs + PauseAfterForcedReturnMs;
+        _withdrawsFromMs = nowMs + _backoffMs;
+        _backoffMs = Math.Min(2 * _backoffMs, BackoffMsMax);
     }
-
-    /// <summary>Whether this object holds no state that is still needed.</summary>
-    /// <param name="nowMs">The time.</param>
-    public bool CanBeDiscarded(long nowMs) =>
-        Faults == ReplicaFaults.None && !IsWanted && (_probationMs == 0 || nowMs - _returnedMs >= RelapseWindowMs);
 }

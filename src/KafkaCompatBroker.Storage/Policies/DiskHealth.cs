@@ -20,6 +20,9 @@ public sealed class DiskHealth(long stallTimeoutMs)
     /// <summary>Whether writes or syncs hang, and none of their kind has completed for the timeout.</summary>
     public bool IsStalled => stallTimeoutMs > 0 && Math.Max(_writesHungMs, _syncsHungMs) >= stallTimeoutMs;
 
+    /// <summary>Whether that has been so for a fifth of the timeout, which leaves the other brokers time to test their own disks.</summary>
+    public bool IsHanging => stallTimeoutMs > 0 && Math.Max(_writesHungMs, _syncsHungMs) > stallTimeoutMs / 5;
+
     /// <summary>Takes a sample.</summary>
     /// <param name="writes">Appends and truncations.</param>
     /// <param name="syncs">Syncs; they never run on a thread that serves sockets, so they may be slow.</param>

@@ -61,20 +61,26 @@ public sealed partial class FrozenDiskTests
     }
 
     [PowerCutFact]
-    public async Task The_leadership_moves_once_when_every_replica_is_frozen()
+    public async Task Nothing_moves_when_every_replica_is_frozen()
     {
         using PowerCutDisk first = new(), second = new(), third = new();
         using ScratchDirectory metadata = new();
         await using var cluster = await StartAsync(
-            [.. new[] { first, second, third }.Select((disk, index) => On(disk, $"metadata.log.dir={metadata[$"{index}"]}"))]);
+        [
+            .. new[] { first, second, third }.Select(
+                (disk, index) => On(disk, $"metadata.log.dir={metadata[$"{index}"]}", "log.dir.stall.timeout.ms=5000")),
+        ]);
         ReplicatedTopics topics = new(cluster);
         await topics.CreateAsync("t", 1, 2, 3);
+        await topics.ConfigureAsync("t", "min.insync.replicas", "1");
         List<IDisposable> frozen = [first.Freeze(), second.Freeze(), third.Freeze()];
         await using OrderedLoad load = new(topics.Bootstrap, "t");
         try
         {
-            await UntilAsync(() => cluster.Node(2).Output.Any(static line => Has(line, "has completed no write")));
-            await topics.UntilInSyncAsync("t", 2, 3);
+            // The followers get no records, so only their own test of their disks can show that.
+            await UntilAsync(() => Enumerable.Range(1, 3).All(id => HasLogged(cluster, id, "has completed no write")));
+            await topics.UntilInSyncAsync("t", 1, 2, 3);
+            Assert.Equal(1, await topics.LeaderAsync("t"));
         }
         finally
         {
@@ -85,16 +91,37 @@ public sealed partial class FrozenDiskTests
         await topics.UntilInSyncAsync("t", 1, 2, 3);
         await load.StopAsync();
         await ReplicaLogs.EqualAsync(cluster, "t", partitions: 1, load.Acknowledged);
-        Assert.Contains(cluster.Node(1).Output, static line => Has(line, "has left leadership"));
-        Assert.DoesNotContain(
-            cluster.Node(2).Output.TakeWhile(static line => !Has(line, "completes writes again")),
-            static line => Has(line, "has left leadership"));
     }
+
+    [PowerCutFact]
+    public async Task A_frozen_node_hands_over_a_partition_of_two_replicas_and_leads_no_new_one()
+    {
+        using PowerCutDisk disk = new();
+        NodePlan healthy = Ours("broker") with { Properties = Properties };
+        await using var cluster = await StartAsync(healthy, healthy, On(disk) with { Roles = "broker" }, Ours("controller"));
+        ReplicatedTopics topics = new(cluster);
+        await topics.CreateAsync("pair", 3, 1);
+
+        using (disk.Freeze())
+        {
+            await using OrderedLoad blocked = new(cluster.Bootstrap(1), "pair");
+            await UntilAsync(async () => await topics.LeaderAsync("pair") == 1);
+            Assert.Equal([1, 3], (await cluster.PartitionsAsync("pair", 1)).Single().IsrNodes.Order());
+
+            using var admin = ConfluentClients.Admin(cluster.Bootstrap(1));
+            await admin.CreateTopicsAsync([new() { Name = "new", NumPartitions = 1, ReplicasAssignments = new() { [0] = [3, 1, 2] } }]);
+            await using OrderedLoad load = new(cluster.Bootstrap(1), "new");
+            await load.MoreAsync(100);
+        }
+
+        await topics.UntilInSyncAsync("new", 1, 2, 3);
+    }
+
+    private static bool HasLogged(NodeCluster cluster, int id, string text) =>
+        cluster.Node(id).Output.Any(line => line.Contains(text, StringComparison.Ordinal));
 
     private static NodePlan On(PowerCutDisk disk, params string[] more) =>
         Ours() with { DataDirectory = Path.Combine(disk.Directory, "data"), Properties = [.. Properties, .. more] };
-
-    private static bool Has(string line, string text) => line.Contains(text, StringComparison.Ordinal);
 
     private static IEnumerable<string> Numbers(int count) => Enumerable.Range(0, count).Select(static number => $"{number}");
 

@@ -12,7 +12,6 @@ internal sealed class ClusterHistory
     public const string Topic = "data";
 
     private const int ProgressTimeoutMs = 20_000;
-    private const int ProbationMsMax = 300_000;
 
     private readonly List<ClusterClient> _clients = [];
     private readonly Administrator _director;
@@ -111,6 +110,7 @@ internal sealed class ClusterHistory
         BalancerOperator? balancer = Swarm.HasBalancer ? new(this) : null;
         balancer?.Spawn(balancer.RunAsync);
         if (Swarm.FlipsBits) new BitFlips(this).Begin();
+        if (Swarm.LosesLogs) new LostLogs(this).Begin();
         await _director.SleepAsync(faultyMs);
         IsFaulty = false;
         nemesis.Heal();
@@ -190,18 +190,12 @@ internal sealed class ClusterHistory
         });
     }
 
-    private bool HasWithdrawnReplica() => Machines.Any(machine =>
-        machine.Running?.Host is { } host && host.Partitions.Any(partition => host.Withdrawals.IsWanted(partition.Id)));
-
     private async Task UntilAsync(Func<string?> findObstacle)
     {
-        // The balancer keeps replacing in-sync replicas, so one on a bad disk withdraws more often, and each time stays away for longer.
+        // The balancer moves one replica of a partition after the other.
         int timeoutMs = Swarm.HasBalancer ? 8 * ProgressTimeoutMs : ProgressTimeoutMs;
-        long probationsEndMs = Timeline.NowMs + ProbationMsMax;
         for (long untilMs = Timeline.NowMs + timeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
         {
-            // A replica whose disk has failed several times stays out of the ISR for minutes, by design.
-            if (Timeline.NowMs < probationsEndMs && HasWithdrawnReplica()) untilMs = Math.Max(untilMs, Timeline.NowMs + ProgressTimeoutMs);
             if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);
         }
     }

@@ -54,6 +54,9 @@ internal sealed record ClusterSwarm
     /// <summary>Bits flip only where nothing else can take the last good copy away.</summary>
     public bool FlipsBits { get => field && !LosesPower && !DeletesRecords && !Settings.ElectsUnclean; private init; }
 
+    /// <summary>Files of a log are removed, under the same condition.</summary>
+    public bool LosesLogs { get => field && !FlipsBits && !LosesPower && !DeletesRecords && !Settings.ElectsUnclean; private init; }
+
     /// <summary>Producers have no ids where logs may rightly forget them.</summary>
     public bool IsIdempotent => !DeletesRecords && !Settings.ElectsUnclean;
 
@@ -70,6 +73,7 @@ internal sealed record ClusterSwarm
         LosesPower = LosesPower && !Settings.ElectsUnclean,
         IdlePartitions = 0,
         FlipsBits = false,
+        LosesLogs = false,
     };
 
     public static ClusterSwarm Draw(SimulatedRandom random, bool hasBalancer)
@@ -84,7 +88,7 @@ internal sealed record ClusterSwarm
             Partitions = hasBalancer ? 3 : random.Next(3) == 0 ? 2 : 1,
             IdlePartitions = random.Chance(30) ? 17 : 0,
             Settings = new ClusterSettings(
-                random.Pick([1, 2, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(150), ElectsUnclean: kind == 0),
+                random.Pick([1, 1, 2, 2, 2, 3]), Rolls: random.Chance(300), Flushes: random.Chance(150), ElectsUnclean: kind == 0),
             FetchBytes = random.Pick([1, 300, 8_000]),
             DelayMs = random.Pick([2, 10, 30]),
             MetadataDelayMs = Sometimes(200),
@@ -98,6 +102,7 @@ internal sealed record ClusterSwarm
             HasGroups = kind is 4 or 5,
             SyncMs = random.Pick([0, 5, 40]),
             FlipsBits = random.Chance(500),
+            LosesLogs = random.Chance(700) && !hasBalancer,
         };
     }
 }

@@ -12,7 +12,7 @@ internal sealed class DiskFaults(Actor nemesis, Func<BrokerMachine, bool> tryDou
     private const int CallsMax = 12;
 
     /// <summary>Faults that lose no data.</summary>
-    public Action<BrokerMachine>[] Harmless => [Fill, FillAll, Freeze, RefuseOneCall];
+    public Action<BrokerMachine>[] Harmless => [Fill, FillAll, Freeze, FreezeSeveral, RefuseOneCall];
 
     /// <summary>Faults that take a log directory offline.</summary>
     public Action<BrokerMachine>[] Fatal => [FailSync, FailOneCall];
@@ -31,6 +31,15 @@ internal sealed class DiskFaults(Actor nemesis, Func<BrokerMachine, bool> tryDou
         if (machine.Running is not { IsServing: true }) return;
         machine.IsDiskFrozen = true;
         nemesis.After(nemesis.Random.Next(OutageMs), () => machine.IsDiskFrozen = false);
+    }
+
+    // As storage that several machines share.
+    private void FreezeSeveral(BrokerMachine first)
+    {
+        foreach (BrokerMachine machine in nemesis.History.Machines.Where(other => other == first || nemesis.Random.Chance(800)))
+        {
+            Freeze(machine);
+        }
     }
 
     private void RefuseOneCall(BrokerMachine machine)

@@ -83,7 +83,7 @@ internal sealed class DiskWatcher : IDisposable
             (CallSample writes, CallSample syncs) = (disk.Writes.Sample(), disk.Syncs.Sample());
             health.Update(writes, syncs, disk.TakeLongWrites(), elapsedMs);
             disk.IsSlow = health.IsSlow;
-            if (health.IsStalled || disk.IsStalled) _stalls.Update(directory, health.IsStalled);
+            _stalls.Update(directory, health);
             blockedWrites += writes.HasOverrun ? writes.Count : 0;
             isBusy |= health.IsSlow || writes.Count + syncs.Count > 0 || writes.HasProgress || syncs.HasProgress;
         }

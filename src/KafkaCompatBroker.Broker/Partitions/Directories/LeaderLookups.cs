@@ -8,8 +8,8 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Finds the new leaders of withdrawn replicas. The metadata log usually shares its disk with the replicas, so a broker that withdraws them
-/// may be unable to learn their new leaders, and would send clients back to itself. While its metadata lags behind a withdrawal, it sends
+/// Finds the new leaders of faulty replicas. The metadata log usually shares its disk with the replicas, so a broker that hands them over
+/// may be unable to learn their new leaders, and would send clients back to itself. While its metadata may lag behind that, it sends
 /// Metadata requests to the other brokers and gives clients the leaders from those responses.
 /// </summary>
 internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, PeerConnections peers, TimeProvider time) : IDisposable
@@ -25,7 +25,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
     private bool _isRunning;
     private int _turn;
 
-    /// <summary>Starts the lookups unless they are running. They end when the metadata shows every withdrawal.</summary>
+    /// <summary>Starts the lookups unless they are running. They end when the metadata shows every handover.</summary>
     public void Start()
     {
         lock (_lock)
@@ -51,7 +51,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
             lock (_lock)
             {
-                _isRunning = !token.IsCancellationRequested && host.Withdrawals.IsAnyStillInSync(host.Image);
+                _isRunning = !token.IsCancellationRequested && host.Withdrawals.MayBeOutdated(host.Image);
                 if (!_isRunning) return;
             }
 

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
 /// Tracks this broker's faulty replicas. <see cref="DirectoryAssignments"/> assigns a replica that should withdraw to the directory LOST
-/// (KIP-858). The controller, including Apache Kafka's, then removes it from the ISR and elects another leader. The replica does not fetch
+/// (KIP-858). If the controller agrees, as Apache Kafka's always does, it removes the replica from the ISR. The replica does not fetch
 /// until it is assigned to its real directory again. Thread-safe. No method waits for a disk, and nothing is persisted.
 /// </summary>
 public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, ILogger logger)
@@ -54,10 +54,10 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         if (changed is not null) Changed?.Invoke(changed);
     }
 
-    /// <summary>Clears a fault. The replica returns with a later <see cref="Review"/>, when it has had no fault for a while.</summary>
+    /// <summary>Clears a fault. The replica returns with a later <see cref="Review"/>.</summary>
     public void Clear(TopicIdPartition id, ReplicaFaults fault)
     {
-        lock (_lock) _replicas.GetValueOrDefault(id)?.Clear(fault, NowMs);
+        lock (_lock) _replicas.GetValueOrDefault(id)?.Clear(fault);
     }
 
     /// <summary>The replicas that have a fault now.</summary>
@@ -76,26 +76,41 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     public void Review()
     {
         List<TopicIdPartition>? changed = null;
+        List<Partition>? handedOver = null;
         lock (_lock)
         {
             long nowMs = NowMs;
             foreach ((TopicIdPartition id, ReplicaWithdrawal replica) in _replicas)
             {
+                bool wasLeader = replica.IsLeader;
                 if (Decide(host.Image, id, replica, nowMs)) (changed ??= []).Add(id);
-                if (replica.CanBeDiscarded(nowMs)) _replicas.Remove(id);
+                if (wasLeader && !replica.IsLeader && Find(id) is { } partition)
+                {
+                    WithdrawalLog.HandedOver(logger, partition.Name, host.BrokerId, replica.Faults);
+                    (handedOver ??= []).Add(partition);
+                }
+
+                if (replica.CanBeDiscarded) _replicas.Remove(id);
             }
         }
 
+        handedOver?.ForEach(partition => HandedOver?.Invoke(partition));
         if (changed is not null) Changed?.Invoke(changed);
     }
 
-    /// <summary>Whether an image does not show a withdrawal yet.</summary>
-    public bool IsAnyStillInSync(MetadataImage image)
+    /// <summary>Whether an image does not show a withdrawal yet, or shows a faulty leader that the controller may have replaced.</summary>
+    public bool MayBeOutdated(MetadataImage image)
     {
         lock (_lock)
         {
-            return _replicas.Any(replica => replica.Value.IsWanted
-                && image.Topic(replica.Key.TopicId)?.Partition(replica.Key.Partition)?.Isr.Contains(host.BrokerId) == true);
+            foreach ((TopicIdPartition id, ReplicaWithdrawal replica) in _replicas)
+            {
+                if (image.Topic(id.TopicId)?.Partition(id.Partition) is not { } placement) continue;
+                if (replica.IsWanted && placement.Isr.Contains(host.BrokerId)) return true;
+                if (placement.Leader == host.BrokerId && EarlyLeave.WritingOthers(image, placement, host.BrokerId).Length > 0) return true;
+            }
+
+            return false;
         }
     }
 
@@ -125,13 +140,13 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         if (partition is not null && leaderEpoch >= 0) EndLeadership(partition, leaderEpoch);
     }
 
-    /// <summary>Called when the controller keeps a replica in the ISR because no other replica could lead.</summary>
+    /// <summary>Called when the controller keeps a replica in the ISR because too few others are known to write.</summary>
     public void Refused(TopicIdPartition id)
     {
         lock (_lock)
         {
             if (_replicas.GetValueOrDefault(id) is not { IsWanted: true } replica) return;
-            replica.Return(NowMs);
+            replica.Refused(NowMs);
             Returned(id, replica);
         }
 
@@ -154,10 +169,15 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             return false;
         }
 
-        if (!RecordVersions.KeepsDirectories(image.MetadataVersion)) return false;
-        int othersInSync = placement.Isr.Count(member => member != host.BrokerId);
-        int inSyncRequired = Find(id)?.Report().InSyncMin ?? 1;
-        if (!replica.Decide(othersInSync, inSyncRequired, nowMs)) return false;
+        // Before metadata.version 3.7 a replica cannot be assigned to LOST, so it never finds enough others.
+        bool canLeave = RecordVersions.KeepsDirectories(image.MetadataVersion);
+        WithdrawalFacts facts = new(
+            IsLeader: placement.Leader == host.BrokerId,
+            OthersInSync: placement.Isr.Count(member => member != host.BrokerId),
+            OthersWriting: canLeave ? EarlyLeave.WritingOthers(image, placement, host.BrokerId).Length : 0,
+            InSyncRequired: Find(id)?.Report().InSyncMin ?? 1,
+            IsCheckedByController: host.DoesControllerAcceptReports());
+        if (!replica.Decide(facts, nowMs)) return false;
         if (!replica.IsWanted) Returned(id, replica);
         return true;
     }

@@ -2,13 +2,14 @@ using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Policies;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Handles log directories that complete no writes. Their replicas withdraw, and clients whose requests are blocked on them are
-/// disconnected once there is another leader. <see cref="WithdrawalReviews"/> lets the replicas return.
+/// Handles log directories that complete no writes. They are reported to the controller, their replicas withdraw, and clients whose
+/// requests are blocked on them are disconnected once there is another leader.
 /// </summary>
 internal sealed class StalledDirectories
 {
@@ -17,32 +18,48 @@ internal sealed class StalledDirectories
 
     private readonly PartitionHost _host;
     private readonly NetworkServer _network;
+    private readonly Action _report;
     private readonly ILogger _logger;
     private int _disconnectionsWanted;
 
-    public StalledDirectories(PartitionHost host, NetworkServer network, ILogger logger)
+    public StalledDirectories(PartitionHost host, NetworkServer network, Action report, ILogger logger)
     {
         _host = host;
         _network = network;
+        _report = report;
         _logger = logger;
         host.Withdrawals.HandedOver += OnHandedOver;
     }
 
     /// <summary>Applies the state that the <see cref="DiskWatcher"/> detected; called on its thread.</summary>
-    public void Update(LogDirectory directory, bool isStalled)
+    public void Update(LogDirectory directory, DiskHealth health)
     {
-        if (directory.Disk.IsStalled == isStalled) return;
-        directory.Disk.IsStalled = isStalled;
-        if (!isStalled)
+        DiskActivity disk = directory.Disk;
+        if (disk.IsHanging == health.IsHanging && disk.IsStalled == health.IsStalled) return;
+        disk.IsHanging = health.IsHanging;
+        if (disk.IsStalled != health.IsStalled)
         {
-            WithdrawalLog.StallEnded(_logger, directory.Path);
-            return;
+            disk.IsStalled = health.IsStalled;
+            TopicIdPartition[] replicas =
+                _host.Partitions.Where(partition => partition.Log.Disk == disk).ToArray(static partition => partition.Id);
+            if (health.IsStalled) OnStalled(directory, replicas);
+            else OnStallEnded(directory, replicas);
         }
 
+        _report();
+    }
+
+    private void OnStalled(LogDirectory directory, TopicIdPartition[] replicas)
+    {
         WithdrawalLog.Stalled(_logger, directory.Path);
-        _host.Withdrawals.Report(
-            _host.Partitions.Where(partition => partition.Log.Disk == directory.Disk).ToArray(static partition => partition.Id),
-            ReplicaFaults.DiskStalled);
+        _host.Withdrawals.Report(replicas, ReplicaFaults.DiskStalled);
+    }
+
+    private void OnStallEnded(LogDirectory directory, TopicIdPartition[] replicas)
+    {
+        WithdrawalLog.StallEnded(_logger, directory.Path);
+        foreach (TopicIdPartition id in replicas) _host.Withdrawals.Clear(id, ReplicaFaults.DiskStalled);
+        _host.Withdrawals.Review();
     }
 
     private void OnHandedOver(Partition partition)

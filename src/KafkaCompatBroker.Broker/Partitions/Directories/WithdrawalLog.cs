@@ -18,7 +18,7 @@ internal static partial class WithdrawalLog
     public static partial void ReturnsDespiteFaults(ILogger logger, TopicPartition partition, int brokerId, ReplicaFaults faults);
 
     [LoggerMessage(263, LogLevel.Error,
-        "Log directory {Directory} has completed no write for log.dir.stall.timeout.ms; its replicas leave the ISR where others suffice")]
+        "Log directory {Directory} has completed no write for log.dir.stall.timeout.ms; its leaders hand over where others can write")]
     public static partial void Stalled(ILogger logger, string directory);
 
     [LoggerMessage(264, LogLevel.Information, "Log directory {Directory} completes writes again")]
@@ -26,4 +26,7 @@ internal static partial class WithdrawalLog
 
     [LoggerMessage(265, LogLevel.Warning, "The log of {Partition} is created later: its log directory does not respond")]
     public static partial void CreationDelayed(ILogger logger, TopicPartition partition);
+
+    [LoggerMessage(266, LogLevel.Information, "The replica of {Partition} on broker {BrokerId} has handed over its leadership: {Faults}")]
+    public static partial void HandedOver(ILogger logger, TopicPartition partition, int brokerId, ReplicaFaults faults);
 }

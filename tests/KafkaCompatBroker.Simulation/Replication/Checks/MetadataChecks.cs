@@ -44,6 +44,7 @@ internal sealed class MetadataChecks(ClusterHistory history)
             if (before.Topic(name.Topic)?.Partition(name.Partition) is not { } old || IsSame(old, Placement(name))) continue;
             if (history.Tell is not null) controller.Tell($"{name} {Picture(Placement(name))}");
             CheckChange(name, old, Placement(name));
+            CheckWithdrawals(name, old, Placement(name));
             history.Replicas.CheckCandidates(name);
         }
 
@@ -73,6 +74,28 @@ internal sealed class MetadataChecks(ClusterHistory history)
         history.Note(Situation.EligibleReplicaElected, old.EligibleLeaderReplicas.Contains(now.Leader));
         history.Note(Situation.LastKnownLeaderElected, old.LastKnownElr.Contains(now.Leader) && !MayLead(old, now.Leader));
     }
+
+    // Apache Kafka would keep a slow replica in the ISR for now, so a withdrawal must never bring the partition near a single copy.
+    private void CheckWithdrawals(TopicPartition name, PartitionImage old, PartitionImage now)
+    {
+        foreach (int id in old.Isr.Where(id => IsWithdrawn(now, id) && !IsWithdrawn(old, id)))
+        {
+            if (old.Isr.Length - 1 < Math.Max(2, history.Swarm.Settings.MinInSync))
+            {
+                throw new InvariantViolation("EnoughCopies", $"{id} withdraws from {name}, which is {Picture(old)}");
+            }
+        }
+
+        bool hasHandedOver = now.Leader != old.Leader && now.Isr.Contains(old.Leader) && Image.ConditionOf(old.Leader).IsFaulty();
+        history.Note(Situation.LeaderHandedOverInSync, hasHandedOver);
+        history.Note(
+            Situation.LongerLogElected,
+            !history.Swarm.Settings.ElectsUnclean && now.Leader >= 0 && !MayLead(old, now.Leader) && old.LastKnownElr is [var last]
+                && last != now.Leader);
+    }
+
+    private static bool IsWithdrawn(PartitionImage placement, int id) =>
+        Array.IndexOf(placement.Replicas, id) is >= 0 and var at && placement.Directories[at] == Uuid.LostDirectory;
 
     // The last replica standing: a broker that cannot prove its previous epoch must not lead; one that can stays eligible.
     private void CheckRegistration(MetadataImage before, BrokerImage old, BrokerImage now)

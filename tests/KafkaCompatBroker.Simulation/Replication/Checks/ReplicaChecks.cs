@@ -139,7 +139,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         }
     }
 
-    private static bool Holds(PartitionLog? log, CommittedBatches committed) =>
+    public static bool Holds(PartitionLog? log, CommittedBatches committed) =>
         committed.At(committed.End - 1) is not { } last
         || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
 

@@ -1,4 +1,6 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Logs;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
@@ -33,8 +35,17 @@ internal sealed class BrokerMachine : Actor
     /// <summary>It may have lost records, or cannot know, and has not caught up since.</summary>
     public bool IsInDoubt { get; set; }
 
+    /// <summary>Whether the last process has shut down cleanly, and no other has started since.</summary>
+    public bool WasStopped => _wasStopped;
+
     /// <summary>No sync ends, and no write that has been left to the threads of the log directory.</summary>
     public bool IsDiskFrozen { get; set; }
+
+    /// <summary>Changes the disk before the next process starts; true if it has removed records.</summary>
+    public Func<bool>? WhileDown { get; set; }
+
+    /// <summary>The log that the last process had, even if that has ended.</summary>
+    public PartitionLog? LastLog(TopicPartition name) => _last?.Logs.Find(name);
 
     public void HealDisk()
     {
@@ -48,6 +59,8 @@ internal sealed class BrokerMachine : Actor
         Life.Restart();
         Disk.CloseAll();
         HealDisk();
+        if (WhileDown?.Invoke() == true) _owedEpoch = null;
+        WhileDown = null;
         _last = new BrokerProcess(this);
         long named = _last.PreviousEpoch;
         Tell($"starts after epoch {named}");

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Tiered;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Checkpoints;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
@@ -34,9 +35,11 @@ internal sealed class BrokerProcess : Actor
         {
             Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
         }),
+        new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level },
     ];
 
     private readonly DirectoryAssigner _assigner;
+    private readonly ReportSender _reporter;
     private readonly WithdrawalReviews _reviews;
     private readonly MetadataPublisher _publisher = new();
     private readonly Dictionary<int, FollowerLane> _followers = [];
@@ -56,6 +59,11 @@ internal sealed class BrokerProcess : Actor
         Proposer = new IsrProposer(this);
         Host = new(History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, machine.Clock, NullLogger.Instance);
         if (isTiered) Host.Tier = new SimulatedTieringHost(this).Create();
+        if (Logs.Directories[0] is { Meta: null } unformatted)
+        {
+            unformatted.WriteMeta(new MetaProperties(ClusterSettings.ClusterId, Id, DirectoryAssigner.DirectoryOf(Id)), default);
+        }
+
         Host.Load(History.Metadata.Image);
         PreviousEpoch = new NodeDirectories(Logs, Logs.Directories, Logs.Directories[0], ClusterSettings.ClusterId, new TieredLogs(Id, []))
             .PreviousEpoch;
@@ -63,7 +71,9 @@ internal sealed class BrokerProcess : Actor
         Requests = new BrokerRequests(this);
         _assigner = new DirectoryAssigner(this);
         _reviews = new WithdrawalReviews(Host, Logs, machine.Clock);
+        _reporter = new ReportSender(this);
         Host.Withdrawals.Changed += _assigner.Send;
+        Host.Withdrawals.Changed += _ => _reporter.Wake();
     }
 
     public BrokerMachine Machine { get; }
@@ -209,6 +219,7 @@ internal sealed class BrokerProcess : Actor
         Host.Tier?.MetadataChanged(changes);
         Host.Withdrawals.Review();
         _assigner.CompareWithMetadata();
+        _reporter.Wake();
     }
 
     private void KeepHouse()
@@ -223,7 +234,8 @@ internal sealed class BrokerProcess : Actor
             Lane.RunBackgroundWork();
         }));
         Lane.Watch();
-        _reviews.Review();
+        Lane.ShowingStall(_reviews.Review);
+        _reporter.Wake();
         int open = Logs.Directories[0].LogCount;
         Host.OpenOffline();
         if (Logs.Directories[0].LogCount > open) TakeRoles(new MetadataChanges());

@@ -124,6 +124,7 @@ internal sealed class ControllerProcess : Actor
             _activeEpoch = _raft.Epoch;
             _controller.ForgetSessions();
             Propose(_controller.Activate(BootstrapRecords.For(FeatureCatalog.HighestMetadataVersion)), isAtomic: true);
+            _commands.Enqueue(Register);
             return true;
         }
 
@@ -132,6 +133,13 @@ internal sealed class ControllerProcess : Actor
         if (!_commands.TryDequeue(out Action? command)) return false;
         command();
         return true;
+    }
+
+    private void Register()
+    {
+        ControllerRegistrationRequest request =
+            new() { ControllerId = Id, Features = [new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }] };
+        if (!_controller.Image.Controllers.ContainsKey(Id)) Propose(_controller.RegisterController(request).Records, isAtomic: true);
     }
 
     private void FenceSilent()

@@ -74,7 +74,7 @@ internal sealed class DirectoryAssigner(BrokerProcess broker)
         if (!withdraws) return true;
         if (response.ErrorCode == ErrorCode.None) broker.Host.Withdrawals.Accepted(id, placement?.LeaderEpoch ?? -1);
         else broker.Host.Withdrawals.Refused(id);
-        broker.History.Note(Situation.LeaderWithdrew, response.ErrorCode == ErrorCode.None && placement?.Leader == broker.Id);
+        broker.History.Note(Situation.ReplicaWithdrew, response.ErrorCode == ErrorCode.None);
         return true;
     }
 }

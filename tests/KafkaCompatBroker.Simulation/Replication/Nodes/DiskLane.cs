@@ -39,6 +39,7 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
 
         // Not IsStalled too: requests would wait for its end on other threads. So their appends come late, after the hand-over.
         broker.Logs.Directories[0].Disk.IsSlow = _health.IsSlow;
+        broker.Logs.Directories[0].Disk.IsHanging = _health.IsHanging;
         foreach (TopicIdPartition id in broker.Host.Partitions.Select(static partition => partition.Id).OrderBy(static id => $"{id}"))
         {
             if (isStalled) broker.Host.Withdrawals.Report(id, ReplicaFaults.DiskStalled);
@@ -46,6 +47,16 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
         }
 
         broker.History.Note(Situation.DiskStalled, isStalled);
+    }
+
+    /// <summary>Runs work that does not wait, and lets it see whether the disk is stalled.</summary>
+    public void ShowingStall(Action work)
+    {
+        DiskActivity disk = broker.Logs.Directories[0].Disk;
+        bool wasShown = disk.IsStalled;
+        disk.IsStalled = _health.IsStalled;
+        work();
+        disk.IsStalled = wasShown;
     }
 
     public void Dispose() => _background.Dispose();
