@@ -11,6 +11,9 @@ public readonly record struct LogPosition(long Offset, int Epoch)
     /// <summary>Raft's "at least as up to date": a later last epoch wins, then the longer log.</summary>
     public bool IsAtLeastAsNewAs(LogPosition other) => Epoch != other.Epoch ? Epoch > other.Epoch : Offset >= other.Offset;
 
+    /// <summary>The newer of two positions.</summary>
+    public static LogPosition Newest(LogPosition one, LogPosition other) => one.IsAtLeastAsNewAs(other) ? one : other;
+
     /// <inheritdoc/>
     public override string ToString() => $"{Offset}@{Epoch}";
 }

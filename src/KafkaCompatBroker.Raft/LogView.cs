@@ -34,6 +34,9 @@ internal sealed class LogView
         {
             throw new InvalidOperationException($"The log ends at {EndOffset}, below its snapshot {LatestSnapshot}.");
         }
+
+        LostEnd = disk.SyncedEnd;
+        ForgetRestoredLoss();
     }
 
     public long StartOffset { get; private set; }
@@ -47,6 +50,9 @@ internal sealed class LogView
     public LogPosition? EarliestSnapshot { get; private set; }
 
     public LogPosition? LatestSnapshot { get; private set; }
+
+    /// <inheritdoc cref="RaftNode.LostEnd"/>
+    public LogPosition? LostEnd { get; private set; }
 
     public VoterSet Voters => _voters.Latest;
 
@@ -91,6 +97,8 @@ internal sealed class LogView
             case LeaderChange { BootstrapVoters: { } voters }: _voters.Add(entry.NextOffset - 1, voters); break;
             case VotersChange change: _voters.Add(change.Offset, change.Voters); break;
         }
+
+        ForgetRestoredLoss();
     }
 
     public void TruncateTo(long endOffset)
@@ -163,6 +171,7 @@ internal sealed class LogView
         if (!IsReplacedBy(snapshot)) throw new InvalidOperationException($"Snapshot {snapshot} does not replace a log that ends at {End}.");
         StartAfter(snapshot);
         _voters.ResetTo(snapshot.Offset - 1, voters);
+        ForgetRestoredLoss();
     }
 
     public (LogPosition? ResetTo, long? TruncateTo, IReadOnlyList<RaftEntry> Entries) TakePending()
@@ -177,6 +186,12 @@ internal sealed class LogView
 
     /// <summary>The driver has synced everything handed out, except what has been truncated since.</summary>
     public void HandedOutIsDurable() => DurableEndOffset = _handedOutTo;
+
+    // A record of a later epoch is enough: its leader had everything that was committed, and what it lacked can never be committed.
+    private void ForgetRestoredLoss()
+    {
+        if (LostEnd is { } lost && End.IsAtLeastAsNewAs(lost)) LostEnd = null;
+    }
 
     private void StartAfter(LogPosition snapshot)
     {

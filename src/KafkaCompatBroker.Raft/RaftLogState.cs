@@ -13,4 +13,10 @@ public sealed record RaftLogState(
     IReadOnlyList<EpochStart> EpochStarts,
     LogPosition? EarliestSnapshot,
     LogPosition? LatestSnapshot,
-    IReadOnlyList<(long Offset, VoterSet Voters)> RecordedVoters);
+    IReadOnlyList<(long Offset, VoterSet Voters)> RecordedVoters)
+{
+    /// <summary>
+    /// The end that the log is known to have had on the disk. A log that is behind it has lost records that it may have acknowledged.
+    /// </summary>
+    public LogPosition SyncedEnd { get; init; }
+}

@@ -52,6 +52,12 @@ public sealed class RaftNode
     /// <summary>Offset after the last record, durable or not.</summary>
     public long EndOffset => _state.Log.EndOffset;
 
+    /// <summary>
+    /// The end that the log had before it lost synced records; null when it is whole. Until it has fetched as much again, the node neither
+    /// votes nor becomes a candidate.
+    /// </summary>
+    public LogPosition? LostEnd => _state.Log.LostEnd;
+
     /// <summary>Every record below this is committed and will never change.</summary>
     public long HighWatermark => _state.Log.HighWatermark;
 

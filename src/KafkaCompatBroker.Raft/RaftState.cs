@@ -28,7 +28,8 @@ internal sealed class RaftState
         Requests = new RequestTracker(options.RequestTimeoutMs, options.RetryBackoffMs);
         _persisted = saved ?? new QuorumStateRecord(0, QuorumStateRecord.NoLeader, null);
         (Epoch, LeaderId, Voted) = (_persisted.LeaderEpoch, _persisted.LeaderId, _persisted.Voted);
-        if (log.LastEpoch > Epoch) (Epoch, LeaderId, Voted) = (log.LastEpoch, QuorumStateRecord.NoLeader, null);
+        int logEpoch = (log.LostEnd ?? log.End).Epoch;
+        if (logEpoch > Epoch) (Epoch, LeaderId, Voted) = (logEpoch, QuorumStateRecord.NoLeader, null);
         _announced = new Leadership(-1, QuorumStateRecord.NoLeader);
         _announcedHighWatermark = -1;
     }
@@ -55,8 +56,9 @@ internal sealed class RaftState
     /// <summary>
     /// A voter may become a candidate, and so may a replica whose removal is not known to be committed. That replica may be the only one
     /// with the removal record, and without it the others could not elect a leader (Raft, section 4.2.2). Its own vote does not count.
+    /// A replica that has lost records may not, even if the rest of its log names no other voter.
     /// </summary>
-    public bool CanBeCandidate => Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);
+    public bool CanBeCandidate => Log.LostEnd is null && Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);
 
     public IEnumerable<int> OtherVoters => Log.Voters.Ids.Where(id => id != Options.Local.Id);
 
@@ -89,7 +91,7 @@ internal sealed class RaftState
     {
         EnterEpoch(epoch);
         Become(new Unattached(this, nowMs + (timeoutMs ?? RandomElectionTimeoutMs())));
-        if (Log.Voters.IsOnly(Options.Local)) BecomeCandidate(nowMs);
+        if (Log.Voters.IsOnly(Options.Local) && CanBeCandidate) BecomeCandidate(nowMs);
     }
 
     public void BecomeFollower(int epoch, int leaderId, long nowMs)

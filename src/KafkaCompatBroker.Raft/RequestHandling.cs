@@ -14,7 +14,9 @@ internal sealed class RequestHandling(RaftState state)
             return;
         }
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
-        var granted = request.Epoch == state.Epoch && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.End));
+        // With lost records this node could vote for a candidate that lacks what was committed with this node's acknowledgement.
+        var granted = state.Log.LostEnd is null && request.Epoch == state.Epoch
+            && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.End));
         if (granted && !request.PreVote)
         {
             state.GrantVote(request.Candidate);

@@ -77,6 +77,15 @@ public enum Point
     /// <summary>A disk was emptied.</summary>
     DiskWiped,
 
+    /// <summary>Damage took committed records from a voter's log.</summary>
+    CommittedRecordsDamaged,
+
+    /// <summary>Damage took a node's snapshots, and so its whole log.</summary>
+    SnapshotDamaged,
+
+    /// <summary>A node started again before it had its lost records back.</summary>
+    RestartedWithLostRecords,
+
     /// <summary>A leader was elected that had to commit batches of an earlier epoch.</summary>
     EarlierEpochCommitted,
 

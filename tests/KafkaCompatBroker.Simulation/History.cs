@@ -81,7 +81,7 @@ internal sealed class History
         foreach (var (kind, everyMs) in Recurring()) Again(kind, everyMs);
         RunUntil(Swarm.DurationMs, () => false);
         Heal();
-        if (!RunUntil(NowMs + HealedMs, Workload.HasProgressed) && !_nemesis.HasLostMajority)
+        if (!RunUntil(NowMs + HealedMs, Workload.HasProgressed) && !_nemesis.HasLostMajority && !_nemesis.HasDamagedMajority)
         {
             throw new InvariantViolation("Liveness", $"No progress in {HealedMs} ms after everything was healed.");
         }
@@ -144,6 +144,7 @@ internal sealed class History
         (EventKind.TakeSnapshot, Swarm.SnapshotEveryMs),
         (EventKind.Resign, Swarm.ResignEveryMs),
         (EventKind.Wipe, Swarm.WipeEveryMs),
+        (EventKind.Damage, Swarm.DamageEveryMs),
     ];
 
     private void Heal()
@@ -208,6 +209,7 @@ internal sealed class History
                 Again(next.Kind, Recurring().First(recurring => recurring.Kind == next.Kind).EveryMs);
                 if (next.Kind == EventKind.Fault) _nemesis.Strike();
                 else if (next.Kind == EventKind.Wipe) _nemesis.Wipe();
+                else if (next.Kind == EventKind.Damage) _nemesis.Damage();
                 else Workload.Do(next.Kind);
                 break;
         }

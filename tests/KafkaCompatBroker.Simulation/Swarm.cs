@@ -54,6 +54,9 @@ internal sealed record Swarm
 
     public int WipeEveryMs { get; private init; }
 
+    /// <summary>A node's log loses synced records.</summary>
+    public int DamageEveryMs { get; private init; }
+
     public bool HasSkew { get; private init; }
 
     public int VoterChangeEveryMs { get; private init; }
@@ -72,7 +75,7 @@ internal sealed record Swarm
         bool On() => random.Next(2) == 0;
         int Sometimes(int min, int max) => On() ? random.Next(min, max) : 0;
         var isRecorded = random.Next(3) > 0;
-        return new Swarm
+        var swarm = new Swarm
         {
             Voters = random.Next(10) switch { 0 => 1, 1 => 2, < 7 => 3, 7 => 4, _ => 5 },
             Observers = random.Next(3),
@@ -101,5 +104,6 @@ internal sealed record Swarm
             ProposeEveryMs = random.Next(3) switch { 0 => random.Next(10, 50), 1 => random.Next(50, 300), _ => random.Next(300, 1_500) },
             Buggifies = random.Next(3) == 0,
         };
+        return swarm.WipeEveryMs == 0 && random.Next(4) == 0 ? swarm with { DamageEveryMs = random.Next(500, 4_000) } : swarm;
     }
 }

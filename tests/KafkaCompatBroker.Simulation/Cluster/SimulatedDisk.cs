@@ -28,6 +28,14 @@ internal sealed class SimulatedDisk
 
     public long EndOffset => _log.Count == 0 ? _start.Offset : _log[^1].NextOffset;
 
+    /// <summary>The newest end that was synced and not truncated since. Damage does not lower it.</summary>
+    public LogPosition SyncedEnd { get; private set; }
+
+    public bool HasLostRecords => !End.IsAtLeastAsNewAs(SyncedEnd);
+
+    private LogPosition End =>
+        LogPosition.Newest(_log.Count == 0 ? _start : new LogPosition(EndOffset, _log[^1].Epoch), NewestSnapshot?.Id ?? default);
+
     public LogPosition? OldestSnapshot => _snapshots.Count == 0 ? null : _snapshots[0].Id;
 
     public SnapshotFile? NewestSnapshot => _snapshots.Count == 0 ? null : _snapshots[^1];
@@ -65,7 +73,10 @@ internal sealed class SimulatedDisk
             if (VotersIn(entry) is { } found && (voters.Count == 0 || found.Offset > voters[^1].Item1)) voters.Add(found);
         }
         var bootstrapId = BootstrapVoters is null ? (LogPosition?)null : default(LogPosition);
-        return new RaftLogState(_start.Offset, EndOffset, epochs, OldestSnapshot ?? bootstrapId, NewestSnapshot?.Id ?? bootstrapId, voters);
+        return new RaftLogState(_start.Offset, EndOffset, epochs, OldestSnapshot ?? bootstrapId, NewestSnapshot?.Id ?? bootstrapId, voters)
+        {
+            SyncedEnd = SyncedEnd,
+        };
     }
 
     public void Write(QuorumStateRecord state) => State = state;
@@ -89,7 +100,9 @@ internal sealed class SimulatedDisk
     {
         var keep = _log.Count;
         while (keep > 0 && _log[keep - 1].BaseOffset >= endOffset) keep--;
+        var wasWhole = !HasLostRecords;
         CutTo(keep);
+        if (wasWhole && HasLostRecords) SyncedEnd = End;
         if (EndOffset != endOffset) throw new InvalidOperationException($"The log ends at {EndOffset} after a cut to {endOffset}.");
     }
 
@@ -106,6 +119,25 @@ internal sealed class SimulatedDisk
         _synced = _log.Count;
         _cutUnsynced.Clear();
         _startUnsynced = null;
+        SyncedEnd = LogPosition.Newest(SyncedEnd, End);
+    }
+
+    /// <summary>What a start leaves of a damaged log: the batches before the damage, or nothing if the snapshots are damaged.</summary>
+    /// <returns>Whether snapshots were lost.</returns>
+    public bool Damage(SimulatedRandom random)
+    {
+        Sync();
+        var losesSnapshots = _snapshots.Count > 0 && random.Next(4) == 0;
+        if (losesSnapshots)
+        {
+            _snapshots.Clear();
+            (BootstrapVoters, _start) = (null, default);
+        }
+
+        var replaced = _log.Count(entry => entry.NextOffset <= NewestSnapshot?.Id.Offset);
+        CutTo(losesSnapshots ? 0 : replaced + random.Next(Math.Max(1, _log.Count - replaced)));
+        Sync();
+        return losesSnapshots;
     }
 
     public IReadOnlyList<RaftEntry> Read(long offset, int batchesMax)
@@ -196,7 +228,7 @@ internal sealed class SimulatedDisk
         _votersInLog.Clear();
         _snapshots.Clear();
         _download.Clear();
-        (State, BootstrapVoters, _start) = (null, null, default);
+        (State, BootstrapVoters, _start, SyncedEnd) = (null, null, default, default);
         SyncState();
         Sync();
     }

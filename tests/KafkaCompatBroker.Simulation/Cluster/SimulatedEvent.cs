@@ -12,6 +12,7 @@ internal enum EventKind
     TakeSnapshot,
     Resign,
     Wipe,
+    Damage,
 }
 
 /// <summary>Something that happens at a time.</summary>

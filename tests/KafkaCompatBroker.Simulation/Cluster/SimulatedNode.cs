@@ -17,6 +17,7 @@ internal sealed class SimulatedNode
     private ulong _wipes;
     private RoleKind? _knownRole;
     private int _knownEpoch;
+    private bool _startedWithLoss;
 
     public SimulatedNode(int id, History history, SimulatedRandom random)
     {
@@ -79,6 +80,8 @@ internal sealed class SimulatedNode
         }
         var state = Disk.Load();
         if (state.LatestSnapshot is { } snapshot && snapshot.Offset > state.EndOffset) _history.Coverage.Reach(Point.SnapshotFoundAtStart);
+        if (_startedWithLoss && Disk.HasLostRecords) _history.Coverage.Reach(Point.RestartedWithLostRecords);
+        _startedWithLoss = Disk.HasLostRecords;
         Machine.Load(Disk.NewestSnapshot?.State);
         Applied = Disk.NewestSnapshot?.Id.Offset ?? 0;
         var options = new RaftOptions(
@@ -109,6 +112,15 @@ internal sealed class SimulatedNode
         Disk.Wipe();
         if (_history.Fault != HarnessFault.KeepsDirectoryIdOfWipedDisk) _wipes++;
         _history.Coverage.Reach(Point.DiskWiped);
+        _history.Judge.Lost(this);
+    }
+
+    public void Damage()
+    {
+        var committed = _history.Judge.Committed.End;
+        var hadCommitted = Voters.Contains(Key) && Disk.Keeps(committed);
+        if (Disk.Damage(_random)) _history.Coverage.Reach(Point.SnapshotDamaged);
+        if (hadCommitted && !Disk.Keeps(committed)) _history.Coverage.Reach(Point.CommittedRecordsDamaged);
         _history.Judge.Lost(this);
     }
 

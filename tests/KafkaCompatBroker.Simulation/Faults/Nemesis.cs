@@ -1,8 +1,10 @@
+using KafkaCompatBroker.Simulation.Cluster;
+
 namespace KafkaCompatBroker.Simulation.Faults;
 
 /// <summary>
-/// Partitions the network, crashes nodes and wipes disks, as far as the seed's swarm enables these faults and the cluster can be expected
-/// to survive them.
+/// Partitions the network, crashes nodes, wipes disks and damages logs, as far as the seed's swarm enables these faults and the cluster can
+/// be expected to survive them.
 /// </summary>
 internal sealed class Nemesis(History history, SimulatedRandom random)
 {
@@ -50,6 +52,26 @@ internal sealed class Nemesis(History history, SimulatedRandom random)
         node.Kill();
         node.Wipe();
         history.StartLater(node, random.Next(RestartMs));
+    }
+
+    /// <summary>Whether a voter set that may be in force has too few whole logs to elect. Such a quorum waits for its operator.</summary>
+    public bool HasDamagedMajority => !HasWholeMajority(besides: null);
+
+    /// <summary>Stops a node and takes synced records from its log. It seldom leaves fewer whole logs than an election needs.</summary>
+    public void Damage()
+    {
+        var node = random.Pick(history.Nodes);
+        if (!HasWholeMajority(besides: node) && random.Next(20) > 0) return;
+        node.Kill();
+        node.Damage();
+        history.StartLater(node, random.Next(RestartMs));
+    }
+
+    private bool HasWholeMajority(SimulatedNode? besides)
+    {
+        List<SimulatedNode> whole = history.Nodes.FindAll(node => node != besides && !node.Disk.HasLostRecords);
+        return whole.Count > 0 && whole.Select(node => node.Voters).Append(history.Judge.Committed.Voters).All(voters =>
+            voters is not { Count: > 0 } || whole.Count(node => voters.Contains(node.Key)) >= voters.Majority);
     }
 
     private void Crash()

@@ -82,7 +82,9 @@ internal sealed class CommittedNeverLost(History history) : Invariant(history)
         var holders = 0;
         foreach (var node in History.Nodes)
         {
-            if (voters.Contains(node.Key) && node.Disk.Keeps(Committed.End)) holders++;
+            // A voter that knows that it has lost the end takes part in no election before it has it back.
+            var awaitsEnd = node.Disk.HasLostRecords && node.Disk.SyncedEnd.IsAtLeastAsNewAs(Committed.End);
+            if (voters.Contains(node.Key) && (awaitsEnd || node.Disk.Keeps(Committed.End))) holders++;
         }
 
         return holders;
