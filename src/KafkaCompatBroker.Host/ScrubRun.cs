@@ -44,7 +44,8 @@ internal sealed class ScrubRun(TextWriter output)
     {
         _files++;
         _bytes += file.SizeBytes;
-        _problems += file.Damage.Count + (file.Error is null ? 0 : 1);
+        _problems += file.Damage.Count + (file.Error is null ? 0 : 1) + (file.Problem is null ? 0 : 1);
+        if (file.Problem is not null) output.WriteLine($"{file.Path}: {file.Problem}");
         if (file.Error is not null) output.WriteLine($"{file.Path}: cannot be checked: {file.Error}");
         foreach (DamagedRange range in file.Damage)
         {

@@ -29,6 +29,11 @@ internal sealed class QuorumMetrics(MetadataLog log, PeerTraffic traffic, bool i
         Add("commit-latency-avg", "Milliseconds from a write of the leader until a majority had it.",
             _rates.Mean("commit", now.CommitMs, now.Commits));
         Add("election-latency-max", "Milliseconds for which no leader was known, the last time.", now.ElectionMs);
+        writer.Add(
+            Metric.Counter("kafka_metadata_log_damage_total", "Times that this node found damage in its metadata log."), log.DamageCount);
+        writer.Add(
+            Metric.Gauge("kafka_metadata_log_recovering", "1 while this node lacks metadata records that it had synced."),
+            now.HasLostRecords ? 1 : 0);
         writer.Add(Channel.Attribute("request-total", "Requests to other nodes of the quorum."), traffic.Requests);
         writer.Add(Channel.Attribute("response-total", "Responses of other nodes of the quorum."), traffic.Responses);
         writer.Add(Channel.Attribute("outgoing-byte-total", "Bytes of requests to other nodes of the quorum."), traffic.BytesOut);

@@ -298,7 +298,10 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private MetadataLog OpenMetadataLog(NodeDirectories directories) => OpenOrFailStartup(() =>
     {
-        MetadataLogOptions options = MetadataLogOptions.From(_config.Values, directories.Metadata.Id);
+        MetadataLogOptions options = MetadataLogOptions.From(_config.Values, directories.Metadata.Id) with
+        {
+            Scrub = _config.Damage is { IsScrubEnabled: true } scrub ? new(scrub.ScrubPeriodMs, scrub.ScrubBytesPerSecondMax) : null,
+        };
         return MetadataLog.Open(options, directories.Logs, directories.Metadata, _time, _loggers.CreateLogger(MetadataLog.LogCategory));
     });
 

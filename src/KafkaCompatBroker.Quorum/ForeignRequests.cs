@@ -32,8 +32,10 @@ internal static class ForeignRequests
         vote.Epoch > node.Epoch && node.Role is (RoleKind.Leader or RoleKind.Follower) && !node.Voters.Ids.Contains(vote.Candidate.Id);
 
     // A stale voter set may lack the leader, but then another voter in it knows that leader, or this node voted for it in this epoch.
+    // A node that has lost records may have lost all other voters with them.
     private static RaftError Check(int leaderId, int epoch, RaftNode node) =>
         epoch > EpochMax ? RaftError.InvalidRequest
+        : node.LostEnd is not null ? RaftError.None
         : epoch > node.Epoch && node.Voters.Count > 0 && !node.Voters.Ids.Contains(leaderId) ? RaftError.InconsistentVoterSet
         : RaftError.None;
 }

@@ -19,12 +19,13 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     private readonly MetadataLogFiles _files;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly bool _wasDamaged;
     private RaftDriver? _driver;
     private bool _isClosed;
 
-    private MetadataLog(MetadataLogOptions options, MetadataLogFiles files, TimeProvider time, ILogger logger)
+    private MetadataLog(MetadataLogOptions options, MetadataLogFiles files, bool wasDamaged, TimeProvider time, ILogger logger)
     {
-        (_options, _files, _time, _logger) = (options, files, time, logger);
+        (_options, _files, _wasDamaged, _time, _logger) = (options, files, wasDamaged, time, logger);
         BootstrapRecords = files.Snapshots.ReadBootstrapRecords();
     }
 
@@ -46,13 +47,17 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
 
     /// <summary>Opens the log in a log directory, creating it when it is missing.</summary>
     /// <exception cref="IOException">The directory failed.</exception>
+    /// <exception cref="QuorumException">The log is damaged, and no other node can repair it.</exception>
     public static MetadataLog Open(MetadataLogOptions options, LogStore store, LogDirectory directory, TimeProvider time, ILogger logger)
     {
+        var check = new StartupCheck(options, directory, logger);
+        bool wasDamaged = check.Run(time.GetUtcNow().ToUnixTimeMilliseconds());
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         var files = new MetadataLogFiles(
-            new RaftLogAdapter(log, snapshots, time), snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath));
-        return new MetadataLog(options, files, time, logger);
+            new RaftLogAdapter(log, snapshots, check.Synced, time), snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath),
+            check.AcceptPath);
+        return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 
     /// <summary>Starts applying records to the state machine and taking part in the quorum.</summary>
@@ -66,7 +71,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         // Only voters and potential voters advertise their endpoints.
         var options = _options.IsController && transport is not null
             ? _options with { Raft = _options.Raft with { Endpoints = ownEndpoints } } : _options;
-        _driver = new RaftDriver(options, _files, machine, failed, new QuorumClock(_time), _logger) { Transport = transport };
+        _driver = new RaftDriver(options, _files, machine, failed, _time, _logger) { Transport = transport };
         _driver.Start();
     }
 
@@ -93,6 +98,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
 
     /// <summary>This node's quorum metrics; null until it has joined the quorum. Thread-safe.</summary>
     internal QuorumStanding? Standing => _driver?.Measures.Standing;
+
+    /// <summary>How often damage was found, at the start and since. Thread-safe.</summary>
+    internal int DamageCount => (_wasDamaged ? 1 : 0) + (_driver?.RepairCount ?? 0);
 
     /// <summary>First offset of the log; any thread.</summary>
     public long StartOffset => _files.Log.StartOffset;

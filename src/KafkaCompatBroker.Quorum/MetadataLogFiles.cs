@@ -3,11 +3,12 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>The files of the metadata log.</summary>
-internal sealed record MetadataLogFiles(RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState)
+internal sealed record MetadataLogFiles(RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath)
 {
     /// <summary>
     /// Adds the records or snapshot bytes to a response just before it is sent, so that it includes what was appended while it waited.
     /// </summary>
+    /// <exception cref="MetadataDamageException">The bytes are damaged.</exception>
     public RaftResponse WithBytes(RaftResponse response, int bytesMax, MetadataLogOptions options)
     {
         switch (response)

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Storage.Scrubbing;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -39,6 +40,9 @@ public sealed record MetadataLogOptions
 
     /// <summary>How often retention is checked.</summary>
     public long CleanIntervalMs { get; init; } = 60_000;
+
+    /// <summary>log.scrub.*; null for no scrub.</summary>
+    public ScrubOptions? Scrub { get; init; }
 
     /// <summary>Builds the options from a node's properties.</summary>
     /// <param name="values">The node's properties.</param>

@@ -31,4 +31,26 @@ internal static partial class QuorumLog
 
     [LoggerMessage(112, LogLevel.Information, "Snapshot {Name} from the leader replaces the metadata log")]
     public static partial void SnapshotLoaded(ILogger logger, string name);
+
+    [LoggerMessage(180, LogLevel.Error, "The metadata log in {Directory} is damaged: {Finding}")]
+    public static partial void Damaged(ILogger logger, string directory, string finding);
+
+    [LoggerMessage(181, LogLevel.Error, "This node has lost records of the metadata log: it ends at offset {EndOffset}, and was synced up "
+        + "to {SyncedOffset}. Until it has fetched them from a leader it does not vote, so the other voters must form a majority. Start "
+        + "them all. If too few of them have a whole log, run 'touch {AcceptPath}' and restart this node, on only as many nodes as a "
+        + "majority needs: records that only those nodes had are then lost")]
+    public static partial void RecordsLost(ILogger logger, long endOffset, long syncedOffset, string acceptPath);
+
+    [LoggerMessage(182, LogLevel.Information, "The metadata log is whole again, at offset {EndOffset}")]
+    public static partial void RecordsRestored(ILogger logger, long endOffset);
+
+    [LoggerMessage(183, LogLevel.Warning, "Offsets from {EndOffset} up to {SyncedOffset} of the metadata log are given up, as {AcceptPath} "
+        + "asks; that file is deleted now")]
+    public static partial void LossAccepted(ILogger logger, long endOffset, long syncedOffset, string acceptPath);
+
+    [LoggerMessage(184, LogLevel.Information, "Snapshot {Name} replaces the damaged part of the metadata log; no record is lost")]
+    public static partial void DamageReplaced(ILogger logger, string name);
+
+    [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log; it tries again after log.scrub.period.ms")]
+    public static partial void ScrubFailed(ILogger logger, Exception exception);
 }

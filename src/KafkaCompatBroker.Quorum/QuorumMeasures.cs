@@ -14,9 +14,10 @@ namespace KafkaCompatBroker.Quorum;
 /// <param name="CommitMs">The total latency of those commits.</param>
 /// <param name="ElectionMs">The duration of the last period in which it knew no leader.</param>
 /// <param name="AppliedLagMs">Age of the last record when it was applied; null before the first.</param>
+/// <param name="HasLostRecords">Whether it still has to fetch records that it had synced.</param>
 internal readonly record struct QuorumStanding(
     string Role, int VotedId, long HighWatermark, long EndOffset, long Appended, long Fetched, long Commits, double CommitMs,
-    double ElectionMs, long? AppliedLagMs);
+    double ElectionMs, long? AppliedLagMs, bool HasLostRecords);
 
 /// <summary>Collects the metrics of the Raft driver. Updated on the driver's thread, read on any.</summary>
 internal sealed class QuorumMeasures(ReplicaKey local)
@@ -46,6 +47,7 @@ internal sealed class QuorumMeasures(ReplicaKey local)
             VotedId = node.Voted?.Id ?? -1,
             HighWatermark = node.HighWatermark,
             EndOffset = node.EndOffset,
+            HasLostRecords = node.LostEnd is not null,
         };
         long records = ready.Entries is [var first, ..] ? ready.Entries[^1].NextOffset - first.BaseOffset : 0;
         if (node.Role != RoleKind.Leader)

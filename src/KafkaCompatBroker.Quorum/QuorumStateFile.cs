@@ -3,19 +3,55 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>
 /// The quorum-state file, in the JSON format that Kafka writes: data_version 0 with static voters, 1 once the voters are in the log
-/// (KIP-853). It is replaced atomically and synced before the new state takes effect.
+/// (KIP-853). It is replaced atomically and synced before the new state takes effect. No other node knows this node's vote, so a copy
+/// beside the file is what repairs it.
 /// </summary>
 internal sealed class QuorumStateFile(IFileStore store, string directory)
 {
-    public const string FileName = "quorum-state";
+    public const string FileName = QuorumStateChecksum.FileName;
 
     private const int NoVoteId = -1;
     private readonly string _path = Path.Combine(directory, FileName);
+    private readonly string _copyPath = Path.Combine(directory, FileName + ".copy");
+
+    /// <summary>Restores a damaged or missing file from its copy. Returns whether it was damaged.</summary>
+    /// <exception cref="QuorumException">There is no good copy either, and the loss is not accepted.</exception>
+    public bool Repair(bool isLossAccepted, string acceptPath, ILogger logger)
+    {
+        byte[] content = store.ReadAll(_path) ?? [];
+        byte[] copy = store.ReadAll(_copyPath) ?? [];
+        if (QuorumStateChecksum.IsIntact(content))
+        {
+            // Apache Kafka and earlier releases write no copy.
+            if (!content.AsSpan().SequenceEqual(copy)) TryWriteCopy(content);
+            return false;
+        }
+
+        if (QuorumStateChecksum.IsIntact(copy))
+        {
+            QuorumLog.Damaged(logger, directory, $"{FileName} is damaged or missing, and is restored from its copy");
+            store.Replace(_path, copy, durable: true);
+            return true;
+        }
+
+        if (content.Length == 0) return false;
+        if (!isLossAccepted)
+        {
+            throw new QuorumException(
+                $"{_path} is damaged and has no good copy, so this node does not know how it last voted. While the other voters have a "
+                + $"leader, or if there are none, run 'touch {acceptPath}' and start the node again.");
+        }
+
+        QuorumLog.Damaged(logger, directory, $"{FileName} is damaged, and is set aside as {FileName}.cut");
+        store.Rename(_path, _path + ".cut");
+        return true;
+    }
 
     /// <summary>The persisted election state; null if there is none yet.</summary>
     /// <exception cref="FormatException">The file is damaged; guessing could mean a second vote in one epoch.</exception>
@@ -47,7 +83,25 @@ internal sealed class QuorumStateFile(IFileStore store, string directory)
     /// <summary>Writes the state durably.</summary>
     /// <param name="state">The election state.</param>
     /// <param name="staticVoters">The configured voters; null if the voters are in the log.</param>
-    public void Write(QuorumStateRecord state, VoterSet? staticVoters) => store.Replace(_path, Encode(state, staticVoters), durable: true);
+    public void Write(QuorumStateRecord state, VoterSet? staticVoters)
+    {
+        byte[] content = QuorumStateChecksum.Add(Encode(state, staticVoters));
+        // The copy first, so that it never lacks a vote. In place is enough: if a crash tears it, the file itself is still good.
+        store.Write(_copyPath, content, durable: true);
+        store.Replace(_path, content, durable: true);
+    }
+
+    private void TryWriteCopy(byte[] content)
+    {
+        try
+        {
+            store.Write(_copyPath, content, durable: true);
+        }
+        catch (DiskFullException)
+        {
+            // A full disk must not keep the node from starting. The next election writes the copy.
+        }
+    }
 
     private static byte[] Encode(QuorumStateRecord state, VoterSet? staticVoters)
     {

@@ -27,6 +27,7 @@ internal sealed class RaftDriver
     private readonly Lock _gate = new();
     private readonly CommittedFeed _feed;
     private readonly SnapshotKeeper _keeper;
+    private readonly MetadataScrub _scrub;
     private readonly LeaderWatch _leaderWatch;
     private readonly FullDiskRecovery _fullDisk;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -43,19 +44,21 @@ internal sealed class RaftDriver
     private Leadership? _unannounced;
     private long _initialHighWatermark = -1;
     private long _cleanMs;
+    private bool _hasReportedLoss;
     private volatile bool _isStopping;
     private volatile bool _hasEnded;
 
     public RaftDriver(
-        MetadataLogOptions options, MetadataLogFiles files, IMetadataStateMachine machine, Action<Exception> failed, QuorumClock clock,
+        MetadataLogOptions options, MetadataLogFiles files, IMetadataStateMachine machine, Action<Exception> failed, TimeProvider time,
         ILogger logger)
     {
-        (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, clock, logger);
+        (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, new QuorumClock(time), logger);
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
+        _scrub = new MetadataScrub(options.Scrub, files, time, logger);
         _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
     }
 
@@ -63,6 +66,8 @@ internal sealed class RaftDriver
     public RaftTransport? Transport { get; init; }
 
     public QuorumMeasures Measures { get; }
+
+    public int RepairCount => _keeper.RepairCount;
 
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
     public long? InitialHighWatermark => Volatile.Read(ref _initialHighWatermark) is >= 0 and var offset ? offset : null;
@@ -142,6 +147,7 @@ internal sealed class RaftDriver
         _isStopping = true;
         _wake.Set();
         if (_thread.IsAlive) _thread.Join();
+        _scrub.Dispose();
         _keeper.Writing.Wait();
     }
 
@@ -251,6 +257,7 @@ internal sealed class RaftDriver
                 + "or set controller.quorum.bootstrap.servers.");
         }
 
+        _files.Log.NoteSynced(node.Voters.IsOnly(_options.Raft.Local));
         lock (_gate) _node = node;
         _started.TrySetResult();
     }
@@ -328,6 +335,7 @@ internal sealed class RaftDriver
         {
             _files.Log.Append(ready.Entries);
             _files.Log.Flush();
+            _files.Log.NoteSynced(node.Voters.IsOnly(_options.Raft.Local));
         }
         if (_files.Log.EndOffset != endOffset)
         {
@@ -358,7 +366,7 @@ internal sealed class RaftDriver
             case RaftResponse response:
                 if (_pendingRequests.Remove(response.CorrelationId, out var incoming))
                 {
-                    incoming.Response.TrySetResult(_files.WithBytes(response, incoming.BytesMax, _options));
+                    incoming.Response.TrySetResult(WithBytes(response, incoming.BytesMax));
                 }
 
                 break;
@@ -367,6 +375,20 @@ internal sealed class RaftDriver
                 break;
             default:
                 throw new InvalidOperationException($"A quorum of one has no other node to send {message.GetType().Name} to.");
+        }
+    }
+
+    private RaftResponse WithBytes(RaftResponse response, int bytesMax)
+    {
+        try
+        {
+            return _files.WithBytes(response, bytesMax, _options);
+        }
+        catch (MetadataDamageException damage) when (damage.Offset < _feed.Applied)
+        {
+            // The other node asks again, and then gets the new snapshot.
+            _keeper.Repair(damage.Finding);
+            return response is RaftFetchSnapshotResponse piece ? piece.WithError(RaftError.SnapshotNotFound) : response;
         }
     }
 
@@ -432,9 +454,18 @@ internal sealed class RaftDriver
             _keeper.WriteIfDue(node, _feed, _machine, nowMs, (id, failure) => Post(() => SnapshotWritten(id, failure)));
         }
 
+        _scrub.StartIfDue(_feed.Applied, nowMs, Post, _keeper.Repair);
+        if (nowMs >= _cleanMs || _hasReportedLoss != node.LostEnd.HasValue) ReportLoss(node);
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;
         lock (_gate) _keeper.Clean(node, nowMs);
+    }
+
+    private void ReportLoss(RaftNode node)
+    {
+        if (node.LostEnd is { } lost) QuorumLog.RecordsLost(_logger, node.EndOffset, lost.Offset, _files.AcceptPath);
+        else if (_hasReportedLoss) QuorumLog.RecordsRestored(_logger, node.EndOffset);
+        _hasReportedLoss = node.LostEnd.HasValue;
     }
 
     private void SnapshotWritten(LogPosition id, Exception? failure)
@@ -448,7 +479,7 @@ internal sealed class RaftDriver
 
     private int WaitMs()
     {
-        var nextMs = _node is { } node ? Math.Min(_cleanMs, node.DeadlineMs) : _fullDisk.RestartMs;
+        var nextMs = _node is { } node ? Math.Min(Math.Min(_cleanMs, _scrub.DueMs), node.DeadlineMs) : _fullDisk.RestartMs;
         var nowMs = _clock.NowMs;
         // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
         return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);

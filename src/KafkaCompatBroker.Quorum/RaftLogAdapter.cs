@@ -8,9 +8,11 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>Adapts the log of __cluster_metadata-0 to the Raft core. Used on the driver's thread only.</summary>
-internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, TimeProvider time) : IRaftLog
+internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, SyncedEndFile synced, TimeProvider time) : IRaftLog
 {
     private const int ScanBytes = 1024 * 1024;
+
+    public string DirectoryPath => log.DirectoryPath;
 
     public long StartOffset => log.LogStartOffset;
 
@@ -28,7 +30,8 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         var newest = snapshots.Newest;
         // If the log ends below its snapshot, it was lost or the snapshot was copied here without it.
         if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, NowMs);
-        if (newest is not null && log.Damage.IsKnown) StartAt(newest.Id);
+        // No log continues these any more, so they can serve no one.
+        if (newest is not null) DeleteSnapshotsBelow(Math.Min(log.LogStartOffset, newest.Id.Offset));
         var voters = new List<(long, VoterSet)>();
         if (newest?.Voters is { } inSnapshot) voters.Add((newest.Id.Offset - 1, inSnapshot));
         foreach (var batch in Scan(log.LogStartOffset))
@@ -37,7 +40,10 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         }
 
         var epochs = log.Epochs.Select(static start => new Raft.EpochStart(start.Epoch, start.StartOffset)).ToList();
-        return new RaftLogState(log.LogStartOffset, log.LogEndOffset, epochs, snapshots.Oldest, newest?.Id, voters);
+        return new RaftLogState(log.LogStartOffset, log.LogEndOffset, epochs, snapshots.Oldest, newest?.Id, voters)
+        {
+            SyncedEnd = synced.End,
+        };
     }
 
     public void Append(IReadOnlyList<RaftEntry> entries)
@@ -55,9 +61,27 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
 
     public void ResetTo(long offset) => log.TruncateFullyAndStartAt(offset, NowMs);
 
-    public void TruncateTo(long endOffset) => log.TruncateTo(endOffset, NowMs);
+    public void TruncateTo(long endOffset)
+    {
+        // The next start must not take this for a loss, nor forget a loss that is not made up for yet.
+        if (PositionAt(EndOffset).IsAtLeastAsNewAs(synced.End)) synced.Set(PositionAt(endOffset), synced.WasOnlyVoter == true);
+        log.TruncateTo(endOffset, NowMs);
+    }
 
     public void Flush() => log.Flush();
+
+    /// <summary>Records that the whole log is synced.</summary>
+    public void NoteSynced(bool isOnlyVoter)
+    {
+        try
+        {
+            synced.Raise(PositionAt(EndOffset), isOnlyVoter);
+        }
+        catch (DiskFullException)
+        {
+            // The file may be behind the log, and a full disk must not keep the node out of the quorum.
+        }
+    }
 
     public void HighWatermarkMoved(long highWatermark) => log.UpdateHighWatermark(highWatermark);
 
@@ -65,7 +89,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     {
         var slice = Slice(offset, bytesMax, log.LogEndOffset);
         using var lease = slice.Lease;
-        return Entries(slice.Memory.Span);
+        return Entries(Intact(slice.Memory.Span, offset, log.LogEndOffset));
     }
 
     /// <summary>Copies the complete, valid batches at the beginning of <paramref name="bytes"/>.</summary>
@@ -88,7 +112,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         var contents = new List<BatchContents>();
         var slice = Slice(offset, ScanBytes, endOffset);
         using var lease = slice.Lease;
-        var rest = slice.Memory.Span;
+        var rest = Intact(slice.Memory.Span, offset, endOffset);
         while (RecordBatchView.TryRead(rest, out var batch) == RecordBatchStatus.Ok)
         {
             contents.Add(BatchContents.Decode(batch));
@@ -107,15 +131,52 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     /// <summary>Runs the storage layer's periodic task, which removes files that are scheduled for deletion.</summary>
     public void Tick() => log.Tick(NowMs, long.MaxValue);
 
-    public void Close(bool clean) => log.Close(clean);
-
-    // Recovery leaves damage only below the newest snapshot, which replaces those records for this node and for nodes that fetch from it.
-    private void StartAt(LogPosition snapshot)
+    public void Close(bool clean)
     {
-        foreach (LogPosition older in snapshots.Ids.Where(id => id.Offset < snapshot.Offset).ToArray()) snapshots.Delete(older);
-        log.UpdateHighWatermark(snapshot.Offset);
+        log.Close(clean);
+        try
+        {
+            if (clean) synced.Flush();
+        }
+        catch (IOException)
+        {
+            // As after a crash, the file may then be behind the log.
+        }
+    }
+
+    /// <summary>Lets a snapshot replace the older ones and the log below it, for this node and for nodes that fetch from it.</summary>
+    public void StartAt(LogPosition snapshot)
+    {
+        DeleteSnapshotsBelow(snapshot.Offset);
+        log.UpdateHighWatermark(Math.Max(snapshot.Offset, log.HighWatermark));
         DeleteBelow(snapshot.Offset);
     }
+
+    private void DeleteSnapshotsBelow(long offset)
+    {
+        foreach (LogPosition older in snapshots.Ids.Where(id => id.Offset < offset).ToArray()) snapshots.Delete(older);
+    }
+
+    private LogPosition PositionAt(long offset) =>
+        LogPosition.Newest(new LogPosition(offset, Math.Max(0, log.EpochOf(offset - 1))), snapshots.Ids.LastOrDefault());
+
+    /// <summary>The batches before the first damaged one. The checksum does not cover the offset and the epoch.</summary>
+    /// <exception cref="MetadataDamageException">The first one is damaged.</exception>
+    private ReadOnlySpan<byte> Intact(ReadOnlySpan<byte> bytes, long offset, long endOffset)
+    {
+        int length = 0;
+        while (RecordBatchView.TryRead(bytes[length..], out var batch) == RecordBatchStatus.Ok && batch.IsCrcValid()
+            && (length == 0 ? batch.BaseOffset <= offset && offset < batch.NextOffset : batch.BaseOffset == offset)
+            && batch.PartitionLeaderEpoch == log.EpochOf(offset))
+        {
+            offset = batch.NextOffset;
+            length += batch.SizeInBytes;
+        }
+
+        return length > 0 || offset < StartOffset || offset >= endOffset ? bytes[..length] : throw DamageAt(offset);
+    }
+
+    private static MetadataDamageException DamageAt(long offset) => new($"the batch at offset {offset} cannot be read", offset);
 
     private IEnumerable<BatchContents> Scan(long offset)
     {
@@ -145,7 +206,8 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     private LogSlice Slice(long offset, int bytesMax, long endOffset)
     {
         var slice = log.Read(offset, bytesMax, endOffset, atLeastOneBatch: true);
-        return slice.Status is ReadStatus.Corrupt or ReadStatus.Failed
+        if (slice.Status == ReadStatus.Corrupt) throw DamageAt(offset);
+        return slice.Status == ReadStatus.Failed
             ? throw new IOException($"Metadata log {log.DirectoryPath} cannot be read at offset {offset}") : slice;
     }
 

@@ -6,6 +6,7 @@ namespace KafkaCompatBroker.Quorum;
 
 /// <summary>
 /// Decides when a snapshot is due, writes it in the background, and deletes the snapshots and segments that newer snapshots have replaced.
+/// A snapshot also repairs damage in what has been applied, because the state in memory holds all of that.
 /// Everything but the writing happens on the driver's thread.
 /// </summary>
 internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
@@ -13,9 +14,23 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     private readonly Dictionary<LogPosition, long?> _timestamps = [];
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;
+    private bool _isRepairDue;
+    private LogPosition? _repair;
 
     /// <summary>The snapshot that is being written, if any.</summary>
     public Task Writing => _writing;
+
+    /// <summary>How often damage was found.</summary>
+    public int RepairCount { get; private set; }
+
+    /// <summary>Makes a snapshot due that replaces all older ones and the log below it.</summary>
+    public void Repair(string finding)
+    {
+        if (_isRepairDue || _repair is not null) return;
+        QuorumLog.Damaged(logger, log.DirectoryPath, finding);
+        RepairCount++;
+        _isRepairDue = true;
+    }
 
     /// <summary>Begins a snapshot when one is due.</summary>
     /// <param name="node">The core, whose high watermark the feed has reached.</param>
@@ -27,13 +42,15 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)
     {
         if (_lastMs == long.MinValue) _lastMs = nowMs;
-        if (!_writing.IsCompleted || feed.IsInTransaction || feed.BytesSinceSnapshot == 0) return;
+        var isRepair = _isRepairDue && feed.Applied > 0;
+        if (!_writing.IsCompleted || feed.IsInTransaction || (feed.BytesSinceSnapshot == 0 && !isRepair)) return;
         var isDueByTime = options.SnapshotIntervalMs > 0 && nowMs - _lastMs >= options.SnapshotIntervalMs;
-        if (!isDueByTime && feed.BytesSinceSnapshot < options.SnapshotBytes) return;
+        if (!isRepair && !isDueByTime && feed.BytesSinceSnapshot < options.SnapshotBytes) return;
         var (id, voters) = node.SnapshotIdentity(feed.Applied);
         _lastMs = nowMs;
         feed.SnapshotTaken();
-        if (snapshots.Ids.Contains(id)) return;
+        if (isRepair) (_isRepairDue, _repair) = (false, id);
+        else if (snapshots.Ids.Contains(id)) return;
         var timestampMs = feed.TimestampMs;
         var kraftVersion = node.AreVotersRecorded ? MetadataBatches.DynamicVotersVersion : (short)0;
         var records = machine.SnapshotRecords();
@@ -55,6 +72,8 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     /// <summary>Handles the outcome of writing a snapshot.</summary>
     public void Written(RaftNode? node, LogPosition id, Exception? failure)
     {
+        var isRepair = id == _repair;
+        if (isRepair) _repair = null;
         if (failure is not null)
         {
             // The log still has all records; the next snapshot is attempted when it is due.
@@ -64,6 +83,11 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         snapshots.Added(id);
         node?.SnapshotTaken(id);
         QuorumLog.SnapshotWritten(logger, SnapshotName.Of(id));
+        // A leader's snapshot may have replaced the log meanwhile.
+        if (!isRepair || id.Offset < log.StartOffset) return;
+        log.StartAt(id);
+        node?.LogStartRaised(id);
+        QuorumLog.DamageReplaced(logger, SnapshotName.Of(id));
     }
 
     /// <summary>

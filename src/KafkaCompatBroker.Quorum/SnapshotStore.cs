@@ -75,6 +75,7 @@ internal sealed class SnapshotStore
     {
         _ids.RemoveAll(known => known.Offset == id.Offset);
         var path = PathOf(id);
+        if (!_store.FileExists(path)) return;
         _store.Rename(path, path + ".deleted");
         _store.Delete(path + ".deleted");
     }
@@ -83,9 +84,11 @@ internal sealed class SnapshotStore
     /// <param name="id">The snapshot.</param>
     /// <param name="position">First byte.</param>
     /// <param name="bytesMax">The maximum number of bytes.</param>
+    /// <exception cref="MetadataDamageException">The snapshot is damaged, which is checked before its first chunk.</exception>
     public (long SizeBytes, byte[] Bytes)? ReadPiece(LogPosition id, long position, int bytesMax)
     {
         if (!_ids.Contains(id)) return null;
+        if (position == 0) Verify(id);
         using var file = SharedFile.OpenRead(PathOf(id));
         var size = RandomAccess.GetLength(file);
         var bytes = new byte[Math.Clamp(size - position, 0, bytesMax)];
@@ -155,6 +158,18 @@ internal sealed class SnapshotStore
 
         var path = Path.Combine(_store.Root, "bootstrap.checkpoint");
         return _store.FileExists(path) ? SnapshotReader.ReadBootstrap(_store, path) : [];
+    }
+
+    private void Verify(LogPosition id)
+    {
+        try
+        {
+            _ = Read(id);
+        }
+        catch (Exception damage) when (damage is WireFormatException or RecordFormatException or IOException)
+        {
+            throw new MetadataDamageException(MetadataScrub.Describe(id), id.Offset - 1);
+        }
     }
 
     private Snapshot? ReadNewest()

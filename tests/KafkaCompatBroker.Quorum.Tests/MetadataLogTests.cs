@@ -97,8 +97,11 @@ public sealed class MetadataLogTests : IDisposable
     {
         var node = await MetadataNode.LeadAsync(_properties);
         await node.AppendTopicAsync("whole");
+        var syncedEnd = new MetadataFiles(_root["data"]).SyncedEnd;
+        var beforeTorn = File.ReadAllBytes(syncedEnd);
         await node.AppendTopicAsync("torn");
         node.Close(clean: true);
+        File.WriteAllBytes(syncedEnd, beforeTorn);
         var segment = Path.Combine(LogDirectory, "00000000000000000000.log");
         using (var file = File.OpenWrite(segment)) file.SetLength(file.Length - 5);
 
@@ -116,7 +119,7 @@ public sealed class MetadataLogTests : IDisposable
         Assert.Equal(0, node.Log.KRaftVersion);
         Assert.Equal(1, await node.AppendTopicAsync("a"));
         Assert.Contains(
-            "\"currentVoters\":[{\"voterId\":1}],\"data_version\":0}",
+            "\"currentVoters\":[{\"voterId\":1}],\"data_version\":0,",
             File.ReadAllText(Path.Combine(_root["static"], "__cluster_metadata-0", "quorum-state")), StringComparison.Ordinal);
     }
 
@@ -232,8 +235,7 @@ public sealed class MetadataLogTests : IDisposable
             File.Move(file, file.Replace("00000000000000000000.", "00000000000000000003.", StringComparison.Ordinal));
         }
 
-        using var again = MetadataNode.Open(_properties);
-        await Assert.ThrowsAsync<QuorumException>(() => again.Log.Leading);
+        Assert.Throws<QuorumException>(() => MetadataNode.Open(_properties));
     }
 
     [Fact]

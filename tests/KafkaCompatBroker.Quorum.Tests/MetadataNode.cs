@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Scrubbing;
 using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -14,11 +15,11 @@ internal sealed class MetadataNode : IDisposable
 {
     private readonly LogStore _store;
 
-    private MetadataNode(LogStore store, MetadataLog log)
+    private MetadataNode(LogStore store, MetadataLog log, bool isStarted)
     {
         _store = store;
         Log = log;
-        Log.Start(Machine, failure => Failure = failure, transport: null, ownEndpoints: []);
+        if (isStarted) Log.Start(Machine, failure => Failure = failure, transport: null, ownEndpoints: []);
     }
 
     public MetadataLog Log { get; }
@@ -43,13 +44,23 @@ internal sealed class MetadataNode : IDisposable
         Assert.Equal(0, command.Run(["format", "-t", "5L6g3nShT-eMCtK--X86sw", "-c", "x", .. quorum]));
     }
 
-    public static MetadataNode Open(Dictionary<string, string> properties, Func<string, IFileStore>? files = null)
+    public static MetadataNode Open(
+        Dictionary<string, string> properties, Func<string, IFileStore>? files = null, bool isStarted = true, ScrubOptions? scrub = null)
     {
         var store = LogStore.Open(
             new LogStoreOptions { Directories = [properties["log.dirs"]] }, TimeProvider.System, NullLogger.Instance, files);
         var directory = store.Directories[0];
         var options = MetadataLogOptions.From(new ConfigResolver(properties).BrokerValues(DynamicBrokerConfigs.None), directory.Id);
-        return new MetadataNode(store, MetadataLog.Open(options, store, directory, TimeProvider.System, NullLogger.Instance));
+        try
+        {
+            var log = MetadataLog.Open(options with { Scrub = scrub }, store, directory, TimeProvider.System, NullLogger.Instance);
+            return new MetadataNode(store, log, isStarted);
+        }
+        catch (QuorumException)
+        {
+            store.Close(clean: false);
+            throw;
+        }
     }
 
     public static async Task<MetadataNode> LeadAsync(Dictionary<string, string> properties)

@@ -45,7 +45,9 @@ public sealed class QuorumStateFileTests : IDisposable
     {
         var file = new QuorumStateFile(new LocalFileStore(_root.Path), _root.Path);
         file.Write(state, staticVoters);
-        Assert.Equal(text, File.ReadAllText(_root["quorum-state"]));
+        Assert.StartsWith(text[..^1] + ",\"crc\":", File.ReadAllText(_root["quorum-state"]), StringComparison.Ordinal);
+        Assert.Equal(state, file.Read());
+        File.WriteAllText(_root["quorum-state"], text);
         Assert.Equal(state, file.Read());
     }
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
@@ -11,13 +12,15 @@ namespace KafkaCompatBroker.Storage.Scrubbing;
 /// <param name="Damage">Its damaged ranges. One at the very end of a log has <see cref="long.MaxValue"/> as its next offset.</param>
 /// <param name="UnfinishedBytes">Bytes at the end of a log that a crash leaves behind: a torn batch, or zeros.</param>
 /// <param name="Error">Why the file could not be read; null when it could.</param>
-public sealed record CheckedFile(string Path, long SizeBytes, IReadOnlyList<DamagedRange> Damage, int UnfinishedBytes, string? Error);
+public sealed record CheckedFile(string Path, long SizeBytes, IReadOnlyList<DamagedRange> Damage, int UnfinishedBytes, string? Error)
+{
+    /// <summary>What is wrong other than damaged ranges; null for nothing.</summary>
+    public string? Problem { get; init; }
+}
 
 /// <summary>Checks every batch in a directory without a broker. It takes no lock and writes nothing.</summary>
 public static class OfflineCheck
 {
-    private const string SnapshotSuffix = ".checkpoint";
-
     /// <summary>The directories of partitions in a log directory; the directory itself when it is that of a partition.</summary>
     /// <exception cref="IOException">The directory cannot be listed.</exception>
     public static string[] PartitionDirectories(string directory) => BaseOffsets(directory).Length > 0
@@ -26,7 +29,16 @@ public static class OfflineCheck
 
     /// <summary>Checks the files of one partition, one at a time.</summary>
     /// <exception cref="IOException">The directory cannot be listed.</exception>
-    public static IEnumerable<CheckedFile> Check(string directory)
+    public static IEnumerable<CheckedFile> Check(string directory) => new DirectoryInfo(directory) is { Parent: { } parent } found
+        && found.Name == LogStore.MetadataPartition.ToString()
+        ? OfflineMetadataCheck.Check(directory, parent.FullName)
+        : CheckSegments(directory);
+
+    /// <summary>The offsets of one partition that a broker has given up.</summary>
+    public static IEnumerable<LostRange> Lost(string directory)
+        => LostRange.In(Directory.GetFiles(directory).Select(static path => Path.GetFileName(path)));
+
+    private static IEnumerable<CheckedFile> CheckSegments(string directory)
     {
         long[] baseOffsets = BaseOffsets(directory);
         for (int at = 0; at < baseOffsets.Length; at++)
@@ -36,15 +48,12 @@ public static class OfflineCheck
             if (Check(path, baseOffsets[at], isLast ? long.MaxValue : baseOffsets[at + 1], isLast) is { } segment) yield return segment;
         }
 
-        foreach (string path in Directory.GetFiles(directory, "*" + SnapshotSuffix).Order(StringComparer.Ordinal))
+        // A copy of the metadata log may have any name.
+        foreach (string path in Directory.GetFiles(directory, "*" + SnapshotName.Suffix).Order(StringComparer.Ordinal))
         {
             if (Check(path, 0, long.MaxValue, isLast: false) is { } snapshot) yield return snapshot;
         }
     }
-
-    /// <summary>The offsets of one partition that a broker has given up.</summary>
-    public static IEnumerable<LostRange> Lost(string directory)
-        => LostRange.In(Directory.GetFiles(directory).Select(static path => Path.GetFileName(path)));
 
     private static bool IsPartition(string path) => Path.GetFileName(path) is var name
         && (SegmentName.TryParseDirectory(name, out _, out _) || SegmentName.TryParseFuture(name, out _, out _));

@@ -1,0 +1,86 @@
+using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Metadata;
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Quorum;
+
+/// <summary>
+/// Checks the metadata log before it is opened. A node that can fetch what is damaged cuts it off, after it has durably noted how far its
+/// log went. The only voter changes nothing and refuses to start, until its operator accepts the loss.
+/// </summary>
+internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory directory, ILogger logger)
+{
+    /// <summary>The file by which an operator accepts a loss. It counts for one start, so that it cannot cover a later loss.</summary>
+    public const string AcceptFileName = "metadata-accept-loss";
+
+    private readonly string _logPath = Path.Combine(directory.Path, LogStore.MetadataPartition.ToString());
+
+    public SyncedEndFile Synced { get; } = new(directory.Store, directory.Id);
+
+    public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
+
+    /// <returns>Whether anything was damaged.</returns>
+    /// <exception cref="QuorumException">Only an operator can decide how the node goes on.</exception>
+    public bool Run(long nowMs)
+    {
+        bool isAccepted = directory.Store.FileExists(AcceptPath);
+        MetadataLogScan scan = MetadataLogScan.Run(_logPath, Synced.End);
+        bool isDamaged = Report(scan);
+        if (scan.DamagedSnapshots.Contains(SnapshotName.Bootstrap) && scan.SyncedEnd.Offset == 0)
+        {
+            throw new QuorumException(
+                $"The snapshot that formatting left in {_logPath} is damaged. Empty {directory.Path} and format it again.");
+        }
+
+        if (scan.HasLostRecords) NoteLoss(scan, isAccepted);
+        new MetadataLogCut(directory, scan, nowMs).Run();
+        isDamaged |= new QuorumStateFile(directory.Store, _logPath).Repair(isAccepted, AcceptPath, logger);
+        if (!isAccepted) return isDamaged;
+        if (scan.HasLostRecords)
+        {
+            QuorumLog.LossAccepted(logger, scan.UsableEnd.Offset, scan.SyncedEnd.Offset, AcceptPath);
+            Synced.Set(scan.UsableEnd, Synced.WasOnlyVoter == true);
+        }
+
+        directory.Store.Delete(AcceptPath);
+        directory.Store.SyncDirectory(directory.Path);
+        return isDamaged;
+    }
+
+    private void NoteLoss(MetadataLogScan scan, bool isAccepted)
+    {
+        bool isOnlyVoter = IsOnlyVoter(scan);
+        if (isOnlyVoter && !isAccepted)
+        {
+            throw new QuorumException(
+                $"The metadata log in {_logPath} is damaged or incomplete: it was synced up to offset {scan.SyncedEnd.Offset}, but only "
+                + $"offsets below {scan.UsableEnd.Offset} are usable, and there is no other voter to fetch the rest from. Nothing was "
+                + "changed. Restore the node from a backup. Or, to give up all later changes of metadata, such as new topics and ACLs, "
+                + $"run 'touch {AcceptPath}' and start the node again.");
+        }
+
+        Synced.Set(scan.SyncedEnd, isOnlyVoter);
+    }
+
+    // The record that added the other voters may be among the lost ones, so both sources must agree.
+    private bool IsOnlyVoter(MetadataLogScan scan)
+    {
+        if (!options.IsController || Synced.WasOnlyVoter == false) return false;
+        VoterSet voters = RaftLogAdapter.Entries(scan.VotersBatch.Span) is [{ Control: VotersChange recorded }]
+            ? recorded.Voters : options.StaticVoters;
+        return voters.Count == 0 ? Synced.WasOnlyVoter == true : voters.IsOnly(options.Raft.Local);
+    }
+
+    private bool Report(MetadataLogScan scan)
+    {
+        List<string> findings =
+        [
+            .. scan.Damage.Where(damage => !scan.IsUnfinishedWrite(damage)).Select(MetadataScrub.Describe),
+            .. scan.DamagedSnapshots.Select(MetadataScrub.Describe),
+        ];
+        if (Synced.IsDamaged) findings.Add($"{Synced.Path} fails its checksum and is written again");
+        foreach (string finding in findings) QuorumLog.Damaged(logger, _logPath, finding);
+        return findings.Count > 0 || scan.HasLostRecords;
+    }
+}

@@ -1,0 +1,95 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Quorum.Tests;
+
+public sealed class VoterRepairTests
+{
+    private static readonly Dictionary<string, string> Quick = new() { ["controlled.shutdown.enable"] = "false" };
+
+    [Theory]
+    [InlineData("batch", false)]
+    [InlineData("directory", false)]
+    [InlineData("snapshots", true)]
+    public async Task A_damaged_voter_gets_its_records_back_and_then_votes(string damage, bool isDynamic)
+    {
+        Dictionary<string, string> properties = new(Quick);
+        if (damage == "snapshots")
+        {
+            properties["metadata.log.max.record.bytes.between.snapshots"] = "300";
+            properties["internal.metadata.log.segment.bytes"] = "2000";
+            properties["metadata.max.retention.bytes"] = "10";
+        }
+
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, properties);
+        TestBroker damaged = quorum.Nodes[1];
+        MetadataFiles files = FilesOf(damaged);
+        await damaged.CreateTopicAsync("earlier", partitions: 10);
+        await damaged.CreateTopicAsync("later");
+        await UntilHasAsync(damaged, "later");
+        if (damage == "snapshots") await UntilAsync(() => !files.Segments.Contains(Path.Combine(files.Log, $"{0:d20}.log")));
+        await damaged.Server.StopAsync();
+        if (damage == "batch") files.FlipIn("earlier"u8);
+        else if (damage == "snapshots") Array.ForEach(files.Snapshots, path => MetadataFiles.Flip(path, 100));
+        else Directory.Move(files.Log, Path.Combine(damaged.Directory, "moved"));
+
+        await damaged.RunAsync();
+        await UntilHasAsync(damaged, "later");
+        Assert.Equal(damage != "directory", files.Kept.Length > 0);
+        await quorum.Nodes[0].Server.StopAsync();
+        // Neither of the two that are left can lead without the vote of the other.
+        await quorum.Nodes[2].RestartAsync();
+    }
+
+    [Fact]
+    public async Task A_damaged_majority_waits_across_restarts_and_one_accepted_loss_lets_the_good_copy_lead()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
+        await quorum.Nodes[0].CreateTopicAsync("earlier");
+        await quorum.Nodes[0].CreateTopicAsync("later");
+        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "later");
+        await Task.WhenAll(quorum.Nodes.Select(node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Nodes.Skip(1)) FilesOf(node).FlipIn("earlier"u8);
+
+        for (int start = 0; start < 2; start++)
+        {
+            Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(quorum.Nodes[1].Directory, "data"));
+            properties["node.id"] = "2";
+            properties["controller.quorum.voters"] = "1@localhost:1,2@localhost:2,3@localhost:3";
+            using MetadataNode alone = MetadataNode.Open(properties, isStarted: false);
+            Assert.Equal(1, alone.Log.DamageCount);
+        }
+
+        File.WriteAllBytes(FilesOf(quorum.Nodes[1]).Accept, []);
+        await Task.WhenAll(quorum.Nodes.Select(node => node.RunAsync()));
+        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "later");
+    }
+
+    [Fact]
+    public async Task A_voter_that_has_lost_the_record_of_the_other_voters_does_not_lead_alone()
+    {
+        Dictionary<string, string> joins = new(Quick) { ["controller.quorum.auto.join.enable"] = "true" };
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, joins);
+        TestBroker first = quorum.Nodes[0];
+        await first.CreateTopicAsync("earlier");
+        await quorum.Prepare(joins).RunAsync();
+        await UntilAsync(() => File.ReadAllText(FilesOf(first).SyncedEnd).Contains(" n ", StringComparison.Ordinal));
+        await Task.WhenAll(quorum.Nodes.Select(node => node.Server.StopAsync()));
+        FilesOf(first).FlipIn("earlier"u8);
+
+        Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(first.Directory, "data"));
+        using MetadataNode alone = MetadataNode.Open(properties);
+        await UntilAsync(() => alone.Log.Standing is not null);
+        Assert.Equal(("unattached", true), (alone.Log.Standing!.Value.Role, alone.Log.Standing.Value.HasLostRecords));
+    }
+
+    private static MetadataFiles FilesOf(TestBroker node) => new(Path.Combine(node.Directory, "data"));
+
+    private static async Task UntilHasAsync(TestBroker node, string topic)
+    {
+        using TestClient client = await node.ConnectAsync();
+        await UntilAsync(
+            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            seen => seen.Topics.Any(known => known.Name == topic));
+    }
+}
