@@ -34,6 +34,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: Damaged records wait for a repair. The log says for which replica. }
+      - alert: KafkaMetadataLogDamaged
+        expr: kafka_metadata_log_recovering > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: A node has lost metadata records and does not vote until a leader returns them. }
       - alert: KafkaDiskFilling
         expr: kafka_log_directory_usable_bytes / kafka_log_directory_size_bytes < 0.15
         for: 5m
