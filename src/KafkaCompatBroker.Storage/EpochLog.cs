@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
 
@@ -10,6 +12,8 @@ namespace KafkaCompatBroker.Storage;
 internal sealed class EpochLog(LogEnvironment environment, string directory)
 {
     private readonly Lock _writing = new();
+    private readonly HashSet<uint> _checksums = [];
+    private bool _isDamaged;
     private int _version;
     private int _writtenVersion;
     private int _durableVersion;
@@ -18,7 +22,40 @@ internal sealed class EpochLog(LogEnvironment environment, string directory)
 
     public bool IsBehind => Volatile.Read(ref _version) != Volatile.Read(ref _writtenVersion);
 
-    public void Load() => History.Load(EpochCheckpoint.Read(environment.Store, directory));
+    /// <summary>Reads the checkpoint. One that is corrected, damaged or without a checksum is written again with the next flush.</summary>
+    public void Load(LogFiles files)
+    {
+        _checksums.UnionWith(files.EpochChecksums);
+        string path = Path.Combine(directory, EpochCheckpoint.FileName);
+        byte[] content = environment.Store.ReadAll(path) ?? [];
+        Integrity integrity = Check(content);
+        if (integrity == Integrity.Corrected) StorageLog.BitCorrected(environment.Logger, path);
+        _isDamaged = integrity == Integrity.Damaged;
+
+        // Only the file has the epochs of a remote part.
+        long localStart = files.BaseOffsets.FirstOrDefault();
+        History.Load(EpochCheckpoint.Parse(content).Where(entry => !_isDamaged || entry.StartOffset < localStart));
+        Changed(integrity == Integrity.Unchecked ? History.Entries.Count > 0 : integrity != Integrity.Intact);
+    }
+
+    /// <summary>Takes the epochs from the batches if the checkpoint was damaged. That reads the whole log.</summary>
+    public void RebuildIfDamaged(ReadOnlySpan<Segment> segments)
+    {
+        if (!_isDamaged) return;
+
+        StorageLog.EpochsDamaged(environment.Logger, directory);
+        History.TruncateFromEnd(segments[0].BaseOffset);
+        foreach (Segment segment in segments)
+        {
+            using var walk = new BatchWalk(segment, segment.SizeBytes);
+            while (walk.MovePastDamage())
+            {
+                if (walk.TryReadBatch(out RecordBatchView batch)) History.Assign(batch.PartitionLeaderEpoch, batch.BaseOffset);
+            }
+        }
+
+        _isDamaged = false;
+    }
 
     /// <summary>Notes a change of <see cref="History"/>; call with its result.</summary>
     public bool Changed(bool changed)
@@ -38,10 +75,43 @@ internal sealed class EpochLog(LogEnvironment environment, string directory)
             int version = Volatile.Read(ref _version);
             if (version != (durable ? _durableVersion : _writtenVersion))
             {
-                EpochCheckpoint.Write(environment.Store, directory, History.Entries, durable);
+                Write(History.Entries, durable);
                 Volatile.Write(ref _writtenVersion, version);
                 _durableVersion = durable ? version : _durableVersion;
             }
         }
     }
+
+    /// <summary>Replaces the checkpoint. Its checksum comes first and the old one goes last, so a crash leaves one that fits.</summary>
+    public void Write(IReadOnlyList<EpochStart> epochs, bool durable)
+    {
+        lock (_writing)
+        {
+            uint checksum = Crc32C.Compute(EpochCheckpoint.ToBytes(epochs));
+            environment.Store.WriteFrom(PathOf(checksum), 0, []);
+            _checksums.Add(checksum);
+            EpochCheckpoint.Write(environment.Store, directory, epochs, durable);
+            foreach (uint old in _checksums.Where(other => other != checksum).ToArray())
+            {
+                environment.Store.Delete(PathOf(old));
+                _checksums.Remove(old);
+            }
+        }
+    }
+
+    private Integrity Check(byte[] content)
+    {
+        if (_checksums.Count == 0)
+        {
+            bool isWellFormed = content.Length == 0 || content.SequenceEqual(EpochCheckpoint.ToBytes(EpochCheckpoint.Parse(content)));
+            return isWellFormed ? Integrity.Unchecked : Integrity.Damaged;
+        }
+
+        if (_checksums.Contains(Crc32C.Compute(content))) return Integrity.Intact;
+
+        // With several it is not known which was the latest.
+        return _checksums.Count == 1 && Checksums.TryCorrect(content, _checksums.First()) ? Integrity.Corrected : Integrity.Damaged;
+    }
+
+    private string PathOf(uint checksum) => Path.Combine(directory, EpochCheckpoint.ChecksumName(checksum));
 }

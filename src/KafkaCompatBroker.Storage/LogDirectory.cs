@@ -14,6 +14,7 @@ public sealed class LogDirectory : IDisposable
 {
     private readonly IStorageLane _lane;
     private readonly Dictionary<string, Dictionary<(string Topic, int Partition), long>> _written = [];
+    private readonly HashSet<string> _unprotected = [];
     private readonly DiskProbe _probe;
     private IDisposable? _lock;
     private TopicNameRules? _nameRules;
@@ -120,7 +121,7 @@ public sealed class LogDirectory : IDisposable
         {
             Store.CreateDirectory(Path);
             _lock = Store.TryLock() ?? throw new DirectoryInUseException(Path);
-            Meta = MetaProperties.Read(Store);
+            ReadMeta();
         });
     }
 
@@ -148,7 +149,7 @@ public sealed class LogDirectory : IDisposable
     {
         lock (_written)
         {
-            if (_written.TryGetValue(fileName, out var before) && IsSame(before, offsets))
+            if (!_unprotected.Contains(fileName) && _written.TryGetValue(fileName, out var before) && IsSame(before, offsets))
             {
                 return true;
             }
@@ -158,6 +159,7 @@ public sealed class LogDirectory : IDisposable
                 var now = new Dictionary<(string Topic, int Partition), long>(offsets);
                 OffsetCheckpoint.Write(Store, fileName, now, durable);
                 _written[fileName] = now;
+                _unprotected.Remove(fileName);
             });
         }
     }
@@ -248,10 +250,23 @@ public sealed class LogDirectory : IDisposable
         return count == before.Count;
     }
 
+    private void ReadMeta()
+    {
+        string path = System.IO.Path.Combine(Path, MetaProperties.FileName);
+        Meta = MetaProperties.Read(Store, out Integrity integrity);
+        if (integrity == Integrity.Damaged) StorageLog.MetaChanged(Environment.Logger, path);
+        if (integrity != Integrity.Corrected) return;
+
+        StorageLog.BitCorrected(Environment.Logger, path);
+        Meta!.Write(Store, DateTimeOffset.FromUnixTimeMilliseconds(Store.ModifiedMs(path)));
+    }
+
     private Dictionary<(string Topic, int Partition), long> Read(string fileName)
     {
-        if (OffsetCheckpoint.Read(Store, fileName) is { } offsets)
+        if (OffsetCheckpoint.Read(Store, fileName, out Integrity integrity) is { } offsets)
         {
+            if (integrity == Integrity.Corrected) StorageLog.BitCorrected(Environment.Logger, System.IO.Path.Combine(Path, fileName));
+            if (integrity != Integrity.Intact) _unprotected.Add(fileName);
             if (offsets.Count > 0) _written[fileName] = offsets;
             return offsets;
         }

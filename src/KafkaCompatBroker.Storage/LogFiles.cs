@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
@@ -26,6 +27,9 @@ internal sealed class LogFiles
     public long SnapshotEnd { get; private init; }
 
     public LostRange[] Lost { get; private init; } = [];
+
+    /// <summary>See <see cref="EpochCheckpoint.ChecksumName"/>.</summary>
+    public uint[] EpochChecksums { get; private init; } = [];
 
     /// <summary>Base offsets of the segments that have an offset index.</summary>
     public IReadOnlySet<long> Indexed { get; }
@@ -68,6 +72,7 @@ internal sealed class LogFiles
         {
             Unflushed = unflushed,
             Lost = LostRange.In(names),
+            EpochChecksums = EpochCheckpoint.ChecksumsIn(names),
             SnapshotEnd = names.Max(static name => SnapshotName.TryParse(name, out var id) ? id?.Offset : null) ?? 0,
         };
     }
@@ -85,7 +90,8 @@ internal sealed class LogFiles
                 firstCleaned = Math.Min(firstCleaned, offset);
             }
 
-            bool deleted = name.EndsWith(SegmentName.DeletedSuffix, StringComparison.Ordinal);
+            bool deleted = name.EndsWith(SegmentName.DeletedSuffix, StringComparison.Ordinal)
+                && !name.EndsWith(SegmentName.ChecksumSuffix, StringComparison.Ordinal);
             if (cleaned || (deleted && !SegmentName.TryParse(name, UnflushedEnds.Suffix, out _)))
             {
                 store.Delete(Path.Combine(directory, name));
@@ -153,5 +159,6 @@ internal sealed class LogFiles
     private static bool IsIndex(string name)
         => SegmentName.TryParse(name, SegmentName.OffsetIndexSuffix, out _)
             || SegmentName.TryParse(name, SegmentName.TimeIndexSuffix, out _)
-            || SegmentName.TryParse(name, SegmentName.TransactionIndexSuffix, out _);
+            || SegmentName.TryParse(name, SegmentName.TransactionIndexSuffix, out _)
+            || SegmentName.TryParse(name, SegmentName.ChecksumSuffix, out _);
 }

@@ -71,7 +71,7 @@ internal sealed class LogRecovery
         _producers.Found(files.Snapshots);
         _unflushed.Found(files.Unflushed);
         _indexed = files.Indexed;
-        _epochs.Load();
+        _epochs.Load(files);
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
         long logStartOffset = Math.Max(checkpoint.LogStartOffset, MayHaveRemotePart(files) ? 0 : files.BaseOffsets.FirstOrDefault());
         if (files.BaseOffsets.Length == 0)
@@ -99,6 +99,7 @@ internal sealed class LogRecovery
         }
 
         _producers.RemoveStray(_segments.All.ToArray().Select(segment => segment.BaseOffset).ToHashSet());
+        _epochs.RebuildIfDamaged(_segments.All);
         _epochs.Changed(_epochs.History.TruncateFromEnd(logEndOffset));
         _epochs.Changed(_epochs.History.TruncateFromStart(logStartOffset));
         bool clean = checkpoint.CleanShutdown && trusted == files.BaseOffsets.Length;
@@ -187,6 +188,7 @@ internal sealed class LogRecovery
         }
 
         byte[]? bytes = _environment.Store.ReadAll(segment.PathOf(SegmentName.TransactionIndexSuffix));
+        if (bytes is not null && !IndexChecksums.AcceptTransactions(_environment.Store, segment, bytes)) return null;
         return bytes is null ? new TransactionIndex() : TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);
     }
 

@@ -163,8 +163,10 @@ public sealed class LogStore : IDisposable
     /// <summary>Renames the logs that do not belong here any more, and leaves them.</summary>
     public void SetAside(Func<TopicPartition, Uuid, bool> isStray)
     {
-        foreach (PartitionLog log in _logs.Values.Concat(_duplicates).Where(log => isStray(log.TopicPartition, log.TopicId)).ToArray())
+        foreach (PartitionLog log in _logs.Values.Concat(_duplicates).ToArray())
         {
+            if (IsAssigned(log, isStray)) continue;
+
             Futures.Drop(log.TopicPartition);
             _ = _duplicates.Remove(log) || _logs.TryRemove(log.TopicPartition, out _);
             SetAside(log);
@@ -401,7 +403,8 @@ public sealed class LogStore : IDisposable
 
         // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
         bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
-            && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName));
+            && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName))
+            && PartitionMetadata.ReadIdsOneBitAway(directory.Store, path).Count == 0;
         if (hasLostTopicId) SetAside(log);
         else Settle(log);
     }
@@ -428,6 +431,27 @@ public sealed class LogStore : IDisposable
             _logs[log.TopicPartition] = rest == log ? other : log;
             SetAside(rest);
         }
+    }
+
+    // An id that is unknown or unreadable may be that of an assigned topic with a flipped bit.
+    private bool IsAssigned(PartitionLog log, Func<TopicPartition, Uuid, bool> isStray)
+    {
+        if (log.TopicId != Uuid.Zero && !isStray(log.TopicPartition, log.TopicId)) return true;
+
+        LogDirectory directory = DirectoryOf(log);
+        HashSet<Uuid> ids = [];
+        directory.Attempt("read topic id", () => ids = PartitionMetadata.ReadIdsOneBitAway(directory.Store, log.DirectoryPath));
+        Uuid topicId = ids.FirstOrDefault(id => !isStray(log.TopicPartition, id));
+
+        // Only a log whose file tells nothing is judged by its name.
+        if (topicId == Uuid.Zero) return ids.Count == 0 && !isStray(log.TopicPartition, log.TopicId);
+
+        directory.Attempt("correct topic id", () =>
+        {
+            StorageLog.BitCorrected(_logger, Path.Combine(log.DirectoryPath, PartitionMetadata.FileName));
+            log.AssignTopicId(topicId);
+        });
+        return true;
     }
 
     private void SetAside(PartitionLog log)

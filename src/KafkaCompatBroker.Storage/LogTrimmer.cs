@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
@@ -78,7 +77,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         {
             log.Epochs.Changed(true);
             store.Write(snapshot, head.Snapshot, durable: true);
-            EpochCheckpoint.Write(store, log.Directory, head.Epochs, durable: true);
+            log.Epochs.Write(head.Epochs, durable: true);
             empty = ReplaceSegments(head.NextOffset, nowMs, () => store.SyncDirectory(log.Directory));
         }
         catch (DiskFullException)

@@ -18,7 +18,8 @@ internal static partial class StorageLog
     [LoggerMessage(4, LogLevel.Warning, "Producer snapshot {Path} is damaged and was removed")]
     public static partial void SnapshotDamaged(ILogger logger, string path);
 
-    [LoggerMessage(5, LogLevel.Warning, "Checkpoint {File} in {Directory} cannot be read; its offsets are worked out from the logs")]
+    [LoggerMessage(5, LogLevel.Warning,
+        "Checkpoint {File} in {Directory} cannot be read or does not match its checksum; its offsets are worked out from the logs")]
     public static partial void CheckpointDamaged(ILogger logger, string file, string directory);
 
     [LoggerMessage(6, LogLevel.Information, "Loaded {Count} logs from {Directory} in {ElapsedMs} ms (clean shutdown: {Clean})")]
@@ -44,6 +45,16 @@ internal static partial class StorageLog
 
     [LoggerMessage(14, LogLevel.Warning, "Found a corrupted index file, or none, beside {Path}; it is made anew")]
     public static partial void IndexesDamaged(ILogger logger, string path);
+
+    [LoggerMessage(30, LogLevel.Warning, "One bit of {Path} was flipped and has been corrected. Check the disk and the memory")]
+    public static partial void BitCorrected(ILogger logger, string path);
+
+    [LoggerMessage(31, LogLevel.Warning, "The leader epoch checkpoint of {Log} is damaged; the epochs are read from the batches")]
+    public static partial void EpochsDamaged(ILogger logger, string log);
+
+    [LoggerMessage(32, LogLevel.Warning,
+        "{Path} was edited or damaged, and is used as it is. If its values are right, delete its last line, the checksum")]
+    public static partial void MetaChanged(ILogger logger, string path);
 
     [LoggerMessage(10, LogLevel.Error, "Background work failed ({Operation}) on {Log}, which is left alone for a while")]
     public static partial void WorkFailed(ILogger logger, Exception cause, string operation, string log);

@@ -160,7 +160,7 @@ public class CompactionCrashTests
         string[] names = [.. Directory.GetFiles(reopened.LogPath).Select(file => Path.GetExtension(file))];
         Assert.DoesNotContain(".swap", names);
         Assert.DoesNotContain(".cleaned", names);
-        Assert.DoesNotContain(".deleted", names);
+        Assert.Empty(TestDirectory.DeletedFiles(reopened.LogPath));
         reopened.Log.UpdateHighWatermark(24);
         while (reopened.Store.CleanNext(new CleanerOptions(), TestLog.NowMs))
         {

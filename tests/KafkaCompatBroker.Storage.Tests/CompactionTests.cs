@@ -47,7 +47,7 @@ public class CompactionTests
         Assert.Equal(2, test.Log.SegmentCount);
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log").Length);
         test.Store.Tick(TestLog.NowMs + 61_000);
-        Assert.Empty(Directory.GetFiles(test.LogPath, "*.deleted"));
+        Assert.Empty(TestDirectory.DeletedFiles(test.LogPath));
         Assert.Equal(60, Keyed.ReadAll(test.Log)[^1].Offset + 1);
     }
 
@@ -289,7 +289,7 @@ public class CompactionTests
             test.Kill();
         }
 
-        Assert.Equal($"0\n1\ntopic 0 {cleaned}\n", File.ReadAllText(Path.Combine(home.Path, OffsetCheckpoint.CleanerFile)));
+        Assert.Equal($"0\n1\ntopic 0 {cleaned}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, OffsetCheckpoint.CleanerFile)));
         using TestLog reopened = TestLog.Open(home.Path, Config());
         Assert.Equal(cleaned, reopened.Log.CleanedUpTo);
         reopened.Log.TruncateTo(cleaned - 1, TestLog.NowMs);

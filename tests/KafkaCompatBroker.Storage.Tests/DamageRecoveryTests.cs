@@ -21,7 +21,7 @@ public class DamageRecoveryTests
         {
             Assert.Equal([6, 7], Unreadable(test.Log));
             test.Store.Tick(TestLog.NowMs + 120_000);
-            Assert.EndsWith($" {RecordCount}\n", File.ReadAllText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
+            Assert.EndsWith($" {RecordCount}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
         }
 
         using TestLog reopened = TestLog.Open(home.Path, ManySegments);
@@ -147,7 +147,7 @@ public class DamageRecoveryTests
         metadata.AppendFromLeader(Batches.Assigned(Batches.Of("record"), 0, 1), TestLog.NowMs);
         metadata.Flush();
         metadata.TruncateTo(0, TestLog.NowMs);
-        Assert.EndsWith($" {RecordCount}\n", File.ReadAllText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
+        Assert.EndsWith($" {RecordCount}\n", TestDirectory.CheckpointText(Path.Combine(home.Path, "recovery-point-offset-checkpoint")));
     }
 
     [Theory]

@@ -48,7 +48,7 @@ public sealed class InPlaceIndexTests : IDisposable
             Assert.Equal(_arrays.AtOrAbovePosition(position), files.AtOrAbovePosition(position));
         }
 
-        Assert.Empty(_disk.ReadWhole);
+        Assert.All(_disk.ReadWhole, path => Assert.EndsWith(SegmentName.ChecksumSuffix, path));
     }
 
     [Fact]

@@ -27,15 +27,16 @@ public class LogStoreTests
             test.Store.Close(clean: true, brokerEpoch: 5);
         }
 
-        Assert.Equal("0\n1\ntopic 0 2\n", Read("recovery-point-offset-checkpoint"));
-        Assert.Equal("0\n1\ntopic 0 2\n", Read("replication-offset-checkpoint"));
-        Assert.Equal("0\n0\n", Read("log-start-offset-checkpoint"));
+        Assert.Equal("0\n1\ntopic 0 2\n", Offsets("recovery-point-offset-checkpoint"));
+        Assert.Equal("0\n1\ntopic 0 2\n", Offsets("replication-offset-checkpoint"));
+        Assert.Equal("0\n0\n", Offsets("log-start-offset-checkpoint"));
         Assert.Equal("0\n1\n3 0\n", Read("topic-0/leader-epoch-checkpoint"));
         Assert.Equal($"version: 0\ntopic_id: {TestLog.TopicId}", Read("topic-0/partition.metadata"));
         Assert.True(File.Exists(Path.Combine(home.Path, "topic-0", "00000000000000000002.snapshot")));
         using TestLog reopened = TestLog.Open(home.Path);
         Assert.Equal((TestLog.TopicId, 2), (reopened.Log.TopicId, reopened.Log.HighWatermark));
 
+        string Offsets(string name) => TestDirectory.CheckpointText(Path.Combine(home.Path, name));
         string Read(string name) => File.ReadAllText(Path.Combine(home.Path, name));
     }
 
@@ -62,7 +63,7 @@ public class LogStoreTests
         Assert.Equal(0, again.LogEndOffset);
         test.Store.Tick(TestLog.NowMs + 61_000);
         Assert.Equal([test.LogPath], Directory.GetDirectories(test.Path));
-        Assert.Equal("0\n0\n", File.ReadAllText(Path.Combine(test.Path, OffsetCheckpoint.CleanerFile)));
+        Assert.Equal("0\n0\n", TestDirectory.CheckpointText(Path.Combine(test.Path, OffsetCheckpoint.CleanerFile)));
     }
 
     [Fact]
@@ -159,7 +160,7 @@ public class LogStoreTests
             store.Close(clean: true);
         }
 
-        Assert.Equal("0\n0\n", File.ReadAllText(Path.Combine(home.Path, OffsetCheckpoint.RecoveryPointFile)));
+        Assert.Equal("0\n0\n", TestDirectory.CheckpointText(Path.Combine(home.Path, OffsetCheckpoint.RecoveryPointFile)));
         using var reopened = TestLog.OpenStore(options);
         using PartitionLog log = reopened.OpenMetadataLog(reopened.Directories[0], TestLog.Config());
         Assert.Equal((1, Uuid.One), (log.LogEndOffset, log.TopicId));
@@ -259,9 +260,9 @@ public class LogStoreTests
         var meta = new MetaProperties("qO9vsQKmeikZtSxBHtoZqQ", 4, Uuid.Parse("JRswrvvkE2FRomyWUWpHow"));
         meta.Write(store, DateTimeOffset.UnixEpoch);
         Assert.Equal(meta, MetaProperties.Read(store));
-        Assert.Equal(
+        Assert.StartsWith(
             "#\n#Thu Jan 01 00:00:00 UTC "
-            + "1970\nnode.id=4\ndirectory.id=JRswrvvkE2FRomyWUWpHow\nversion=1\ncluster.id=qO9vsQKmeikZtSxBHtoZqQ\n",
+            + "1970\nnode.id=4\ndirectory.id=JRswrvvkE2FRomyWUWpHow\nversion=1\ncluster.id=qO9vsQKmeikZtSxBHtoZqQ\n#crc32c 0 ",
             File.ReadAllText(Path.Combine(home.Path, MetaProperties.FileName)));
         File.WriteAllText(Path.Combine(home.Path, MetaProperties.FileName), "version=1\nnode.id=x\ncluster.id=c\n");
         Assert.Contains("node.id=x", Assert.Throws<InvalidDataException>(() => MetaProperties.Read(store)).Message);

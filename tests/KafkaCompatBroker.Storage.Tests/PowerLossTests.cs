@@ -31,7 +31,7 @@ public sealed class PowerLossTests : IDisposable
         using TestLog reopened = TestLog.Open(_home.Path);
 
         Assert.Equal(offsets, TestLog.ReadAll(reopened.Log, 0).Select(record => record.Offset));
-        Assert.Empty(Directory.GetFiles(LogPath, "*.deleted"));
+        Assert.Empty(TestDirectory.DeletedFiles(LogPath));
     }
 
     [Fact]

@@ -316,7 +316,7 @@ public class RecoveryTests
         }
 
         Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(log)!, "*.cleaned"));
-        Assert.Empty(Directory.GetFiles(Path.GetDirectoryName(log)!, "*.deleted"));
+        Assert.Empty(TestDirectory.DeletedFiles(Path.GetDirectoryName(log)!));
 
         File.WriteAllBytes(log + ".swap", File.ReadAllBytes(log)[ends[0]..ends[3]]);
         using TestLog swapped = TestLog.Open(home.Path, Config);

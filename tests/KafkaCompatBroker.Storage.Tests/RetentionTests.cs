@@ -72,7 +72,7 @@ public class RetentionTests
         test.Store.Tick(TestLog.NowMs + 59_999);
         Assert.Equal(2, Directory.GetFiles(test.LogPath, "*.log.deleted").Length);
         test.Store.Tick(TestLog.NowMs + 61_000);
-        Assert.Empty(Directory.GetFiles(test.LogPath, "*.deleted"));
+        Assert.Empty(TestDirectory.DeletedFiles(test.LogPath));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public class RetentionTests
             test.Store.Close(clean: true);
         }
 
-        Assert.Equal("0\n1\ntopic 0 2\n", File.ReadAllText(Path.Combine(home.Path, "log-start-offset-checkpoint")));
+        Assert.Equal("0\n1\ntopic 0 2\n", TestDirectory.CheckpointText(Path.Combine(home.Path, "log-start-offset-checkpoint")));
         using TestLog reopened = TestLog.Open(home.Path);
         Assert.Equal((2, 3, 3), (reopened.Log.LogStartOffset, reopened.Log.LogEndOffset, reopened.Log.HighWatermark));
         Assert.Equal([(2, "c")], TestLog.ReadAll(reopened.Log, 2));

@@ -42,5 +42,18 @@ internal sealed class TestDirectory : IDisposable
         }
     }
 
+    /// <summary>The files of a partition that wait to be deleted; checksums only have their suffix.</summary>
+    public static IEnumerable<string> DeletedFiles(string path) =>
+        Directory.GetFiles(path, "*.deleted").Where(file => !file.EndsWith(".crc.deleted", StringComparison.Ordinal));
+
+    /// <summary>An offset checkpoint as Apache Kafka would write it: without the entry that holds the checksum.</summary>
+    public static string CheckpointText(string path)
+    {
+        string[] lines = File.ReadAllLines(path);
+        Assert.Equal($"{lines.Length - 2}", lines[1]);
+        Assert.Matches("^#crc32c 0 [0-9]{10}$", lines[^1]);
+        return string.Join('\n', [lines[0], $"{lines.Length - 3}", .. lines[2..^1], ""]);
+    }
+
     public void Dispose() => Directory.Delete(Path, recursive: true);
 }

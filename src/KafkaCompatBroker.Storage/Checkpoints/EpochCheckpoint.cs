@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
@@ -11,15 +12,36 @@ public static class EpochCheckpoint
     public const string FileName = "leader-epoch-checkpoint";
 
     private const string Version = "0";
+    private const string ChecksumPrefix = FileName + ".";
 
-    /// <summary>
-    /// The epochs; empty when the file is missing or cannot be trusted (they are then taken from the batches that are scanned).
-    /// </summary>
+    /// <summary>The epochs as the file has them, unchecked; empty when it is missing or cannot be parsed.</summary>
     public static IReadOnlyList<EpochStart> Read(IFileStore store, string directory)
         => store.ReadAll(Path.Combine(directory, FileName)) is { } content ? Parse(content) : [];
 
     public static void Write(IFileStore store, string directory, IReadOnlyList<EpochStart> epochs, bool durable)
         => store.Replace(Path.Combine(directory, FileName), ToBytes(epochs), durable);
+
+    /// <summary>
+    /// The name of an empty file that holds a CRC-32C of the checkpoint, in which Apache Kafka allows no further line. A name needs no
+    /// flush of its own, and a start has it from the listing of the directory.
+    /// </summary>
+    internal static string ChecksumName(uint checksum) =>
+        string.Create(CultureInfo.InvariantCulture, $"{ChecksumPrefix}{checksum:x8}{SegmentName.ChecksumSuffix}");
+
+    internal static uint[] ChecksumsIn(string[] fileNames)
+    {
+        var checksums = new List<uint>();
+        foreach (string name in fileNames.Where(static name => name.StartsWith(ChecksumPrefix, StringComparison.Ordinal)))
+        {
+            string digits = name[ChecksumPrefix.Length..].Split('.')[0];
+            if (uint.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out uint checksum))
+            {
+                checksums.Add(checksum);
+            }
+        }
+
+        return [.. checksums];
+    }
 
     public static byte[] ToBytes(IReadOnlyList<EpochStart> epochs)
     {
@@ -37,7 +59,7 @@ public static class EpochCheckpoint
     {
         string[] lines = Encoding.UTF8.GetString(content).Split('\n');
         if (lines.Length < 2 || lines[0] != Version
-            || !int.TryParse(lines[1], NumberStyles.None, CultureInfo.InvariantCulture, out int count) || lines.Length < count + 2)
+            || !int.TryParse(lines[1], NumberStyles.None, CultureInfo.InvariantCulture, out int count) || lines.Length - 2 < count)
         {
             return [];
         }

@@ -20,14 +20,39 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
 
     /// <summary>Null when the directory is not formatted.</summary>
     /// <exception cref="InvalidDataException">The file exists, but its content is invalid.</exception>
-    public static MetaProperties? Read(IFileStore store)
+    public static MetaProperties? Read(IFileStore store) => Read(store, out _);
+
+    /// <summary>A file that does not match its checksum is taken as it is, because operators edit it.</summary>
+    internal static MetaProperties? Read(IFileStore store, out Integrity integrity)
     {
         string path = Path.Combine(store.Root, FileName);
-        if (store.ReadAll(path) is not { } content)
+        byte[]? written = store.ReadAll(path);
+        byte[] content = [.. written ?? []];
+        integrity = Checksums.CheckLine(content);
+        if (written is null) return null;
+
+        MetaProperties meta = From(content, path);
+        if (integrity != Integrity.Corrected || NodeIdIn(written) is not { } nodeId || nodeId == meta.NodeId) return meta;
+
+        // An edited node id may differ in a single bit too. A start compares it with the configured one.
+        integrity = Integrity.Damaged;
+        return meta with { NodeId = nodeId };
+    }
+
+    private static int? NodeIdIn(byte[] content)
+    {
+        try
+        {
+            return From(content, FileName).NodeId;
+        }
+        catch (InvalidDataException)
         {
             return null;
         }
+    }
 
+    private static MetaProperties From(byte[] content, string path)
+    {
         Dictionary<string, string> values = Parse(content, path);
         string version = Required(values, VersionKey, path);
         if (version != "1")
@@ -58,7 +83,7 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
             CultureInfo.InvariantCulture,
             $"#\n#{writtenAt.ToUniversalTime():ddd MMM dd HH:mm:ss 'UTC' yyyy}\n"
             + $"{NodeIdKey}={NodeId}\n{directory}{VersionKey}=1\n{ClusterIdKey}={ClusterId}\n");
-        store.Replace(Path.Combine(store.Root, FileName), Encoding.UTF8.GetBytes(text), durable: true);
+        store.Replace(Path.Combine(store.Root, FileName), Checksums.WithLine(text), durable: true);
     }
 
     private static Dictionary<string, string> Parse(byte[] content, string path)

@@ -5,8 +5,8 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Checkpoints;
 
 /// <summary>
-/// A file of one offset a partition at the top of a log directory: version 0, number of lines, then "topic partition offset". A torn or
-/// garbled file reads as null; what it held is then worked out from the logs.
+/// A file of one offset a partition at the top of a log directory: version 0, number of lines, then "topic partition offset". The last
+/// entry is a checksum. A torn or garbled file reads as null; what it held is then worked out from the logs.
 /// </summary>
 public static class OffsetCheckpoint
 {
@@ -18,23 +18,27 @@ public static class OffsetCheckpoint
     private const string Version = "0";
 
     /// <summary>The offsets; empty when the file does not exist, null when it cannot be trusted.</summary>
-    public static Dictionary<(string Topic, int Partition), long>? Read(IFileStore store, string fileName)
+    public static Dictionary<(string Topic, int Partition), long>? Read(IFileStore store, string fileName) => Read(store, fileName, out _);
+
+    internal static Dictionary<(string Topic, int Partition), long>? Read(IFileStore store, string fileName, out Integrity integrity)
     {
         byte[]? content = store.ReadAll(Path.Combine(store.Root, fileName));
-        return content is null ? [] : Parse(content);
+        integrity = Checksums.CheckLine(content);
+        if (content is null) return [];
+        return integrity == Integrity.Damaged ? null : Parse(content);
     }
 
     public static void Write(
         IFileStore store, string fileName, IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, bool durable)
     {
         var text = new StringBuilder(16 + (offsets.Count * 32));
-        text.Append(CultureInfo.InvariantCulture, $"{Version}\n{offsets.Count}\n");
+        text.Append(CultureInfo.InvariantCulture, $"{Version}\n{offsets.Count + 1}\n");
         foreach (((string topic, int partition), long offset) in offsets)
         {
             text.Append(CultureInfo.InvariantCulture, $"{topic} {partition} {offset}\n");
         }
 
-        store.Replace(Path.Combine(store.Root, fileName), Encoding.UTF8.GetBytes(text.ToString()), durable);
+        store.Replace(Path.Combine(store.Root, fileName), Checksums.WithLine(text.ToString()), durable);
     }
 
     internal static Dictionary<(string Topic, int Partition), long>? Parse(byte[] content)
@@ -58,6 +62,7 @@ public static class OffsetCheckpoint
             offsets[(fields[0], (int)partition)] = offset;
         }
 
+        offsets.Remove((Checksums.LineName, 0));
         return offsets;
     }
 

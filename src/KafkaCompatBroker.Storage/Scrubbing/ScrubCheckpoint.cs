@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Scrubbing;
@@ -20,14 +21,17 @@ internal sealed record ScrubCheckpoint(long StartedMs, long CompletedMs, string 
     public static ScrubCheckpoint None { get; } = new(0, 0, "", 0);
 
     public static ScrubCheckpoint Read(IFileStore store)
-        => Encoding.UTF8.GetString(store.ReadAll(Path.Combine(store.Root, FileName)) ?? []).Split('\n')
-                is [Version, var started, var completed, var log, var offset, ""]
+    {
+        byte[] content = store.ReadAll(Path.Combine(store.Root, FileName)) ?? [];
+        return Checksums.CheckLine(content) != Integrity.Damaged
+            && Encoding.UTF8.GetString(content).Split('\n') is [Version, var started, var completed, var log, var offset, .., ""]
             && TryParse(started, out long startedMs) && TryParse(completed, out long completedMs) && TryParse(offset, out long next)
             ? new(startedMs, completedMs, log, next) : None;
+    }
 
     public void Write(IFileStore store) => store.Replace(
         Path.Combine(store.Root, FileName),
-        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Version}\n{StartedMs}\n{CompletedMs}\n{Log}\n{Offset}\n")),
+        Checksums.WithLine(string.Create(CultureInfo.InvariantCulture, $"{Version}\n{StartedMs}\n{CompletedMs}\n{Log}\n{Offset}\n")),
         durable: false);
 
     private static bool TryParse(string text, out long number)

@@ -11,16 +11,19 @@ internal sealed class InPlaceIndexes(long baseOffset, IndexFile offsets, IndexFi
 
     public TimeEntry? LastTime => TimeEntryOf(times.Last);
 
-    /// <summary>Opens the index files; null when one is missing, torn or does not fit the segment.</summary>
+    /// <summary>Opens the index files; null when one is missing, damaged or does not fit the segment.</summary>
     public static InPlaceIndexes? TryOpen(IFileStore store, Segment segment)
     {
         SegmentEnd end = segment.End;
         (IndexFile? offsets, IndexFile? times, InPlaceIndexes? opened) = (null, null, null);
         try
         {
-            offsets = IndexFile.TryOpen(store, segment.PathOf(SegmentName.OffsetIndexSuffix), OffsetIndex.EntryBytes, end.SizeBytes);
+            IndexChecksums checksums = IndexChecksums.Read(store, segment);
+            offsets = IndexFile.TryOpen(
+                store, segment.PathOf(SegmentName.OffsetIndexSuffix), OffsetIndex.EntryBytes, end.SizeBytes, checksums.Offsets);
             times = IndexFile.TryOpen(
-                store, segment.PathOf(SegmentName.TimeIndexSuffix), TimeIndex.EntryBytes, end.NextOffset - segment.BaseOffset);
+                store, segment.PathOf(SegmentName.TimeIndexSuffix), TimeIndex.EntryBytes, end.NextOffset - segment.BaseOffset,
+                checksums.Times);
             if (offsets is null || times is null) return null;
 
             // Searches by time are rare.

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Storage.Segments;
@@ -38,12 +39,13 @@ internal sealed class IndexFile : IDisposable
 
     public IndexPair? Last { get; private set; }
 
-    /// <summary>Opens the file and checks all of it; null when it is missing, torn or out of order.</summary>
+    /// <summary>Opens the file and checks all of it; null when it is missing, damaged or out of order.</summary>
     /// <param name="store">The file system.</param>
     /// <param name="path">The file.</param>
     /// <param name="entryBytes">The size of an entry, which also tells the kind of the index.</param>
     /// <param name="valueLimit">No value may reach it.</param>
-    public static IndexFile? TryOpen(IFileStore store, string path, int entryBytes, long valueLimit)
+    /// <param name="checksum">The CRC-32C of the file; 0 when it has none.</param>
+    public static IndexFile? TryOpen(IFileStore store, string path, int entryBytes, long valueLimit, uint checksum = 0)
     {
         if (!store.FileExists(path)) return null;
 
@@ -52,7 +54,7 @@ internal sealed class IndexFile : IDisposable
         try
         {
             IndexFile index = new(file, entryBytes);
-            return opened = file.FileLength % entryBytes == 0 && index.TryCheck(valueLimit) ? index : null;
+            return opened = file.FileLength % entryBytes == 0 && index.TryCheck(valueLimit, checksum) ? index : null;
         }
         finally
         {
@@ -144,7 +146,7 @@ internal sealed class IndexFile : IDisposable
         return new(below, above, AreNearest: true);
     }
 
-    private bool TryCheck(long valueLimit)
+    private bool TryCheck(long valueLimit, uint checksum)
     {
         const int EntriesAtOnce = BlocksCheckedAtOnce * BlockEntries;
         using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(Math.Min(Count, EntriesAtOnce) * _entryBytes);
@@ -152,11 +154,13 @@ internal sealed class IndexFile : IDisposable
         // Several timestamps may lead to one offset, but no two offsets to one position.
         int valueStepMin = _entryBytes == OffsetIndex.EntryBytes ? 1 : 0;
         IndexPair last = new(-1, -valueStepMin);
+        uint computed = 0;
         for (int first = 0; first < Count; first += EntriesAtOnce)
         {
             int count = Math.Min(Count - first, EntriesAtOnce);
             Span<byte> bytes = buffer.Memory.Span[..(count * _entryBytes)];
             if (_file.ReadInto(first * _entryBytes, bytes) < bytes.Length) return false;
+            computed = Crc32C.Append(computed, bytes);
             for (int at = 0; at < count; at++)
             {
                 IndexPair entry = EntryAt(bytes, at);
@@ -168,7 +172,7 @@ internal sealed class IndexFile : IDisposable
             Last = last;
         }
 
-        return true;
+        return checksum == 0 || checksum == computed;
     }
 
     private IndexPair EntryAt(ReadOnlySpan<byte> bytes, int at)

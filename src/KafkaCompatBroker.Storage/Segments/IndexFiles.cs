@@ -55,18 +55,23 @@ internal sealed class IndexFiles(IFileStore store, Segment segment)
     /// <summary>Writes them as the next start needs them.</summary>
     public void Write(SegmentIndexes indexes, TransactionIndex transactions, bool durable)
     {
+        byte[] offsets = indexes.Offsets.ToBytes();
+        byte[] times = indexes.Time.ToBytes();
+        byte[] aborted = transactions.ToBytes();
+        IndexChecksums.Of(offsets, times, aborted).Write(store, segment, durable);
+
         // The offset index is written last, so that its presence means that the others are complete.
         if (transactions.Count > 0)
         {
-            store.Write(segment.PathOf(SegmentName.TransactionIndexSuffix), transactions.ToBytes(), durable);
+            store.Write(segment.PathOf(SegmentName.TransactionIndexSuffix), aborted, durable);
         }
         else
         {
             store.Delete(segment.PathOf(SegmentName.TransactionIndexSuffix));
         }
 
-        store.Write(segment.PathOf(SegmentName.TimeIndexSuffix), indexes.Time.ToBytes(), durable);
-        store.Write(segment.PathOf(SegmentName.OffsetIndexSuffix), indexes.Offsets.ToBytes(), durable);
+        store.Write(segment.PathOf(SegmentName.TimeIndexSuffix), times, durable);
+        store.Write(segment.PathOf(SegmentName.OffsetIndexSuffix), offsets, durable);
         Agree(indexes, transactions);
     }
 

@@ -7,7 +7,10 @@ namespace KafkaCompatBroker.Storage.Segments;
 internal sealed class SegmentFileSet(IFileStore store, string directory, long baseOffset, string life)
 {
     private static readonly string[] Kinds =
-        [SegmentName.LogSuffix, SegmentName.OffsetIndexSuffix, SegmentName.TimeIndexSuffix, SegmentName.TransactionIndexSuffix];
+    [
+        SegmentName.LogSuffix, SegmentName.OffsetIndexSuffix, SegmentName.TimeIndexSuffix, SegmentName.TransactionIndexSuffix,
+        SegmentName.ChecksumSuffix,
+    ];
 
     private string _life = life;
 

@@ -37,7 +37,7 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
         Time.Truncate(offset);
     }
 
-    /// <summary>Reads the index files; null when one is missing, torn or does not fit the segment, and they must be rebuilt.</summary>
+    /// <summary>Reads the index files; null when one is missing, damaged or does not fit the segment, and must be rebuilt.</summary>
     public static SegmentIndexes? TryLoad(IFileStore store, Segment segment, SegmentEnd end)
     {
         if (store.ReadAll(segment.PathOf(SegmentName.OffsetIndexSuffix)) is not { } offsetBytes
@@ -46,10 +46,12 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
             return null;
         }
 
+        IndexChecksums checksums = IndexChecksums.Read(store, segment);
+        bool isIntact = IndexChecksums.Matches(checksums.Offsets, offsetBytes) && IndexChecksums.Matches(checksums.Times, timeBytes);
         OffsetIndex? offsets = OffsetIndex.TryParse(segment.BaseOffset, offsetBytes, end.SizeBytes);
         TimeIndex? time = TimeIndex.TryParse(segment.BaseOffset, timeBytes, end.NextOffset);
         SegmentIndexes? indexes = offsets is null || time is null ? null : new(offsets, time);
-        bool usable = indexes is not null && AreLastEntriesConfirmed(segment, indexes);
+        bool usable = isIntact && indexes is not null && AreLastEntriesConfirmed(segment, indexes);
         segment.IndexesWritten = usable;
         return usable ? indexes : null;
     }

@@ -11,6 +11,10 @@ public static class SegmentName
     public const string TransactionIndexSuffix = ".txnindex";
     public const string SnapshotSuffix = ".snapshot";
     public const string DeletedSuffix = ".deleted";
+
+    /// <summary>Apache Kafka and earlier releases delete such files when they load a log, before they change what is checked.</summary>
+    public const string ChecksumSuffix = ".crc" + DeletedSuffix;
+
     public const string CleanedSuffix = ".cleaned";
     public const string SwapSuffix = ".swap";
     public const string DeleteDirectorySuffix = "-delete";

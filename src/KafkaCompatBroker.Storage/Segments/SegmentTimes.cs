@@ -72,6 +72,7 @@ internal sealed class SegmentTimes(Segment segment, IFileStore store)
                 {
                     byte[]? entry = store.ReadLastEntry(segment.PathOf(SegmentName.TimeIndexSuffix), TimeIndex.EntryBytes);
                     if (_largestIs == Certainty.Unknown
+                        && IndexChecksums.Matches(IndexChecksums.Read(store, segment).LastTime, entry)
                         && TimeIndex.TryParseEntry(segment.BaseOffset, entry, segment.End.NextOffset, out TimeEntry noted))
                     {
                         _largest = noted;

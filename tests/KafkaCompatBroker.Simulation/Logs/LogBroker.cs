@@ -86,7 +86,8 @@ internal sealed class LogBroker
     /// <summary>Changes of the disks so far.</summary>
     public long Changes => _process.Changes;
 
-    private Uuid TopicId => new((ulong)_topicNumber, 7);
+    // As with random ids, no two differ in a single bit, which the store would take for damage.
+    private Uuid TopicId => new((ulong)_topicNumber, (ulong)_topicNumber + 7);
 
     /// <summary>Has the process killed in one of its next changes of a disk.</summary>
     public void KillSoon(int changes) => _process.DieIn(changes);

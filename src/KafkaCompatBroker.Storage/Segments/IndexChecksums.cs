@@ -1,0 +1,60 @@
+using System.Buffers.Binary;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Storage.Segments;
+
+/// <summary>
+/// OFFSET.crc.deleted: the CRC-32C of each index file of a segment, and of the last time entry, which is also read alone. 0 stands for
+/// none. An index that does not match is rebuilt from the segment, so a stale or damaged checksum costs only time.
+/// </summary>
+internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint LastTime, uint Transactions)
+{
+    private const int FileBytes = 16;
+
+    public static IndexChecksums Of(ReadOnlySpan<byte> offsets, ReadOnlySpan<byte> times, ReadOnlySpan<byte> transactions) => new(
+        Crc32C.Compute(offsets), Crc32C.Compute(times), Crc32C.Compute(times[Math.Max(0, times.Length - TimeIndex.EntryBytes)..]),
+        Crc32C.Compute(transactions));
+
+    public static bool Matches(uint checksum, ReadOnlySpan<byte> content) => checksum == 0 || checksum == Crc32C.Compute(content);
+
+    /// <summary>The checksums; none when the file is missing or torn.</summary>
+    public static IndexChecksums Read(IFileStore store, Segment segment)
+    {
+        if (store.ReadAll(segment.PathOf(SegmentName.ChecksumSuffix)) is not { Length: FileBytes } bytes) return default;
+        return new(At(0), At(4), At(8), At(12));
+
+        uint At(int position) => BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(position));
+    }
+
+    /// <summary>
+    /// Checks the content of a transaction index at a start. One that Apache Kafka or an earlier release wrote gets its checksum now,
+    /// because no batch confirms its entries.
+    /// </summary>
+    public static bool AcceptTransactions(IFileStore store, Segment segment, ReadOnlySpan<byte> content)
+    {
+        IndexChecksums checksums = Read(store, segment);
+        if (checksums.Transactions != 0 || content.IsEmpty) return Matches(checksums.Transactions, content);
+
+        try
+        {
+            (checksums with { Transactions = Crc32C.Compute(content) }).Write(store, segment, durable: false);
+        }
+        catch (DiskFullException)
+        {
+            // The next start tries again.
+        }
+
+        return true;
+    }
+
+    public void Write(IFileStore store, Segment segment, bool durable)
+    {
+        Span<byte> bytes = stackalloc byte[FileBytes];
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, Offsets);
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[4..], Times);
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[8..], LastTime);
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[12..], Transactions);
+        store.Write(segment.PathOf(SegmentName.ChecksumSuffix), bytes, durable);
+    }
+}
