@@ -175,6 +175,7 @@ public sealed record BrokerConfig
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
         IsDiskFull = IsDiskFull,
         ReserveBytes = Failures.ReserveBytes,
+        KeptRetentionMs = Failures.KeptRetentionMs,
         MapsSegments = Failures.MapsSegments,
         RecoveryThreads = Values.Int("num.recovery.threads.per.data.dir"),
         OffsetCheckpointMs = Values.Int("log.flush.offset.checkpoint.interval.ms"),

@@ -13,6 +13,10 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
     private const string EarlyFencingProperty = "broker.early.fencing.enable";
     private const string StallTimeoutProperty = "log.dir.stall.timeout.ms";
     private const string ReadModeProperty = "log.segment.read.mode";
+    private const string KeptRetentionProperty = "log.kept.retention.ms";
+
+    // Time for somebody to see the alert and look at the records.
+    private const long KeptRetentionMsDefault = 24 * 3600_000L;
 
     // Longer than a busy disk needs for a write, and shorter than the session timeout after which a dead broker is replaced.
     private const int StallTimeoutMsDefault = 5_000;
@@ -20,9 +24,12 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
     // Twice this value must not overflow.
     private const long ReserveBytesMax = long.MaxValue / 2;
 
+    /// <summary>log.kept.retention.ms; 0 when what a replica gives up is not kept.</summary>
+    public long KeptRetentionMs { get; init; } = KeptRetentionMsDefault;
+
     /// <summary>Whether a property is one of these.</summary>
     public static bool Owns(string property) =>
-        property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty or ReadModeProperty;
+        property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty or ReadModeProperty or KeptRetentionProperty;
 
     /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">A property is invalid.</exception>
@@ -48,12 +55,19 @@ public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int Sta
             throw new BrokerConfigException($"{StallTimeoutProperty}={text}: expected milliseconds, or 0 to wait for a disk for ever.");
         }
 
+        long keptRetentionMs = KeptRetentionMsDefault;
+        if (properties.Remove(KeptRetentionProperty, out text)
+            && !(long.TryParse(text, CultureInfo.InvariantCulture, out keptRetentionMs) && keptRetentionMs >= 0))
+        {
+            throw new BrokerConfigException($"{KeptRetentionProperty}={text}: expected milliseconds, or 0 to keep nothing.");
+        }
+
         bool mapsSegments = !properties.Remove(ReadModeProperty, out text) || text.Trim().ToUpperInvariant() switch
         {
             "AUTO" => true,
             "CALLS" => false,
             _ => throw new BrokerConfigException($"{ReadModeProperty}={text}: expected auto or calls."),
         };
-        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs, mapsSegments);
+        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs, mapsSegments) { KeptRetentionMs = keptRetentionMs };
     }
 }

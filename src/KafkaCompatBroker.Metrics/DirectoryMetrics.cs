@@ -26,6 +26,12 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
             writer.Add(stalled, directory.Disk.IsStalled ? 1 : 0, ("logDirectory", directory.Path));
         }
 
+        Metric kept = Metric.Gauge("kafka_log_directory_kept_bytes", "Records that replicas gave up and that are kept for a while.");
+        foreach (LogDirectory directory in logs.Directories)
+        {
+            writer.Add(kept, directory.Kept.Bytes, ("logDirectory", directory.Path));
+        }
+
         Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
         Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
         AddReserves(writer, "reserve_bytes", "Free space that producers may not take.", static reserve => reserve.Bytes);

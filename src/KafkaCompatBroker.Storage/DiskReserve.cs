@@ -77,6 +77,20 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
         }
     }
 
+    /// <summary>
+    /// How many bytes must be freed so that, after <paramref name="wantedBytes"/> more are written, the volume is not near its reserve.
+    /// Near is the level at which producers go on, plus the default reserve for what they write until the next measurement.
+    /// </summary>
+    internal long MissingBytes(long wantedBytes)
+    {
+        if (store.Space() is not { TotalBytes: > 0 } space) return 0;
+
+        long reserveBytes = Math.Min(configuredBytes ?? DefaultBytes(space), space.TotalBytes);
+        return Math.Max(0, (2 * reserveBytes) + DefaultBytes(space) + wantedBytes - space.FreeBytes);
+    }
+
+    private static long DefaultBytes(DiskSpace space) => Math.Min(DefaultBytesMax, space.TotalBytes / DefaultShareOfVolume);
+
     private bool IsCovered(int bytes) => Interlocked.Add(ref _unmeasuredBytesLeft, -(bytes + (long)BlockBytes)) >= 0;
 
     private void Admit(Writer writer, int bytes)
@@ -104,7 +118,7 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
             return null;
         }
 
-        Volatile.Write(ref _bytes, configuredBytes ?? Math.Min(DefaultBytesMax, space.TotalBytes / DefaultShareOfVolume));
+        Volatile.Write(ref _bytes, configuredBytes ?? DefaultBytes(space));
         return space.FreeBytes;
     }
 

@@ -46,6 +46,7 @@ internal sealed class Housekeeping(
         {
             ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
             DeleteDirectories(directory, nowMs);
+            directory.Attempt("delete kept records", () => directory.Kept.Tick(nowMs));
 
             // A directory that holds only the metadata log has no writes to refuse.
             if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);

@@ -12,18 +12,24 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
 {
     private readonly ConcurrentDictionary<string, Departure> _waiting = new();
 
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
     public void Delete(PartitionLog log)
     {
         string name = SegmentName.MarkedDirectory(
             log.TopicPartition.Topic, log.TopicPartition.Partition, Guid.NewGuid(), SegmentName.DeleteDirectorySuffix);
         LogDirectory directory = DirectoryOf(log);
-        var departure = new Departure(log, directory, Path.Combine(directory.Path, name));
-        if (!TryRename(departure, waits: false))
-        {
-            string before = log.DirectoryPath;
-            _waiting[before] = departure;
-            log.Environment.Lane.Post(() => Free(before));
-        }
+        Begin(new Departure(log, directory, Path.Combine(directory.Path, name), ReasonToKeep: null));
+    }
+
+    /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory if anything is kept.</summary>
+    /// <param name="log">The log.</param>
+    /// <param name="reason">Why it is dropped, as a clause for the warning.</param>
+    public void Keep(PartitionLog log, string reason)
+    {
+        LogDirectory directory = DirectoryOf(log);
+        if (directory.Kept.IsEnabled) Begin(new Departure(log, directory, directory.Kept.NewPath(log.TopicPartition, NowMs), reason));
+        else Delete(log);
     }
 
     /// <summary>
@@ -44,6 +50,16 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         foreach ((string waiting, _) in _waiting)
         {
             if (waiting.Equals(path, StringComparison.OrdinalIgnoreCase)) Finish(waiting);
+        }
+    }
+
+    private void Begin(Departure departure)
+    {
+        if (!TryRename(departure, waits: false))
+        {
+            string before = departure.Log.DirectoryPath;
+            _waiting[before] = departure;
+            departure.Log.Environment.Lane.Post(() => Free(before));
         }
     }
 
@@ -69,17 +85,16 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     private bool TryRename(Departure departure, bool waits)
     {
         bool isBusy = false;
-        departure.Directory.Attempt("delete log", () => isBusy = !departure.Log.TryRenameDirectory(departure.Path, waits));
-        if (!isBusy)
-        {
-            long delayMs = departure.Log.Config.FileDeleteDelayMs;
-            housekeeping.DeleteLater(departure.Directory, departure.Path, time.GetUtcNow().ToUnixTimeMilliseconds() + delayMs);
-        }
+        (PartitionLog log, LogDirectory directory, string path, string? reason) = departure;
+        bool isRenamed = directory.Attempt("delete log", () => isBusy = !log.TryRenameDirectory(path, waits));
+        if (isBusy) return false;
 
-        return !isBusy;
+        if (reason is null) housekeeping.DeleteLater(directory, path, NowMs + log.Config.FileDeleteDelayMs);
+        else if (isRenamed) directory.Kept.Add(path, log.SizeBytes, $"The log of {log.TopicPartition} is stray: {reason}");
+        return true;
     }
 
-    private sealed record Departure(PartitionLog Log, LogDirectory Directory, string Path)
+    private sealed record Departure(PartitionLog Log, LogDirectory Directory, string Path, string? ReasonToKeep)
     {
         public Lock Gate { get; } = new();
     }

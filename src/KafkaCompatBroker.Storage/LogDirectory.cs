@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage;
@@ -20,10 +21,12 @@ public sealed class LogDirectory : IDisposable
     private TopicNameRules? _nameRules;
     private long _closedEpoch = -1;
 
-    internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, long? reserveBytes)
+    internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, LogStoreOptions options)
     {
         _lane = lane;
-        Environment = new LogEnvironment(store, lane, logger, reserveBytes);
+        Environment = new LogEnvironment(store, lane, logger, options.ReserveBytes);
+        Kept = new KeptLogs(Environment, options.KeptRetentionMs);
+        Environment.Kept = Kept;
         _probe = new DiskProbe(store, Environment.Disk);
     }
 
@@ -44,6 +47,9 @@ public sealed class LogDirectory : IDisposable
     public StorageException? Failure => Environment.Failure;
 
     public DiskReserve Reserve => Environment.Reserve;
+
+    /// <summary>What its replicas gave up.</summary>
+    public KeptLogs Kept { get; }
 
     /// <summary>Its logs in which damage was found.</summary>
     public DamageReports Damaged => Environment.Damaged;

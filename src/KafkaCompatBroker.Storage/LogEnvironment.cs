@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -28,6 +29,9 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     internal RunRecord Run { get; } = new(store);
 
     internal DamageReports Damaged { get; } = new();
+
+    /// <summary>Null outside a log store.</summary>
+    internal KeptLogs? Kept { get; set; }
 
     /// <summary>The logs that have changed since their last periodic work.</summary>
     internal ConcurrentQueue<TopicPartition> Changed { get; } = new();

@@ -92,7 +92,7 @@ public sealed class LogStore : IDisposable
         {
             foreach (string path in options.Directories)
             {
-                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger, options.ReserveBytes);
+                var directory = new LogDirectory(makeFileStore(path), makeLane(path), logger, options);
                 directories.Add(directory);
                 directory.Open();
             }
@@ -160,7 +160,7 @@ public sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Renames the logs that do not belong here any more, and leaves them.</summary>
+    /// <summary>Takes the logs that do not belong here any more out of service, and keeps them for a while.</summary>
     public void SetAside(Func<TopicPartition, Uuid, bool> isStray)
     {
         foreach (PartitionLog log in _logs.Values.Concat(_duplicates).ToArray())
@@ -169,7 +169,7 @@ public sealed class LogStore : IDisposable
 
             Futures.Drop(log.TopicPartition);
             _ = _duplicates.Remove(log) || _logs.TryRemove(log.TopicPartition, out _);
-            SetAside(log);
+            SetAside(log, "the metadata does not assign it to this broker");
         }
 
         PartitionLog[] duplicates = [.. _duplicates];
@@ -198,7 +198,7 @@ public sealed class LogStore : IDisposable
     public PartitionLog? Find(TopicPartition topicPartition) => _logs.GetValueOrDefault(topicPartition);
 
     /// <summary>
-    /// The log of a partition. A log of the same name that belongs to another topic id is deleted first. New logs go to <paramref
+    /// The log of a partition. A log of the same name that belongs to another topic id is set aside first. New logs go to <paramref
     /// name="directory"/>, or to the healthy directory that has the fewest.
     /// </summary>
     /// <exception cref="StorageException">The directory failed or cannot store the name, or none is left.</exception>
@@ -220,7 +220,9 @@ public sealed class LogStore : IDisposable
                     return log;
                 }
 
-                Delete(topicPartition);
+                Futures.Drop(topicPartition);
+                _logs.TryRemove(topicPartition, out _);
+                _deletions.Keep(log, $"it has topic id {log.TopicId}, and the metadata has {topicId}");
             }
 
             log = Create(topicPartition, topicId, config, directory ?? LeastUsed());
@@ -376,6 +378,7 @@ public sealed class LogStore : IDisposable
 
         if (!SegmentName.TryParseDirectory(name, out string topic, out int partition))
         {
+            if (directory.Kept.TryResume(path)) return;
             if (name.EndsWith(SegmentName.StrayDirectorySuffix, StringComparison.Ordinal)) StorageLog.StrayLog(_logger, path);
             else StorageLog.StrayDirectory(_logger, path);
             return;
@@ -405,7 +408,7 @@ public sealed class LogStore : IDisposable
         bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && checkpoint is { CleanShutdown: false, RecoveryPoint: 0 }
             && directory.Store.FileExists(Path.Combine(path, PartitionMetadata.FileName))
             && PartitionMetadata.ReadIdsOneBitAway(directory.Store, path).Count == 0;
-        if (hasLostTopicId) SetAside(log);
+        if (hasLostTopicId) SetAside(log, "a power loss has erased its topic id");
         else Settle(log);
     }
 
@@ -429,7 +432,7 @@ public sealed class LogStore : IDisposable
 
             PartitionLog rest = log.LogEndOffset > other.LogEndOffset ? other : log;
             _logs[log.TopicPartition] = rest == log ? other : log;
-            SetAside(rest);
+            SetAside(rest, "another log directory has the same partition");
         }
     }
 
@@ -454,15 +457,12 @@ public sealed class LogStore : IDisposable
         return true;
     }
 
-    private void SetAside(PartitionLog log)
+    private void SetAside(PartitionLog log, string reason)
     {
-        string path = Path.Combine(log.LogDirectory, Marked(log.TopicPartition, SegmentName.StrayDirectorySuffix));
-        DirectoryOf(log).Attempt("set aside", () => log.TryRenameDirectory(path, waits: true));
-        StorageLog.StrayLog(_logger, path);
+        string path = log.DirectoryPath;
+        _deletions.Keep(log, reason);
+        _deletions.Free(path);
     }
-
-    private static string Marked(TopicPartition topicPartition, string suffix)
-        => SegmentName.MarkedDirectory(topicPartition.Topic, topicPartition.Partition, Guid.NewGuid(), suffix);
 
     private PartitionLog Create(TopicPartition topicPartition, Uuid topicId, LogConfig config, LogDirectory directory)
     {

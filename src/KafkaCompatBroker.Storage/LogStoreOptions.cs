@@ -14,6 +14,9 @@ public sealed record LogStoreOptions
     /// <summary>log.dir.reserve.bytes; null for 256 MiB or 2 % of the volume, whichever is less.</summary>
     public long? ReserveBytes { get; init; }
 
+    /// <summary>log.kept.retention.ms; 0 keeps nothing.</summary>
+    public long KeptRetentionMs { get; init; } = 24 * 3600_000L;
+
     /// <summary>log.segment.read.mode: whether segments are read through memory mappings where that is safe.</summary>
     public bool MapsSegments { get; init; } = true;
 

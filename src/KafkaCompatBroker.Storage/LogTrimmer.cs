@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
@@ -13,7 +14,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     public DelayedDeletions Deletions { get; } = new();
 
     /// <summary>Removes everything from an offset on; a batch that contains it goes as a whole.</summary>
-    public void TruncateTo(long offset, long nowMs)
+    public void TruncateTo(long offset, long nowMs, KeptTruncation? kept = null)
     {
         if (offset >= log.LogEndOffset)
         {
@@ -25,7 +26,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         if (offset < log.Segments.First.BaseOffset)
         {
             // A log that began at the offset would forget its remote part. An empty one restores it from the leader.
-            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, nowMs);
+            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, nowMs, kept);
             return;
         }
 
@@ -34,7 +35,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
         log.Environment.CompleteOrFence("truncate", () =>
         {
-            Drop(NewestFirst(log.Segments.RemoveAfter(offset)));
+            Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
+            kept?.Take(removed);
+            Drop(removed);
             EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
             log.Segments.Active.File.Flush();
         });
@@ -48,9 +51,9 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void Restart(long offset, long nowMs)
+    public void Restart(long offset, long nowMs, KeptTruncation? kept = null)
     {
-        Segment[] old = ReplaceSegments(offset, nowMs);
+        Segment[] old = ReplaceSegments(offset, nowMs, kept);
         log.Environment.CompleteOrFence("truncate", () =>
         {
             log.Producers.RemoveAll(offset);
@@ -78,7 +81,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.Epochs.Changed(true);
             store.Write(snapshot, head.Snapshot, durable: true);
             log.Epochs.Write(head.Epochs, durable: true);
-            empty = ReplaceSegments(head.NextOffset, nowMs, () => store.SyncDirectory(log.Directory));
+            empty = ReplaceSegments(head.NextOffset, nowMs, kept: null, () => store.SyncDirectory(log.Directory));
         }
         catch (DiskFullException)
         {
@@ -161,10 +164,14 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     }
 
     // Returns the old segments, which are marked as deleted.
-    private Segment[] ReplaceSegments(long offset, long nowMs, Action? beforeCreation = null)
+    private Segment[] ReplaceSegments(long offset, long nowMs, KeptTruncation? kept, Action? beforeCreation = null)
     {
         Segment[] old = NewestFirst(log.Segments.All.ToArray());
-        log.Environment.CompleteOrFence("truncate", () => DelayedDeletions.MarkNow(old));
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            kept?.Take(old);
+            DelayedDeletions.MarkNow(old);
+        });
         try
         {
             beforeCreation?.Invoke();
@@ -176,6 +183,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             // The log goes on as it was, and the next start must find it.
             log.Environment.CompleteOrFence("truncate", () =>
             {
+                kept?.GiveBack();
                 foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
             });
             throw;

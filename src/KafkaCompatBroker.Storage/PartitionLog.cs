@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
@@ -254,11 +255,17 @@ public sealed class PartitionLog : IDisposable
     public void TruncateTo(long offset, long nowMs)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        Truncate(() => _trimmer.TruncateTo(offset, nowMs));
+        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
+        kept?.CopyEndOfSegment();
+        Truncate(() => _trimmer.TruncateTo(offset, nowMs, kept));
     }
 
     /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void TruncateFullyAndStartAt(long offset, long nowMs) => Truncate(() => _trimmer.Restart(offset, nowMs));
+    public void TruncateFullyAndStartAt(long offset, long nowMs)
+    {
+        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
+        Truncate(() => _trimmer.Restart(offset, nowMs, kept));
+    }
 
     /// <summary>Removes everything; the log continues after a remote part, with its epochs and producers.</summary>
     public void RestartAfter(LogHead head, long nowMs) => Truncate(() => _trimmer.RestartAfter(head, nowMs));

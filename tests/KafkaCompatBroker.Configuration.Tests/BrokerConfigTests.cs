@@ -132,6 +132,14 @@ public sealed class BrokerConfigTests
         Assert.Equal("log.segment.read.mode=mmap: expected auto or calls.", Refusal("log.segment.read.mode=mmap"));
     }
 
+    [Fact]
+    public void What_a_replica_gives_up_is_kept_for_a_day_unless_another_time_is_chosen()
+    {
+        Assert.Equal(86_400_000, With().LogStoreOptions().KeptRetentionMs);
+        Assert.Equal(0, With(("log.kept.retention.ms", "0")).LogStoreOptions().KeptRetentionMs);
+        Assert.Equal("log.kept.retention.ms=-1: expected milliseconds, or 0 to keep nothing.", Refusal("log.kept.retention.ms=-1"));
+    }
+
     private static string Refusal(params string[] properties) =>
         Assert.Throws<BrokerConfigException>(() => With([.. properties.Select(Split)])).Message;
 

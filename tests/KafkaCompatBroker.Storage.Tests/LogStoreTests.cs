@@ -137,7 +137,7 @@ public class LogStoreTests
         using var store = TestLog.OpenStore(new LogStoreOptions { Directories = [home.Path] });
         store.Load(_ => TestLog.Config());
         store.SetAside((partition, _) => partition.Topic == "foreign");
-        store.Tick(long.MaxValue / 2);
+        store.Tick(DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
         string[] names = [.. Directory.GetDirectories(home.Path).Select(path => Path.GetFileName(path)).Order()];
         Assert.Equal(2, names.Length);
         Assert.Matches("^foreign-3\\.[0-9a-f]{32}-stray$", names[0]);

@@ -31,6 +31,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Called before every change of names and every write of a side file.</summary>
     public Action? BeforeChange { get; set; }
 
+    /// <summary>Called before a segment or index is opened or created.</summary>
+    public Action<string>? BeforeOpen { get; set; }
+
     /// <summary>Called after a file is renamed and before the call returns.</summary>
     public Action<string>? AfterRename { get; set; }
 
@@ -145,6 +148,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     public ISegmentFile OpenSegment(string path)
     {
+        BeforeOpen?.Invoke(path);
         lock (Opened) Opened.Add(path);
         return new FaultySegmentFile(this, _inner.OpenSegment(path));
     }

@@ -127,8 +127,16 @@ internal sealed class SimulatedDisk(string root, SimulatedProcess process, Func<
     {
         Change(from, DiskCall.ChangeName);
         DiskDirectory directory = At(Path.GetDirectoryName(from)!);
-        if (directory.Find<object>(Path.GetFileName(from)) is null) throw Missing(from);
-        directory.Rename(Path.GetFileName(from), Path.GetFileName(to));
+        DiskDirectory target = At(Path.GetDirectoryName(to)!);
+        object entry = directory.Find<object>(Path.GetFileName(from)) ?? throw Missing(from);
+        if (target == directory)
+        {
+            directory.Rename(Path.GetFileName(from), Path.GetFileName(to));
+            return;
+        }
+
+        target.Put(Path.GetFileName(to), entry);
+        directory.Put(Path.GetFileName(from), null);
     }
 
     public void Delete(string path)

@@ -21,7 +21,7 @@ internal sealed class ReplicaLogs(LogStore logs)
         TopicPartition name = new(topic.Name, index);
         if (_undeleted.Contains(name) && !TryDelete(name)) return null;
 
-        // A log with the same name and another topic id, or none, will be deleted or modified.
+        // A log with the same name and another topic id, or none, will be set aside or modified.
         PartitionLog? present = logs.Find(name);
         if (present is not null && present.TopicId != topic.Id && !logs.DirectoryOf(present).IsResponsive()) return null;
 

@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace KafkaCompatBroker.Storage.Keeping;
+
+/// <summary>What is logged about kept records.</summary>
+internal static partial class KeptLog
+{
+    [LoggerMessage(70, LogLevel.Warning,
+        "{Reason}. {Bytes} bytes are kept in {Path} for {RetentionMs} ms from then, or until the disk is nearly full. "
+        + "Read them with kafka-dump-log.sh; move the directory out of the log directory to keep them longer")]
+    public static partial void Kept(ILogger logger, string reason, long bytes, string path, long retentionMs);
+
+    [LoggerMessage(71, LogLevel.Information, "Deleted the kept records in {Path}: log.kept.retention.ms has passed")]
+    public static partial void Expired(ILogger logger, string path);
+
+    [LoggerMessage(72, LogLevel.Warning, "Deleted the kept records in {Path} early: the disk is nearly full")]
+    public static partial void DeletedForRoom(ILogger logger, string path);
+
+    [LoggerMessage(73, LogLevel.Warning,
+        "{Log} is truncated below its high watermark, and {Bytes} bytes from offset {Offset} on are not kept: the disk is nearly full")]
+    public static partial void NoRoom(ILogger logger, string log, long bytes, long offset);
+}

@@ -1,0 +1,135 @@
+using System.Globalization;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Keeping;
+
+/// <summary>
+/// The directories in which one log directory keeps records that its replicas gave up, until log.kept.retention.ms has passed or the space
+/// is needed. Each is named as a stray log, which Apache Kafka accepts. The unique id in the name is a version 7 UUID, so the name holds
+/// the time. Stray logs of Kafka and of earlier releases have a random id, and are never deleted. Thread-safe.
+/// </summary>
+public sealed class KeptLogs
+{
+    private const int TimeDigits = 12;
+
+    // How often directories that an operator has removed are looked for.
+    private const long CheckMs = 60_000;
+
+    private readonly Lock _lock = new();
+    private readonly List<Entry> _oldestFirst = [];
+    private readonly LogEnvironment _environment;
+    private readonly long _retentionMs;
+    private long _checkedMs;
+
+    internal KeptLogs(LogEnvironment environment, long retentionMs) => (_environment, _retentionMs) = (environment, retentionMs);
+
+    /// <summary>The size of the kept segments.</summary>
+    public long Bytes
+    {
+        get
+        {
+            lock (_lock) return _oldestFirst.Sum(static entry => entry.Bytes);
+        }
+    }
+
+    internal bool IsEnabled => _retentionMs > 0;
+
+    private IFileStore Store => _environment.Store;
+
+    /// <summary>The path for records of a partition that are kept from now on.</summary>
+    internal string NewPath(TopicPartition name, long nowMs) => Path.Combine(Store.Root, SegmentName.MarkedDirectory(
+        name.Topic, name.Partition, Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(nowMs)), SegmentName.StrayDirectorySuffix));
+
+    /// <summary>Takes over a directory at a <see cref="NewPath"/> once it is filled, and reports it.</summary>
+    /// <param name="path">The directory.</param>
+    /// <param name="bytes">The size of its segments.</param>
+    /// <param name="reason">A sentence that says what was given up and why, without its full stop.</param>
+    internal void Add(string path, long bytes, string reason)
+    {
+        var entry = new Entry(path, TimeOf(path)!.Value, bytes);
+        lock (_lock) _oldestFirst.Insert(_oldestFirst.FindLastIndex(other => other.KeptMs <= entry.KeptMs) + 1, entry);
+        KeptLog.Kept(_environment.Logger, reason, bytes, path, _retentionMs);
+    }
+
+    /// <summary>Takes over a directory that an earlier run kept; false when it is not one.</summary>
+    internal bool TryResume(string path)
+    {
+        if (TimeOf(path) is null) return false;
+
+        long bytes = 0;
+        foreach (string name in Store.FileNames(path).Where(static name => SegmentName.TryParse(name, SegmentName.LogSuffix, out _)))
+        {
+            using ISegmentFile file = Store.OpenSegment(Path.Combine(path, name));
+            bytes += file.FileLength;
+        }
+
+        Add(path, bytes, "A replica gave up records before this start");
+        return true;
+    }
+
+    /// <summary>Deletes what has expired, and what takes space that the logs will soon need.</summary>
+    internal void Tick(long nowMs)
+    {
+        while (TakeOldest(entry => nowMs - entry.KeptMs >= _retentionMs) is { } expired)
+        {
+            Store.DeleteDirectory(expired.Path);
+            KeptLog.Expired(_environment.Logger, expired.Path);
+        }
+
+        Entry[] entries;
+        lock (_lock) entries = [.. _oldestFirst];
+        if (entries.Length == 0) return;
+
+        Free(_environment.Reserve.MissingBytes(0));
+        if (Math.Abs(nowMs - _checkedMs) < CheckMs) return;
+
+        _checkedMs = nowMs;
+        HashSet<Entry> removed = [.. entries.Where(entry => !Store.DirectoryExists(entry.Path))];
+        lock (_lock) _oldestFirst.RemoveAll(removed.Contains);
+    }
+
+    /// <summary>Makes room for a copy by deleting older directories; false, and nothing is deleted, when they are too small.</summary>
+    internal bool TryMakeRoom(long bytes)
+    {
+        long missingBytes = _environment.Reserve.MissingBytes(bytes);
+        if (missingBytes > Bytes) return false;
+
+        Free(missingBytes);
+        return true;
+    }
+
+    private static long? TimeOf(string path)
+    {
+        if (!path.EndsWith(SegmentName.StrayDirectorySuffix, StringComparison.Ordinal)) return null;
+
+        string id = path[(path.LastIndexOf('.') + 1)..^SegmentName.StrayDirectorySuffix.Length];
+        return Guid.TryParseExact(id, "N", out Guid unique) && unique.Version == 7
+            ? long.Parse(id.AsSpan(0, TimeDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture) : null;
+    }
+
+    // The volume is not measured again in between, because some file systems free the space of a deleted file later.
+    private void Free(long bytes)
+    {
+        while (bytes > 0 && TakeOldest(static _ => true) is { } oldest)
+        {
+            Store.DeleteDirectory(oldest.Path);
+            KeptLog.DeletedForRoom(_environment.Logger, oldest.Path);
+            bytes -= oldest.Bytes;
+        }
+    }
+
+    private Entry? TakeOldest(Predicate<Entry> isDue)
+    {
+        lock (_lock)
+        {
+            if (_oldestFirst is not [var oldest, ..] || !isDue(oldest)) return null;
+
+            _oldestFirst.RemoveAt(0);
+            return oldest;
+        }
+    }
+
+    private sealed record Entry(string Path, long KeptMs, long Bytes);
+}
