@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Scrubbing;
+using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -83,14 +84,32 @@ public class DamageDetectionTests
     }
 
     [Fact]
-    public void A_segment_that_was_idle_for_an_hour_is_checked_again()
+    public void Bytes_that_are_read_all_the_time_are_checked_again_when_they_are_no_longer_fresh()
     {
         using TestLog test = TestLog.Create(Config);
         Fill(test);
         Flip(test.Path, 5, InValue, 1);
         test.Log.Tick(TestLog.NowMs, idleMs: 60_000);
-        test.Log.Tick(TestLog.NowMs + VerifiedBytes.ExpiryMs, idleMs: 60_000);
+        TestLog.ReadBytes(test.Log, 0, 1);
+        test.Log.Tick(TestLog.NowMs + VerifiedBytes.PeriodMs, idleMs: 60_000);
         Assert.Equal(ReadStatus.Corrupt, test.Log.Read(5, 1, long.MaxValue, atLeastOneBatch: true).Status);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Fresh_bytes_are_checked_after_a_read_before_them_has_missed_the_page_cache(bool onlyCached)
+    {
+        using var home = new TestDirectory();
+        FaultyFileStore files = new(home.Path);
+        using TestLog test = TestLog.Open(home.Path, Config, _ => files);
+        Fill(test);
+        Flip(home.Path, 9, InValue, 1);
+
+        files.DuringDeviceRead = () => { };
+        test.Log.Read(0, 1, long.MaxValue, atLeastOneBatch: true, isToSend: true, onlyCached).Lease.Dispose();
+        files.DuringDeviceRead = null;
+        Assert.Equal(ReadStatus.Corrupt, test.Log.Read(9, 1, long.MaxValue, atLeastOneBatch: true).Status);
     }
 
     [Fact]

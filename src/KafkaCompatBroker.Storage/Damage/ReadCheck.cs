@@ -15,7 +15,9 @@ internal static class ReadCheck
     public static bool IsIntact(BatchWalk walk, long offset, int start, int stop, bool isDoubted)
     {
         Segment segment = walk.Segment;
-        if (!isDoubted && segment.Verified.Covers(start, stop)) return true;
+
+        // A walk that may not wait asks the page cache when it takes the bytes, and is repeated by one that may.
+        if (!isDoubted && segment.Verified.Covers(start, stop) && (walk.OnlyCached || segment.IsCached(start, stop - start))) return true;
 
         // From an earlier batch on: no checksum covers a base offset, so only the batch before it shows that it is damaged. And a batch
         // whose base offset was damaged downwards may have been skipped on the way to the start.

@@ -1,18 +1,24 @@
 namespace KafkaCompatBroker.Storage.Damage;
 
 /// <summary>
-/// Which bytes of a segment need no check before they are served: those that this process wrote or checked, until the segment has been idle
-/// for an hour. Data that is written and read soon after thus costs nothing, and old data is checked once when a reader returns to it.
+/// Which bytes of a segment need no check before they are served: those that this process wrote or checked a short time ago, as long as no
+/// read has missed the page cache near them. Reads at the end of a log thus cost nothing, and what comes from the device is checked.
 /// Any thread; a lost update costs one check too many.
 /// </summary>
 internal sealed class VerifiedBytes
 {
-    public const long ExpiryMs = 3_600_000;
+    /// <summary>Bytes count for one to two such periods: another program may load evicted pages, which no read here sees.</summary>
+    public const long PeriodMs = 30_000;
+
+    // More than the kernel reads ahead. A reader that is further behind does not make those at the end of the log check their bytes.
+    private const int ReadAheadBytesMax = 64 * 1024 * 1024;
 
     private volatile int _allFrom;
 
     // One range that readers have checked: its start in the upper half, its end in the lower.
     private long _range;
+    private long _periodStartMs;
+    private int _sizeAtPeriodStart;
 
     public bool Covers(int from, int to)
     {
@@ -25,6 +31,18 @@ internal sealed class VerifiedBytes
     {
         _allFrom = position;
         Volatile.Write(ref _range, 0);
+    }
+
+    /// <summary>Bytes were not in the page cache. The kernel now loads them and those behind them, so later reads see no miss.</summary>
+    public void NoteMiss(int position, int sizeBytes) => OnlyFrom(_allFrom - position > ReadAheadBytesMax ? _allFrom : sizeBytes);
+
+    /// <summary>Called periodically, by one thread at a time.</summary>
+    public void Expire(long nowMs, int sizeBytes)
+    {
+        if (Math.Abs(nowMs - _periodStartMs) < PeriodMs) return;
+
+        OnlyFrom(Math.Max(_allFrom, _sizeAtPeriodStart));
+        (_periodStartMs, _sizeAtPeriodStart) = (nowMs, sizeBytes);
     }
 
     public void Add(int from, int to)

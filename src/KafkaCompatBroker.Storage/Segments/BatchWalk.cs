@@ -134,7 +134,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     {
         if (OnlyCached)
         {
-            IsCold = IsCold || !segment.HasFile || !segment.File.IsCached(position, length);
+            IsCold = IsCold || !segment.IsCached(position, length);
         }
         else if (segment.TryHold(out SafeFileHandle file, out SegmentLease held))
         {

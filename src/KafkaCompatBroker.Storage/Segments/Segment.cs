@@ -242,14 +242,20 @@ internal sealed class Segment : IDisposable
     public int ReadInto(int position, Span<byte> destination)
     {
         _touched = true;
-        return TryOpen(out ISegmentFile? file) ? file.ReadInto(position, destination) : 0;
+        if (!TryOpen(out ISegmentFile? file)) return 0;
+
+        _ = IsCached(position, Math.Min(destination.Length, SizeBytes - position));
+        return file.ReadInto(position, destination);
     }
+
+    /// <inheritdoc cref="ISegmentFile.IsCached"/>
+    public bool IsCached(int position, int length) => NoteAccess(position, _file is { } file && file.IsCached(position, length));
 
     /// <inheritdoc cref="ISegmentFile.TryReadCached"/>
     public bool TryReadCached(int position, Span<byte> destination)
     {
         _touched = true;
-        return _file is { } file && file.TryReadCached(position, destination);
+        return NoteAccess(position, _file is { } file && file.TryReadCached(position, destination));
     }
 
     /// <inheritdoc cref="ISegmentFile.TryMap"/>
@@ -301,7 +307,7 @@ internal sealed class Segment : IDisposable
     {
         if (!isActive && IndexesWritten && !_touched) _indexes.ReleaseMemory();
         if (_touched) (_touched, LastUsedMs) = (false, nowMs);
-        if (nowMs - LastUsedMs >= VerifiedBytes.ExpiryMs) Verified.OnlyFrom(SizeBytes);
+        Verified.Expire(nowMs, SizeBytes);
         if (nowMs - LastUsedMs < idleMs) return;
 
         _indexes.CloseIdleFiles();
@@ -373,6 +379,12 @@ internal sealed class Segment : IDisposable
     {
         _times.Note(lastOffset, maxTimestampMs, isFirst: position == 0);
         _indexes.NoteBatch(position, sizeBytes, lastOffset);
+    }
+
+    private bool NoteAccess(int position, bool isCached)
+    {
+        if (!isCached) Verified.NoteMiss(position, SizeBytes);
+        return isCached;
     }
 
     private void IndexesChanged() => (IndexesWritten, HasCompleteIndexFiles) = (false, false);

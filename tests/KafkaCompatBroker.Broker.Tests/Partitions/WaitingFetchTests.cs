@@ -26,7 +26,9 @@ public sealed class WaitingFetchTests : IDisposable
         _broker.Append(1, Batches.Of("a"));
 
         Assert.Equal([20 * Size, 20 * Size], await WithinAsync(fetch));
-        Assert.Equal(2, reads);
+
+        // What comes from the device is read once for its check, and once for the response.
+        Assert.Equal(2 * 2, reads);
     }
 
     [Fact]
