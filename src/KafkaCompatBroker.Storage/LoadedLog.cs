@@ -29,4 +29,6 @@ internal sealed record LoadedLog(
     public LostRange[] Lost { get; init; } = [];
 
     public required UnflushedEnds UnflushedEnds { get; init; }
+
+    public required ReplayMarks ReplayMarks { get; init; }
 }

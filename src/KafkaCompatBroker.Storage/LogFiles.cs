@@ -26,6 +26,8 @@ internal sealed class LogFiles
     /// <summary>Where the newest snapshot of the metadata log ends; 0 without one, so for every other log.</summary>
     public long SnapshotEnd { get; private init; }
 
+    public string[] Names { get; private init; } = [];
+
     public LostRange[] Lost { get; private init; } = [];
 
     /// <summary>See <see cref="EpochCheckpoint.ChecksumName"/>.</summary>
@@ -70,6 +72,7 @@ internal sealed class LogFiles
         baseOffsets.Sort();
         return new LogFiles([.. baseOffsets], [.. snapshots], indexed)
         {
+            Names = names,
             Unflushed = unflushed,
             Lost = LostRange.In(names),
             EpochChecksums = EpochCheckpoint.ChecksumsIn(names),

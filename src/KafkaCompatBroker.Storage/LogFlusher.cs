@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -18,6 +19,7 @@ internal sealed class LogFlusher
     private readonly SegmentList _segments;
     private readonly ProducerLog _producers;
     private readonly EpochLog _epochs;
+    private readonly ReplayMarks _replayMarks;
     private long _recoveryPoint;
     private long _syncedBaseOffset = -1;
     private long _oldestUnflushedMs = -1;
@@ -33,6 +35,7 @@ internal sealed class LogFlusher
         _segments = loaded.Segments;
         _producers = loaded.Producers;
         _epochs = loaded.Epochs;
+        _replayMarks = loaded.ReplayMarks;
         UnflushedEnds = loaded.UnflushedEnds;
         _recoveryPoint = loaded.RecoveryPoint;
         _isCheckpointAhead = loaded.IsCheckpointAhead;
@@ -314,6 +317,7 @@ internal sealed class LogFlusher
     private void Persist(
         Segment[] due, Segment active, long offset, ReadOnlySpan<(long Offset, byte[] Content)> snapshots, bool closing, bool durable)
     {
+        _replayMarks.AddDue(_segments.All);
         _producers.WritePending(snapshots, durable);
         bool newNames = snapshots.Length > 0;
         foreach (Segment segment in due)
@@ -340,6 +344,8 @@ internal sealed class LogFlusher
             SyncNames();
             _syncedBaseOffset = active.BaseOffset;
         }
+
+        if (durable) _replayMarks.RemoveObsolete(_segments.All);
     }
 
     private void SyncNames()

@@ -23,6 +23,7 @@ internal sealed class LogRecovery
     private readonly EpochLog _epochs;
     private readonly UnflushedEnds _unflushed;
     private readonly SetAsideFiles _setAside;
+    private readonly ReplayMarks _replayMarks;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
 
@@ -37,6 +38,7 @@ internal sealed class LogRecovery
         _epochs = new EpochLog(environment, directory);
         _unflushed = new UnflushedEnds(environment.Store, directory);
         _setAside = new SetAsideFiles(environment, directory, nowMs);
+        _replayMarks = new ReplayMarks(environment.Store, directory);
     }
 
     public static LoadedLog Load(
@@ -62,6 +64,7 @@ internal sealed class LogRecovery
         return new LoadedLog(_segments, _producers, _epochs, LogStartOffset: 0, LogEndOffset: 0, RecoveryPoint: 0, HighWatermark: 0)
         {
             UnflushedEnds = _unflushed,
+            ReplayMarks = _replayMarks,
         };
     }
 
@@ -70,6 +73,7 @@ internal sealed class LogRecovery
         LogFiles files = LogFiles.Collect(_environment.Store, _directory);
         _producers.Found(files.Snapshots);
         _unflushed.Found(files.Unflushed);
+        _replayMarks.Found(files.Names);
         _indexed = files.Indexed;
         _epochs.Load(files);
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
@@ -79,7 +83,8 @@ internal sealed class LogRecovery
             AddEmpty(logStartOffset);
         }
 
-        int trusted = checkpoint.CleanShutdown ? LoadClean(files.BaseOffsets) : LoadTrusted(files.BaseOffsets, checkpoint.RecoveryPoint);
+        long trustedEnd = Math.Min(checkpoint.CleanShutdown ? long.MaxValue : checkpoint.RecoveryPoint, _replayMarks.First);
+        int trusted = trustedEnd == long.MaxValue ? LoadClean(files.BaseOffsets) : LoadTrusted(files.BaseOffsets, trustedEnd);
         long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : Math.Max(checkpoint.RecoveryPoint, files.SnapshotEnd);
         long logEndOffset = trusted == files.BaseOffsets.Length
             ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset, flushedEnd);
@@ -112,6 +117,7 @@ internal sealed class LogRecovery
         return new LoadedLog(_segments, _producers, _epochs, logStartOffset, logEndOffset, recoveryPoint, checkpoint.HighWatermark)
         {
             UnflushedEnds = _unflushed,
+            ReplayMarks = _replayMarks,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
             Lost = files.Lost,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
@@ -204,7 +210,7 @@ internal sealed class LogRecovery
             ProducerReplay.Run(states, _segments.All[..at], states.EndOffset, segment.BaseOffset);
         }
 
-        new SegmentRecovery(_environment, segment, states!, _epochs, _config).Reindex(nextBaseOffset);
+        new SegmentRecovery(_environment, segment, states!, _epochs, _config).Reindex(nextBaseOffset, DerivedState.Transactions);
         states!.AdvanceTo(nextBaseOffset);
         _statesAfterReindexed = states;
     }
@@ -275,7 +281,7 @@ internal sealed class LogRecovery
             var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _config);
             if (!isLast && baseOffsets[at + 1] <= flushedEnd)
             {
-                recovery.Reindex(baseOffsets[at + 1]);
+                recovery.Reindex(baseOffsets[at + 1], DerivedState.Producers);
                 continue;
             }
 

@@ -455,6 +455,9 @@ public sealed class PartitionLog : IDisposable
     private void Truncate(Action change) => Exclusive("truncate", () =>
     {
         lock (_log.MemoryLock) change();
+
+        // The replay of producer state may have met damage.
+        if (Damage.IsKnown) Damage.Report();
     });
 
     private void Exclusive(string operation, Action change) => _log.Flusher.Exclusive(() =>

@@ -53,18 +53,14 @@ internal static class ProducerReplay
     /// Makes producer state, snapshots and transaction indexes anew from a segment on: they were made while batches of it were damaged,
     /// and a marker that was missed then has left its transaction open or joined it to the next one. Appends wait meanwhile.
     /// </summary>
-    public static void Redo(LogState log, long baseOffset, long nowMs)
+    public static void Redo(LogState log, long baseOffset, long nowMs) => log.Flusher.Exclusive(() =>
     {
-        log.Flusher.Exclusive(() =>
+        lock (log.Lock)
         {
-            lock (log.Lock)
-            {
-                if (log.IsClosed) return;
-                lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
-            }
-        });
-        log.Flusher.Flush(log.Lock, log.LogEndOffset);
-    }
+            if (log.IsClosed) return;
+            lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
+        }
+    });
 
     /// <summary>The aborted transactions of a segment that is about to take its place in a log; changes nothing in the log.</summary>
     public static TransactionIndex TransactionsOf(LogState log, Segment segment, long nowMs)

@@ -28,11 +28,11 @@ internal sealed class SegmentRecovery(
     private long _nextOffset = segment.BaseOffset;
 
     /// <summary>A full segment below the recovery point: it keeps its size and its end, whatever is damaged in it.</summary>
-    public void Reindex(long nextBaseOffset)
+    public void Reindex(long nextBaseOffset, DerivedState made)
     {
         ISegmentFile file = segment.File;
         using var scanner = new BatchScanner(file.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset);
-        Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit), DerivedState.Transactions);
+        Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit), made);
         segment.HasCompleteIndexFiles = true;
     }
 

@@ -164,6 +164,46 @@ public class SegmentRepairTests
         Assert.Single(reopened.Log.AbortedTransactions(0, 4));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Doubt_about_transactions_survives_a_restart_and_a_kill_at_any_step_of_the_repair(bool isInLastSegment, bool isClean)
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, isInLastSegment ? AbortThenCommit : AbortThenCommitAndFill, 1);
+        Flip(home.Path, 1, RecordBatchLayout.Crc, 1);
+        File.Delete(FilesOf(home.Path, "*.index")[0]);
+        using (TestLog test = TestLog.Open(home.Path, Config))
+        {
+            test.Log.Flush();
+            test.Store.Tick(TestLog.NowMs + 120_000);
+            if (isClean) test.Store.Close(clean: true);
+        }
+
+        FaultyFileStore files = new(home.Path);
+        List<TestDirectory> images = [];
+        using (TestLog test = TestLog.Open(home.Path, Config, _ => files))
+        {
+            Assert.True(test.Log.Damage.AreTransactionsInDoubt);
+            files.BeforeChange = () => images.Add(TestDirectory.CrashImageOf(home.Path, inMemory: true));
+            Repair(test, repair => repair.Add(good));
+            files.BeforeChange = null;
+            Assert.Single(test.Log.AbortedTransactions(0, 4));
+            Assert.Empty(FilesOf(home.Path, "*.replay"));
+        }
+
+        foreach (TestDirectory image in images)
+        {
+            using (image)
+            using (TestLog test = TestLog.Open(image.Path, Config))
+            {
+                Assert.NotEqual(test.Log.Damage.AreTransactionsInDoubt, test.Log.AbortedTransactions(0, 4).Count == 1);
+            }
+        }
+    }
+
     private static void Repair(TestLog test, Action<SegmentRepair> fill)
     {
         using SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!;

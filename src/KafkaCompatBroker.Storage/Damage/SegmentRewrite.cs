@@ -28,6 +28,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
 
             if (repaired.StateMadeOverDamage == DerivedState.Producers) ProducerReplay.Redo(log, repaired.BaseOffset, nowMs);
             repaired.StateMadeOverDamage = DerivedState.None;
+            log.Flusher.Flush(log.Lock, log.LogEndOffset);
             return true;
         }
         catch (StorageException cause) when (!log.IsClosed)

@@ -222,6 +222,7 @@ internal sealed class Segment : IDisposable
             _transactions.Truncate(nextOffset);
             _indexes.Files.Disagree();
             Damage = Damage.Before(position);
+            if (Damage.IsEmpty) StateMadeOverDamage = DerivedState.None;
             Publish(nextOffset, position);
             File.Truncate(position);
         }
