@@ -11,7 +11,7 @@ internal delegate void BatchVisitor(in RecordBatchView batch, int position);
 
 /// <summary>
 /// Reads a segment file from front to back, checks every batch, and finds the next intact batch behind damage. The checksum of a batch
-/// does not cover its base offset and leader epoch, so those two are checked against the neighbouring batches.
+/// does not cover its base offset and leader epoch, so those two are checked against the neighbouring batches and the epoch history.
 /// </summary>
 /// <param name="read">Reads the file.</param>
 /// <param name="length">How many bytes of the file belong to the segment.</param>
@@ -27,6 +27,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private readonly ScanBuffer _bytes = new(read, length, mappable);
     private int _epoch = -1;
     private int _doubtfulEnd;
+    private bool _isHistoryContradicted;
 
     /// <summary>Where the next batch begins.</summary>
     public int Position { get; set; }
@@ -37,13 +38,23 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <summary>From this offset on the bytes may be the remains of a crash, where a leader epoch that goes back ends the log.</summary>
     public long FlushedEnd { get; init; } = long.MaxValue;
 
+    /// <summary>The log end offset at a clean shutdown, or 0. Only that shows a damaged base offset in the last batch.</summary>
+    public long CleanEnd { get; init; }
+
+    /// <summary>The leader epoch of an offset by the history of the log, or -1.</summary>
+    public Func<long, int>? EpochOf { get; init; }
+
     /// <summary>
     /// Visits batches from <paramref name="position"/> on until the end of the file or the first that is incomplete, damaged, or out of
     /// order. Returns the position after the last good one.
     /// </summary>
-    public static int Scan(ISegmentFile file, int position, long nextOffset, long endOffset, BatchVisitor visit)
+    public static int Scan(ISegmentFile file, int position, long nextOffset, long endOffset, BatchVisitor visit, long cleanEnd = 0)
     {
-        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset) { Position = position };
+        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, nextOffset, endOffset)
+        {
+            Position = position,
+            CleanEnd = cleanEnd,
+        };
         _ = scanner.TryScanToEnd(visit);
         return scanner.Position;
     }
@@ -77,6 +88,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
 
             // The visitor may wait, and a mapped batch must not be touched after a wait.
             (long next, int epoch, int size) = (batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
+            _isHistoryContradicted = ContradictsHistory(batch.BaseOffset, epoch);
             visit(batch, Position);
             NextOffset = next;
             _epoch = epoch < 0 ? _epoch : epoch;
@@ -168,6 +180,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private bool OverlapsNextBatch(in BatchHeader header, int end)
     {
         long endWithoutGap = NextOffset + (header.LastOffset - header.BaseOffset) + 1;
+        if (header.BaseOffset > NextOffset && end == length) return endWithoutGap == CleanEnd;
         if (header.BaseOffset == NextOffset || !_bytes.TryPeek(end, out BatchHeader next, out _)
             || next.BaseOffset > header.LastOffset || next.BaseOffset < endWithoutGap)
         {
@@ -180,13 +193,19 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
         return true;
     }
 
-    // An epoch is damaged when it alone is out of order. Several batches that agree on a lower epoch were written that way.
+    private bool ContradictsHistory(long offset, int epoch)
+        => epoch != -1 && EpochOf?.Invoke(offset) is >= 0 and var known && known != epoch;
+
+    // An epoch is damaged when it alone contradicts the history or is out of order. Several batches that agree were written that way.
     private bool IsEpochInOrder(in BatchHeader header, int epoch, int end)
     {
-        if (epoch == _epoch || epoch == -1) return true;
-        if (epoch < -1) return false;
+        if (epoch < 0) return epoch == -1;
+
+        int known = EpochOf?.Invoke(header.BaseOffset) ?? -1;
+        if (epoch == known || (epoch == _epoch && (known < 0 || _isHistoryContradicted))) return true;
 
         bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);
+        if (known >= 0 && !_isHistoryContradicted && !(hasNext && ContradictsHistory(next.BaseOffset, nextEpoch))) return false;
         if (epoch < _epoch)
         {
             return header.BaseOffset < FlushedEnd && hasNext && nextEpoch < _epoch;

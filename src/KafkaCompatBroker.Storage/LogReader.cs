@@ -94,6 +94,14 @@ internal sealed class LogReader(SegmentList segments)
         return false;
     }
 
+    // A last batch whose base offset was damaged downwards looks like a gap that compaction has left.
+    private static void CheckEnd(BatchWalk walk, long offset, int sizeBytes)
+    {
+        if (walk.IsCold || sizeBytes == 0 || walk.NextPosition < sizeBytes) return;
+        if (!ReadCheck.IsIntact(walk, offset, walk.Position, sizeBytes, isDoubted: true) && walk.TryBlock()) walk.Segment.FindDamage();
+        walk.At(sizeBytes);
+    }
+
     // False when the segment has no batch from the offset on, and the next segment must be read.
     private bool TryRead(
         BatchWalk walk, SegmentEnd end, long offset, int bytesMax, long endOffset, bool atLeastOneBatch, bool isToSend, out LogSlice slice)
@@ -101,6 +109,7 @@ internal sealed class LogReader(SegmentList segments)
         Segment segment = walk.Segment;
         slice = LogSlice.Empty;
         bool isFound = SegmentSearch.TryFindBatch(walk, offset);
+        if (!isFound && offset < end.NextOffset && !segment.Damage.HasOffset(offset)) CheckEnd(walk, offset, end.SizeBytes);
         if (segment.Damage.HasOffset(Math.Max(offset, segment.BaseOffset)))
         {
             slice = LogSlice.Corrupt;

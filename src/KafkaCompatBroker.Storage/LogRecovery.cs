@@ -24,6 +24,8 @@ internal sealed class LogRecovery
     private readonly UnflushedEnds _unflushed;
     private readonly SetAsideFiles _setAside;
     private readonly ReplayMarks _replayMarks;
+    private readonly EpochHistory _checkpointedEpochs = new();
+    private long _cleanEnd;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
 
@@ -76,6 +78,8 @@ internal sealed class LogRecovery
         _replayMarks.Found(files.Names);
         _indexed = files.Indexed;
         _epochs.Load(files);
+        _checkpointedEpochs.Load(_epochs.History.Entries);
+        _cleanEnd = checkpoint.CleanShutdown ? checkpoint.RecoveryPoint : 0;
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
         long logStartOffset = Math.Max(checkpoint.LogStartOffset, MayHaveRemotePart(files) ? 0 : files.BaseOffsets.FirstOrDefault());
         if (files.BaseOffsets.Length == 0)
@@ -210,7 +214,8 @@ internal sealed class LogRecovery
             ProducerReplay.Run(states, _segments.All[..at], states.EndOffset, segment.BaseOffset);
         }
 
-        new SegmentRecovery(_environment, segment, states!, _epochs, _config).Reindex(nextBaseOffset, DerivedState.Transactions);
+        new SegmentRecovery(_environment, segment, states!, _epochs, _checkpointedEpochs, _config)
+            .Reindex(nextBaseOffset, DerivedState.Transactions);
         states!.AdvanceTo(nextBaseOffset);
         _statesAfterReindexed = states;
     }
@@ -239,7 +244,7 @@ internal sealed class LogRecovery
 
             position = BatchScanner.Scan(
                 segment.File, offsets.Last.Position, offsets.Count > 0 ? walk.Current.BaseOffset : segment.BaseOffset, segment.OffsetLimit,
-                (in RecordBatchView batch, int _) => nextOffset = batch.NextOffset);
+                (in RecordBatchView batch, int _) => nextOffset = batch.NextOffset, _cleanEnd);
         }
 
         if (length == 0)
@@ -264,7 +269,6 @@ internal sealed class LogRecovery
         long start = baseOffsets[first];
         _segments.Replace(_segments.All[..(first + 1)].ToArray());
         RebuildBefore(start, logStartOffset);
-        IReadOnlyList<EpochStart> checkpointedEpochs = _epochs.History.Entries;
         _epochs.Changed(_epochs.History.TruncateFromEnd(start));
         for (int at = first; at < baseOffsets.Length; at++)
         {
@@ -278,14 +282,14 @@ internal sealed class LogRecovery
 
             int length = segment.File.FileLength;
             bool isLast = at + 1 == baseOffsets.Length;
-            var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _config);
+            var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _checkpointedEpochs, _config);
             if (!isLast && baseOffsets[at + 1] <= flushedEnd)
             {
                 recovery.Reindex(baseOffsets[at + 1], DerivedState.Producers);
                 continue;
             }
 
-            SegmentTail tail = recovery.Recover(flushedEnd, checkpointedEpochs);
+            SegmentTail tail = recovery.Recover(flushedEnd, _cleanEnd);
             int valid = segment.SizeBytes;
             bool isCut = tail != SegmentTail.Empty;
             bool isTorn = isLast && tail == SegmentTail.Torn;

@@ -19,36 +19,49 @@ internal enum SegmentTail
     Damaged,
 }
 
-/// <summary>Reads one segment in full at a start, and makes its indexes, aborted transactions, producer state and epochs anew.</summary>
+/// <summary>
+/// Reads one segment in full at a start, and makes its indexes, aborted transactions, producer state and epochs anew.
+/// <paramref name="checkpointed"/> has the epochs of the checkpoint file, which is complete below the recovery point.
+/// </summary>
 internal sealed class SegmentRecovery(
-    LogEnvironment environment, Segment segment, ProducerStates producers, EpochLog epochs, LogConfig config)
+    LogEnvironment environment, Segment segment, ProducerStates producers, EpochLog epochs, EpochHistory checkpointed, LogConfig config)
 {
     private readonly IndexBuilder _indexes = new(segment.BaseOffset, config.IndexIntervalBytes);
     private readonly TransactionIndex _transactions = new();
+    private readonly List<DamagedRange> _damage = [];
     private long _nextOffset = segment.BaseOffset;
 
     /// <summary>A full segment below the recovery point: it keeps its size and its end, whatever is damaged in it.</summary>
     public void Reindex(long nextBaseOffset, DerivedState made)
     {
         ISegmentFile file = segment.File;
-        using var scanner = new BatchScanner(file.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset);
-        Publish(nextBaseOffset, file.FileLength, scanner.ScanPastDamage(Visit), made);
+        var reader = new BadSectorReader(file.ReadInto);
+        using var scanner = new BatchScanner(reader.ReadInto, file.FileLength, segment.BaseOffset, nextBaseOffset)
+        {
+            EpochOf = checkpointed.EpochOf,
+        };
+        while (!scanner.TryScanToEnd(Visit)) Keep(scanner.SkipDamage());
+        Publish(nextBaseOffset, file.FileLength, made, reader.HasBadSectors);
         segment.HasCompleteIndexFiles = true;
     }
 
     /// <summary>
     /// A segment that reaches above the recovery point. Damage that lies wholly below <paramref name="flushedEnd"/> and is followed by an
-    /// intact batch stays in place; the segment ends before any other. The caller cuts the file.
+    /// intact batch, or is only in the header of the last, stays in place; the segment ends before any other. The caller cuts the file.
     /// </summary>
     /// <param name="flushedEnd">Everything below was on the device.</param>
-    /// <param name="checkpointedEpochs">The epochs of the checkpoint file, of which one may begin with a damaged batch.</param>
-    public SegmentTail Recover(long flushedEnd, IReadOnlyList<EpochStart> checkpointedEpochs)
+    /// <param name="cleanEnd">See <see cref="BatchScanner.CleanEnd"/>.</param>
+    public SegmentTail Recover(long flushedEnd, long cleanEnd)
     {
         ISegmentFile file = segment.File;
         int length = file.FileLength;
-        using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit) { FlushedEnd = flushedEnd };
+        using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit)
+        {
+            FlushedEnd = flushedEnd,
+            CleanEnd = cleanEnd,
+            EpochOf = offset => offset < flushedEnd ? checkpointed.EpochOf(offset) : -1,
+        };
         using var bytes = new ScanBuffer(file.ReadInto, length);
-        var kept = new List<DamagedRange>();
         SegmentTail tail = SegmentTail.Empty;
         int validBytes = length;
         while (!scanner.TryScanToEnd(Visit))
@@ -60,7 +73,13 @@ internal sealed class SegmentRecovery(
             }
 
             DamagedRange range = scanner.SkipDamage();
-            if (range.EndPosition == length || range.FirstOffset >= flushedEnd || range.NextOffset > flushedEnd)
+            bool isTail = range.EndPosition == length;
+            if (isTail && !config.IsCompacted && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } last)
+            {
+                (range, isTail) = (range with { NextOffset = range.FirstOffset + BatchHeaderRepair.OffsetCount(last) }, false);
+            }
+
+            if (isTail || range.FirstOffset >= flushedEnd || range.NextOffset > flushedEnd)
             {
                 validBytes = range.Position;
                 tail = range.EndPosition == length && bytes.IsTornBatch(range.Position, _nextOffset)
@@ -68,25 +87,32 @@ internal sealed class SegmentRecovery(
                 break;
             }
 
-            kept.Add(range);
-            foreach (EpochStart epoch in checkpointedEpochs.Where(epoch => epoch.StartOffset >= range.FirstOffset))
-            {
-                if (epoch.StartOffset < range.NextOffset) NoteEpoch(epoch.Epoch, epoch.StartOffset);
-            }
+            Keep(range);
         }
 
-        Publish(_nextOffset, validBytes, [.. kept], DerivedState.Producers);
+        Publish(_nextOffset, validBytes, DerivedState.Producers);
         segment.HasCompleteIndexFiles = false;
         return tail;
     }
 
-    private void Publish(long nextOffset, int sizeBytes, DamagedRange[] damage, DerivedState made)
+    // An epoch may begin with a damaged batch.
+    private void Keep(DamagedRange range)
+    {
+        _damage.Add(range);
+        _nextOffset = range.NextOffset;
+        foreach (EpochStart epoch in checkpointed.Entries.Where(epoch => epoch.StartOffset >= range.FirstOffset))
+        {
+            if (epoch.StartOffset < range.NextOffset) NoteEpoch(epoch.Epoch, epoch.StartOffset);
+        }
+    }
+
+    private void Publish(long nextOffset, int sizeBytes, DerivedState made, bool hasBadSectors = false)
     {
         segment.StartLoaded(nextOffset, sizeBytes, _indexes.Finish(), _transactions);
         segment.IndexesWritten = false;
         segment.Verified.OnlyFrom(0);
-        segment.Damage = new SegmentDamage(damage);
-        segment.StateMadeOverDamage = damage.Length > 0 ? made : DerivedState.None;
+        segment.Damage = new SegmentDamage([.. _damage]) { HasBadSectors = hasBadSectors };
+        segment.StateMadeOverDamage = _damage.Count > 0 ? made : DerivedState.None;
         segment.Damage.LogOnce(environment.Logger, segment.PathOf(SegmentName.LogSuffix));
     }
 

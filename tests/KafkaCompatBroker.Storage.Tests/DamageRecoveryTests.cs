@@ -46,11 +46,8 @@ public class DamageRecoveryTests
             File.WriteAllBytes(FilesOf(damaged.Path, "*.log").Single(), bytes);
             using TestLog test = TestLog.Open(damaged.Path, OneSegment);
             List<long> unreadable = Unreadable(test.Log);
-
-            // A lower epoch in the first batch of a log contradicts nothing.
-            bool isHarmless = offset == 0 && bit / 8 == RecordBatchLayout.Magic - 1 && unreadable.Count == 0;
             Assert.True(test.Log.LogEndOffset == RecordCount, $"bit {bit}: the log ends at {test.Log.LogEndOffset}");
-            Assert.True(isHarmless || unreadable.SequenceEqual([offset, offset + 1]), $"bit {bit}: {string.Join(',', unreadable)}");
+            Assert.True(unreadable.SequenceEqual([offset, offset + 1]), $"bit {bit}: {string.Join(',', unreadable)}");
             Assert.Equal(3, test.Log.LatestEpoch);
         }
     }

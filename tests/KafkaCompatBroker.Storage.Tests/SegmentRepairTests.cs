@@ -38,6 +38,32 @@ public class SegmentRepairTests
         Assert.Equal(before, FilesOf(home.Path, "*.log").SelectMany(ReadShared));
     }
 
+    [Theory]
+    [InlineData(0, 0x40)]
+    [InlineData(RecordBatchLayout.Length - 2, 1)]
+    [InlineData(RecordBatchLayout.Length - 1, 1)]
+    [InlineData(RecordBatchLayout.Overhead - 1, 2)]
+    [InlineData(RecordBatchLayout.Magic - 2, 1)]
+    [InlineData(RecordBatchLayout.Magic - 1, 1)]
+    [InlineData(RecordBatchLayout.Magic, 1)]
+    [InlineData(RecordBatchLayout.Magic, 2)]
+    public void A_header_field_without_a_checksum_is_found_in_any_batch_and_restored_without_a_copy(int damagedByte, int mask)
+    {
+        using var original = new TestDirectory();
+        WriteAndClose(original.Path, Fill, 0);
+        byte[] before = [.. FilesOf(original.Path, "*.log").SelectMany(File.ReadAllBytes)];
+        for (long offset = 0; offset < RecordCount; offset++)
+        {
+            using TestDirectory home = TestDirectory.CrashImageOf(original.Path, inMemory: true);
+            Flip(home.Path, offset, damagedByte, mask);
+            using TestLog test = TestLog.Open(home.Path, Config);
+            Assert.Equal(RecordCount, test.Log.LogEndOffset);
+            Assert.Equal([offset], Unreadable(test.Log));
+            Repair(test, repair => Assert.True(repair.TryRestoreHeader(repair.Ranges.Single())));
+            Assert.Equal(before, FilesOf(home.Path, "*.log").SelectMany(ReadShared));
+        }
+    }
+
     [Fact]
     public void Offsets_that_are_given_up_are_skipped_by_readers_and_followers_and_reported_until_their_file_is_deleted()
     {

@@ -19,6 +19,7 @@ public sealed class LogDamage
     internal LogDamage(LogState log, LogReader reader, LogAppender appender, LogCompactor compactor, LostRange[] lost)
     {
         (_log, _reader, _appender, _compactor, _lost) = (log, reader, appender, compactor, lost);
+        log.Segments.CheckEpochsBy(new KnownEpochs(log));
         if (IsKnown) Report();
     }
 

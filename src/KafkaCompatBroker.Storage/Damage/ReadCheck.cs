@@ -26,7 +26,11 @@ internal static class ReadCheck
         if (!walk.At(from).MoveNext()) return false;
 
         long firstOffset = from == 0 ? segment.BaseOffset : walk.Current.BaseOffset;
-        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset) { Position = from };
+        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset)
+        {
+            Position = from,
+            EpochOf = segment.EpochOf,
+        };
         if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;
 
         segment.Verified.Add(from, scanner.Position);

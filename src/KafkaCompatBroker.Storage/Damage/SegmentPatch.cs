@@ -35,6 +35,9 @@ internal sealed class SegmentPatch : IDisposable
 
     public int SizeBytes { get; private set; }
 
+    /// <summary>A good copy has another epoch than the history says: a check against that would find it damaged for ever.</summary>
+    public bool ContradictsEpochHistory { get; private set; }
+
     public int ReadInto(int position, Span<byte> destination) => _file?.ReadInto(position, destination) ?? 0;
 
     public void Add(ReadOnlySpan<byte> bytes)
@@ -45,8 +48,17 @@ internal sealed class SegmentPatch : IDisposable
         }
 
         CheckRange(batch.BaseOffset, batch.NextOffset);
+        ContradictsEpochHistory |= batch.PartitionLeaderEpoch != _log.Epochs.History.EpochOf(batch.BaseOffset);
         KeepAbortMarkers(batch.BaseOffset, isLost: false);
         Write(bytes, batch.NextOffset);
+    }
+
+    public bool TryRestoreHeader(in DamagedRange range)
+    {
+        SegmentBytesReader read = new BadSectorReader(Segment.ReadInto).ReadInto;
+        byte[]? batch = BatchHeaderRepair.TryRestore(read, range, _log.Epochs.History.EpochOf(range.FirstOffset));
+        if (batch is not null) Add(batch);
+        return batch is not null;
     }
 
     public void GiveUp(long firstOffset, long nextOffset)

@@ -28,6 +28,10 @@ public sealed class SegmentRepair : IDisposable
     /// <exception cref="DiskFullException">There is no room.</exception>
     public void Add(ReadOnlySpan<byte> batch) => _patch.Add(batch);
 
+    /// <summary>Fills a whole range from its own bytes if only the header fields that no checksum covers are damaged.</summary>
+    /// <exception cref="DiskFullException">There is no room.</exception>
+    public bool TryRestoreHeader(in DamagedRange range) => _patch.TryRestoreHeader(range);
+
     /// <summary>Gives up offsets inside a range; the end is exclusive.</summary>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public void GiveUp(long firstOffset, long nextOffset) => _patch.GiveUp(firstOffset, nextOffset);

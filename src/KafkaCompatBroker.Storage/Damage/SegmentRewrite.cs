@@ -59,6 +59,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         {
             repaired.LastUsedMs = nowMs;
             repaired.StateMadeOverDamage = old.StateMadeOverDamage;
+            repaired.Epochs = patch.ContradictsEpochHistory ? KnownEpochs.None : old.Epochs;
             repaired.StartApart(log.Directory);
             if (!TryMerge(patch, repaired))
             {
@@ -85,8 +86,8 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
     private bool TryMerge(SegmentPatch patch, Segment repaired)
     {
         SegmentEnd end = patch.Segment.End;
-        using var intact = new BatchScanner(
-            new BadSectorReader(patch.Segment.ReadInto).ReadInto, end.SizeBytes, repaired.BaseOffset, end.NextOffset);
+        SegmentBytesReader read = new BadSectorReader(patch.Segment.ReadInto).ReadInto;
+        using var intact = new BatchScanner(read, end.SizeBytes, repaired.BaseOffset, end.NextOffset) { EpochOf = patch.Segment.EpochOf };
         using var added = new ScanBuffer(patch.ReadInto, patch.SizeBytes);
         var pending = new ArrayBufferWriter<byte>();
         int position = 0;

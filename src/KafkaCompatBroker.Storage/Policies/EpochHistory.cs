@@ -81,18 +81,15 @@ public sealed class EpochHistory
     /// <summary>Epoch in which an offset was (or will be) written; -1 when unknown.</summary>
     public int EpochOf(long offset)
     {
-        int epoch = -1;
-        foreach (EpochStart entry in Volatile.Read(ref _entries))
+        EpochStart[] entries = Volatile.Read(ref _entries);
+        (int low, int high) = (0, entries.Length);
+        while (low < high)
         {
-            if (entry.StartOffset > offset)
-            {
-                break;
-            }
-
-            epoch = entry.Epoch;
+            int middle = (low + high) >>> 1;
+            (low, high) = entries[middle].StartOffset <= offset ? (middle + 1, high) : (low, middle);
         }
 
-        return epoch;
+        return low == 0 ? -1 : entries[low - 1].Epoch;
     }
 
     /// <summary>Forgets epochs that begin at or after the new end of the log. False when nothing changed.</summary>

@@ -25,7 +25,7 @@ internal static class SegmentScrub
     private static bool IsIntact(Segment segment, SegmentBytesReader read)
     {
         SegmentEnd end = segment.End;
-        using var scanner = new BatchScanner(read, end.SizeBytes, segment.BaseOffset, end.NextOffset);
+        using var scanner = new BatchScanner(read, end.SizeBytes, segment.BaseOffset, end.NextOffset) { EpochOf = segment.EpochOf };
         try
         {
             return scanner.TryScanToEnd(static (in RecordBatchView _, int _) => { });

@@ -59,6 +59,9 @@ internal sealed class Segment : IDisposable
 
     public DerivedState StateMadeOverDamage { get; set; }
 
+    /// <summary>Null until the segment is part of an open log.</summary>
+    public KnownEpochs? Epochs { get; set; }
+
     public VerifiedBytes Verified { get; } = new();
 
     /// <summary>Unix milliseconds of the last read or write, by the times passed to the log.</summary>
@@ -101,6 +104,8 @@ internal sealed class Segment : IDisposable
 
     /// <inheritdoc cref="SegmentTimes.FirstMs"/>
     public long FirstTimestampMs => _times.FirstMs;
+
+    public int EpochOf(long offset) => Epochs?.Of(offset) ?? -1;
 
     public string PathOf(string suffix) => _files.PathOf(suffix);
 
@@ -399,7 +404,7 @@ internal sealed class Segment : IDisposable
         {
             SegmentEnd end = End;
             var reader = new BadSectorReader(ReadInto);
-            using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset);
+            using var scanner = new BatchScanner(reader.ReadInto, end.SizeBytes, BaseOffset, end.NextOffset) { EpochOf = EpochOf };
             DamagedRange[] found = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
             Damage = _disposed ? SegmentDamage.None : Damage.After(found, reader.HasBadSectors);
             Verified.OnlyFrom(0);

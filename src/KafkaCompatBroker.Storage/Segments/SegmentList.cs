@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Damage;
+
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace KafkaCompatBroker.Storage.Segments;
 internal sealed class SegmentList
 {
     private Segment[] _segments = [];
+    private KnownEpochs? _epochs;
 
     public ReadOnlySpan<Segment> All => Volatile.Read(ref _segments);
 
@@ -51,6 +54,13 @@ internal sealed class SegmentList
         return low - 1;
     }
 
+    /// <summary>Gives all segments, and those that join later, their <see cref="Segment.Epochs"/>.</summary>
+    public void CheckEpochsBy(KnownEpochs epochs)
+    {
+        _epochs = epochs;
+        Publish(_segments);
+    }
+
     public void Add(Segment segment) => Publish([.. _segments, segment]);
 
     public void Replace(Segment[] segments) => Publish(segments);
@@ -79,5 +89,9 @@ internal sealed class SegmentList
         return removed;
     }
 
-    private void Publish(Segment[] segments) => Volatile.Write(ref _segments, segments);
+    private void Publish(Segment[] segments)
+    {
+        foreach (Segment segment in segments) segment.Epochs ??= _epochs;
+        Volatile.Write(ref _segments, segments);
+    }
 }

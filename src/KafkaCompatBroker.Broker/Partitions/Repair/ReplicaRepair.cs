@@ -90,6 +90,12 @@ internal sealed class ReplicaRepair(
                     continue;
                 }
 
+                if (copy.Offset == range.FirstOffset && segment.TryRestoreHeader(range))
+                {
+                    lastSource = brokerId;
+                    break;
+                }
+
                 if (!MayGiveUp(segment, copy, sources.Length)) yield break;
                 (long firstOffset, long nextOffset) = copy.GiveUp();
                 segment.GiveUp(firstOffset, nextOffset);
