@@ -170,6 +170,69 @@ public class SegmentRepairTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    public void A_commit_marker_that_no_replica_has_is_written_again_so_that_its_transaction_ends(bool wasCompactedAway)
+    {
+        using var home = new TestDirectory();
+        WriteAndClose(home.Path, AbortThenCommitAndFill, 3);
+        Flip(home.Path, 3, RecordBatchLayout.Crc, 1);
+        using TestLog leader = TestLog.Open(home.Path, Config);
+        Assert.Equal([3], Unreadable(leader.Log));
+        Repair(leader, wasCompactedAway ? repair => repair.ExpectIncomplete(repair.Ranges[0]) : repair => repair.GiveUp(3, 4));
+
+        using TestLog follower = TestLog.Create(Config);
+        Copy(leader, follower);
+        Assert.False(follower.Log.Producers.HasOngoingTransaction(7));
+        Assert.Single(follower.Log.AbortedTransactions(0, 4));
+        Assert.Equal([new LostRange(3, 3)], leader.Log.Damage.Lost);
+    }
+
+    [Fact]
+    public void Offsets_that_are_given_up_one_by_one_are_one_loss()
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, Fill, 5);
+        foreach (long offset in (long[])[3, 4, 5, 6]) Flip(home.Path, offset, InValue, 1);
+        using TestLog test = TestLog.Open(home.Path, Config);
+        Assert.Equal([3, 4, 5, 6], Unreadable(test.Log));
+        Repair(test, repair =>
+        {
+            repair.GiveUp(3, 4);
+            repair.GiveUp(4, 5);
+            repair.Add(good);
+            repair.GiveUp(6, 7);
+        });
+        Assert.Equal([new LostRange(3, 4), new LostRange(6, 6)], test.Log.Damage.Lost);
+        Assert.Equal(LostBatch.Build(3, 4, 1), TestLog.ReadBytes(test.Log, 3, 1));
+        Assert.Equal(RecordCount - 3, TestLog.ReadAll(test.Log, 0).Count);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void Offsets_that_have_no_bytes_stay_known_through_a_scan_and_are_filled(long firstMissing)
+    {
+        using var home = new TestDirectory();
+        byte[] good = WriteAndClose(home.Path, Fill, firstMissing);
+        (string path, int position) = Locate(home.Path, firstMissing);
+        File.WriteAllBytes(path, File.ReadAllBytes(path)[..position]);
+        using TestLog test = TestLog.Open(home.Path, Config);
+        long nextOffset = test.Log.UpperBoundAt(0);
+        test.Log.Segments.First.Damage = new([new DamagedRange(position, position, firstMissing, nextOffset)]);
+        test.Log.Segments.First.FindDamage();
+        Assert.Equal(nextOffset, test.Log.Damage.Skip(firstMissing));
+
+        Repair(test, repair =>
+        {
+            repair.Add(good);
+            repair.GiveUp(firstMissing + 1, nextOffset);
+        });
+        Assert.Empty(Unreadable(test.Log));
+        Assert.Equal([new LostRange(firstMissing + 1, nextOffset - 1)], test.Log.Damage.Lost);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
     public void Transactions_are_rebuilt_when_recovery_had_to_skip_a_marker(bool isInLastSegment)
     {
         using var home = new TestDirectory();

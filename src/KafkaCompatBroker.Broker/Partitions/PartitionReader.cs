@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
@@ -91,6 +92,8 @@ internal static class PartitionReader
         if (requested.FetchOffset < view.LogStartOffset || requested.FetchOffset > view.LogEndOffset)
         {
             SetError(ref read, view, ErrorCode.OffsetOutOfRange);
+            long nextOffset = requested.FetchOffset < view.LogStartOffset ? view.LogStartOffset : long.MaxValue;
+            if (RepairFetch.IsRepair(parameters, requested)) read.LogStartOffset = nextOffset;
             return false;
         }
 
@@ -179,6 +182,11 @@ internal static class PartitionReader
         read.IsCold = slice.Status == ReadStatus.Cold;
         read.AvailableBytes = Math.Max(slice.Length, Math.Min(slice.AvailableBytes, read.Requested.BytesMax));
         if (slice.Status is not (ReadStatus.Ok or ReadStatus.Cold)) SetError(ref read, view, ErrorOf(slice.Status, parameters.ReplicaId));
+        if (slice.Status == ReadStatus.Corrupt && RepairFetch.IsRepair(parameters, read.Requested))
+        {
+            read.LogStartOffset = read.Partition!.Log.Damage.Skip(read.Requested.FetchOffset);
+        }
+
         return slice;
     }
 

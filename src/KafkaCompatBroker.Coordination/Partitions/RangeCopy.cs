@@ -25,6 +25,9 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     private int _sourcesTried;
     private long _resumesAt = long.MaxValue;
 
+    // The first offset that the source of the latest response may have.
+    private long _offered;
+
     /// <summary>The next offset that is needed.</summary>
     public long Offset => Math.Max(_copiedTo, replica.LogStartOffset);
 
@@ -37,6 +40,9 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     /// <summary>The brokers for which it is unknown whether they have <see cref="Offset"/>, each with its error.</summary>
     public List<(int BrokerId, ErrorCode Error)> Unavailable { get; } = [];
 
+    /// <summary>The size of the batches of the range that the sources have delivered.</summary>
+    public long SizeBytes { get; private set; }
+
     /// <summary>Takes the response of <see cref="Source"/>.</summary>
     /// <param name="response">The response; NETWORK_EXCEPTION means that none arrived.</param>
     /// <returns>The batches that belong into the range, in order. They are slices of the response.</returns>
@@ -44,6 +50,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     {
         List<ReadOnlyMemory<byte>> batches = [];
         long before = Offset;
+        _offered = before + 1;
         ReadOnlyMemory<byte> records = response.Records ?? default;
         bool isCertain = response.ErrorCode switch
         {
@@ -58,13 +65,18 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
             return batches;
         }
 
-        if (!isCertain) Unavailable.Add((sources[_source], response.ErrorCode));
+        // The lack of one offset says nothing about the next, unless the source has told where its batches go on.
+        if (response.ErrorCode != ErrorCode.None) _offered = Math.Max(_offered, response.LogStartOffset);
+        else if (records.IsEmpty) _offered = long.MaxValue;
+
+        if (isCertain) _resumesAt = Math.Min(_resumesAt, _offered);
+        else Unavailable.Add((sources[_source], response.ErrorCode));
         _source = (_source + 1) % sources.Count;
         _sourcesTried++;
         return batches;
     }
 
-    /// <summary>Skips the offsets that no source has, up to the next one that a source has offered.</summary>
+    /// <summary>Skips the offsets that no source has, up to the next one that a source may have.</summary>
     /// <returns>The first offset that is lost, and the offset after the last.</returns>
     public (long FirstOffset, long NextOffset) GiveUp()
     {
@@ -84,17 +96,20 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     private bool Collect(ReadOnlyMemory<byte> records, FetchResponse.PartitionData response, List<ReadOnlyMemory<byte>> batches)
     {
         AbortedBatches aborted = new(response.AbortedTransactions ?? []);
-        long before = Offset;
-        while (!IsDone && RecordBatchView.TryRead(records.Span, out RecordBatchView batch) == RecordBatchStatus.Ok && batch.IsCrcValid())
+        bool isBehindDamage = false;
+        while (!IsDone && RecordBatchView.TryRead(records.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
             ReadOnlyMemory<byte> bytes = records[..batch.SizeInBytes];
             records = records[batch.SizeInBytes..];
-            if (batch.LastOffset < Offset) continue;
+
+            // Apache Kafka serves damaged batches.
+            isBehindDamage |= !batch.IsCrcValid();
+            if (batch.LastOffset < Offset || (isBehindDamage && !batch.IsCrcValid())) continue;
 
             bool isLost = LostBatch.Is(batch);
-            if (isLost || (batch.BaseOffset > Offset && !replica.IsCompacted))
+            if (isLost || (batch.BaseOffset > Offset && (isBehindDamage || !replica.IsCompacted)))
             {
-                if (Offset == before) _resumesAt = Math.Min(_resumesAt, isLost ? batch.NextOffset : batch.BaseOffset);
+                _offered = isLost && batch.BaseOffset <= Offset ? batch.NextOffset : batch.BaseOffset;
                 break;
             }
 
@@ -105,11 +120,13 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
                 break;
             }
 
+            _offered = batch.NextOffset;
             if (batch.BaseOffset < _copiedTo || batch.NextOffset > nextOffset) break;
             if (!IsSameHistory(batch, response.HighWatermark)) return response.HighWatermark >= batch.NextOffset;
 
             // The cleaner may have removed an aborted transaction here, with its entry in the index: its records would look committed.
             if (!aborted.Contains(batch)) batches.Add(bytes);
+            SizeBytes += bytes.Length;
             _copiedTo = batch.NextOffset;
         }
 

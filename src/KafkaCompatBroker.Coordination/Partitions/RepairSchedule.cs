@@ -27,11 +27,15 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     // A replica that has just started may not serve what it has until its high watermark has caught up.
     private const long ConfirmationMs = 3_000;
 
+    // A device may fail reads for a while, for example until its path has failed over.
+    private const long UnreadableMsMin = 30_000;
+
     private const long FirstBackoffMs = 500;
     private const long BackoffMsMax = 10_000;
 
     private long? _handOverMs;
     private long? _lackingSinceMs;
+    private long? _unreadableSinceMs;
     private long _backoffMs = FirstBackoffMs;
     private long _retryMs = long.MinValue;
 
@@ -69,6 +73,11 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
         _lackingSinceMs = null;
         return timeoutMs >= 0 && nowMs - startedMs >= timeoutMs;
     }
+
+    /// <summary>Whether bytes that the device cannot read have been tried for long enough to count as damaged for good.</summary>
+    /// <param name="nowMs">The time.</param>
+    public bool IsUnreadableForGood(long nowMs)
+        => nowMs - (_unreadableSinceMs ??= nowMs) >= (timeoutMs >= 0 ? Math.Min(timeoutMs, UnreadableMsMin) : UnreadableMsMin);
 
     /// <summary>An attempt has left damage behind.</summary>
     /// <param name="nowMs">The time.</param>

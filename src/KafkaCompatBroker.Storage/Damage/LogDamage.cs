@@ -68,6 +68,13 @@ public sealed class LogDamage
         }
     }
 
+    /// <summary>The end of the known damage that covers an offset; the offset itself when none does.</summary>
+    public long Skip(long offset)
+    {
+        foreach (DamagedRange range in Ranges) offset = offset >= range.FirstOffset ? Math.Max(offset, range.NextOffset) : offset;
+        return offset;
+    }
+
     /// <summary>
     /// Notes that a fetch returned records. When the same reader keeps requesting that offset, the next read verifies them.
     /// </summary>
@@ -112,7 +119,7 @@ public sealed class LogDamage
     /// <summary>The device could not read at an offset.</summary>
     internal void ReportUnreadable(long offset)
     {
-        if (!IsKnown) Volatile.Write(ref _unreadableOffset, offset);
+        Volatile.Write(ref _unreadableOffset, offset);
         Report();
     }
 

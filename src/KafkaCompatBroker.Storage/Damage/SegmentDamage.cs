@@ -26,9 +26,13 @@ internal sealed class SegmentDamage(DamagedRange[] ranges)
         }
     }
 
-    /// <summary>What is known after another scan: this object if that has found the same.</summary>
+    /// <summary>What is known after another scan: this object if that has found the same. No scan sees offsets without bytes.</summary>
     public SegmentDamage After(DamagedRange[] found, bool hasBadSectors)
-        => found.AsSpan().SequenceEqual(ranges) && hasBadSectors == HasBadSectors ? this : new(found) { HasBadSectors = hasBadSectors };
+    {
+        IEnumerable<DamagedRange> missing = ranges.Where(range => range.SizeBytes == 0
+            && !Array.Exists(found, other => other.FirstOffset < range.NextOffset && other.NextOffset > range.FirstOffset));
+        return With([.. found.Concat(missing).OrderBy(static range => range.FirstOffset)], hasBadSectors);
+    }
 
     public bool HasOffset(long offset)
     {
@@ -75,5 +79,8 @@ internal sealed class SegmentDamage(DamagedRange[] ranges)
 
     /// <summary>What remains when the file is truncated at a position.</summary>
     public SegmentDamage Before(int position)
-        => IsEmpty ? this : After([.. ranges.Where(range => range.EndPosition <= position)], HasBadSectors);
+        => IsEmpty ? this : With([.. ranges.Where(range => range.Position < position && range.EndPosition <= position)], HasBadSectors);
+
+    private SegmentDamage With(DamagedRange[] others, bool hasBadSectors)
+        => others.AsSpan().SequenceEqual(ranges) && hasBadSectors == HasBadSectors ? this : new(others) { HasBadSectors = hasBadSectors };
 }

@@ -12,19 +12,21 @@ namespace KafkaCompatBroker.Storage.Damage;
 internal sealed class SegmentPatch : IDisposable
 {
     private readonly LogState _log;
-    private readonly long _nowMs;
+    private readonly LostMarkers _markers;
     private readonly string _path;
-    private readonly List<AbortedTransaction> _aborted = [];
     private ISegmentFile? _file;
     private long _nextOffset;
+    private DamagedRange _current;
+
+    // The offsets that were given up last. Their empty batches are written when it is known where they end.
+    private (long FirstOffset, long NextOffset) _givenUp = (-1, -1);
 
     public SegmentPatch(LogState log, Segment segment, long nowMs)
     {
-        (_log, Segment, Damage, _nowMs) = (log, segment, segment.Damage, nowMs);
+        (_log, Segment, Damage, _markers) = (log, segment, segment.Damage, new LostMarkers(log, segment, nowMs));
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
         _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, ".repair" + SegmentName.DeletedSuffix));
-        segment.Transactions.Collect(0, long.MaxValue, _aborted);
     }
 
     public Segment Segment { get; }
@@ -49,7 +51,8 @@ internal sealed class SegmentPatch : IDisposable
 
         CheckRange(batch.BaseOffset, batch.NextOffset);
         ContradictsEpochHistory |= batch.PartitionLeaderEpoch != _log.Epochs.History.EpochOf(batch.BaseOffset);
-        KeepAbortMarkers(batch.BaseOffset, isLost: false);
+        FillTo(batch.BaseOffset);
+        if (batch.IsControl) _markers.NoteCopied(batch.ProducerId);
         Write(bytes, batch.NextOffset);
     }
 
@@ -64,14 +67,24 @@ internal sealed class SegmentPatch : IDisposable
     public void GiveUp(long firstOffset, long nextOffset)
     {
         CheckRange(firstOffset, nextOffset);
-        KeepAbortMarkers(firstOffset, isLost: false);
-        _nextOffset = firstOffset;
-        KeepAbortMarkers(nextOffset, isLost: true);
-        WriteEmptyBatches(nextOffset);
+        bool continues = firstOffset == _givenUp.NextOffset;
+        if (!continues) FillTo(firstOffset);
+        _givenUp = (continues ? _givenUp.FirstOffset : firstOffset, nextOffset);
+        NoteLost(_givenUp.FirstOffset, nextOffset);
+    }
+
+    public void NoteLost(long firstOffset, long nextOffset)
+    {
+        if (Lost is [.., var last] && last.LastOffset + 1 >= firstOffset)
+        {
+            Lost[^1] = last with { LastOffset = Math.Max(last.LastOffset, nextOffset - 1) };
+            return;
+        }
+
         Lost.Add(new LostRange(firstOffset, nextOffset - 1));
     }
 
-    public void Finish() => KeepAbortMarkers(long.MaxValue, isLost: false);
+    public void Finish() => FillTo(long.MaxValue);
 
     public void Dispose()
     {
@@ -84,37 +97,33 @@ internal sealed class SegmentPatch : IDisposable
 
     private void CheckRange(long firstOffset, long nextOffset)
     {
-        if (firstOffset < _nextOffset || firstOffset >= nextOffset
+        if (firstOffset < Math.Max(_nextOffset, _givenUp.NextOffset) || firstOffset >= nextOffset
             || !Damage.Ranges.Any(range => firstOffset >= range.FirstOffset && nextOffset <= range.NextOffset))
         {
             throw new ArgumentException($"Offsets {firstOffset} to {nextOffset - 1} are not damaged, or not in order.");
         }
     }
 
-    // Without its marker an aborted transaction would never end for consumers and the cleaner, which would then drop the later records of
-    // that producer. The transaction index says where the marker was.
-    private void KeepAbortMarkers(long endOffset, bool isLost)
+    // Writes what belongs between the last batch and an offset: markers, and empty batches for what was given up.
+    private void FillTo(long endOffset)
     {
-        foreach (AbortedTransaction aborted in _aborted)
+        foreach (DamagedRange range in Damage.Ranges)
         {
-            if (aborted.LastOffset < _nextOffset || aborted.LastOffset >= endOffset || !Damage.HasOffset(aborted.LastOffset)) continue;
+            (long from, long to) = (Math.Max(_nextOffset, range.FirstOffset), Math.Min(endOffset, range.NextOffset));
+            if (from > to || from == range.NextOffset) continue;
+            if (_current != range) _markers.Begin(range);
+            _current = range;
+            if (from == to) continue;
 
-            if (isLost) WriteEmptyBatches(aborted.LastOffset);
-            byte[] marker = ControlRecords.EndTransactionMarker(false, aborted.ProducerId, EpochOf(aborted.ProducerId), 0, MarkerTimeMs);
-            RecordBatchEdit.SetBaseOffset(marker, aborted.LastOffset);
-            RecordBatchEdit.SetPartitionLeaderEpoch(marker, _log.Epochs.History.EpochOf(aborted.LastOffset));
-            Write(marker, aborted.LastOffset + 1);
-        }
-    }
+            if (Lost.Exists(lost => lost.LastOffset >= from && lost.FirstOffset < to)) _markers.SearchCommitted(range.FirstOffset);
+            foreach ((long offset, byte[] marker) in _markers.Take(from, to))
+            {
+                WriteEmptyBatches(offset);
+                Write(marker, offset + 1);
+            }
 
-    // A marker must not make the segment younger for retention.
-    private long MarkerTimeMs => Segment.Largest.TimestampMs is >= 0 and var largestMs ? largestMs : _nowMs;
-
-    private short EpochOf(long producerId)
-    {
-        lock (_log.MemoryLock)
-        {
-            return _log.Producers.States.Producers.FirstOrDefault(producer => producer.ProducerId == producerId)?.ProducerEpoch ?? 0;
+            WriteEmptyBatches(to);
+            _nextOffset = to;
         }
     }
 
@@ -122,7 +131,8 @@ internal sealed class SegmentPatch : IDisposable
     private void WriteEmptyBatches(long endOffset)
     {
         EpochHistory epochs = _log.Epochs.History;
-        endOffset = Math.Min(endOffset, Segment.OffsetLimit);
+        endOffset = Math.Min(Math.Min(endOffset, _givenUp.NextOffset), Segment.OffsetLimit);
+        _nextOffset = Math.Max(_nextOffset, Math.Min(endOffset, _givenUp.FirstOffset));
         while (_nextOffset < endOffset)
         {
             long next = epochs.Entries.Select(static epoch => epoch.StartOffset).Where(start => start > _nextOffset)

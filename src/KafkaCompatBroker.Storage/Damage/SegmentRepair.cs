@@ -19,9 +19,10 @@ public sealed class SegmentRepair : IDisposable
 
     public IReadOnlyList<DamagedRange> Ranges => _patch.Damage.Ranges;
 
-    /// <summary>
-    /// Whether the device failed to read some of the bytes. That may be transient, so such ranges should not be given up.
-    /// </summary>
+    /// <summary>What will be reported as lost, in order.</summary>
+    public IReadOnlyList<LostRange> Lost => _patch.Lost;
+
+    /// <summary>Whether the device failed to read some of the bytes. That may pass; the commit reads them once more.</summary>
     public bool HasBadSectors => _patch.Damage.HasBadSectors;
 
     /// <summary>Adds one intact batch that lies inside a range.</summary>
@@ -35,6 +36,9 @@ public sealed class SegmentRepair : IDisposable
     /// <summary>Gives up offsets inside a range; the end is exclusive.</summary>
     /// <exception cref="DiskFullException">There is no room.</exception>
     public void GiveUp(long firstOffset, long nextOffset) => _patch.GiveUp(firstOffset, nextOffset);
+
+    /// <summary>Reports a range as lost and keeps its bytes, although the batches that are added next fill a part of it.</summary>
+    public void ExpectIncomplete(in DamagedRange range) => _patch.NoteLost(range.FirstOffset, range.NextOffset);
 
     /// <summary>
     /// Replaces the segment durably. False when the repair has to be begun again: the log was truncated or is being compacted, the segment

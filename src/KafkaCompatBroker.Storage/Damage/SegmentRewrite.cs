@@ -93,7 +93,9 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         int position = 0;
         foreach (DamagedRange range in patch.Damage.Ranges)
         {
-            if (intact.TryScanToEnd(Copy) || intact.SkipDamage() != range) return false;
+            bool isAtRange = range.SizeBytes == 0
+                ? intact.TryScanTo(range.Position, Copy) : !intact.TryScanToEnd(Copy) && intact.SkipDamage() == range;
+            if (!isAtRange) return false;
 
             while (added.TryPeek(position, out BatchHeader header, out _) && header.BaseOffset < range.NextOffset)
             {

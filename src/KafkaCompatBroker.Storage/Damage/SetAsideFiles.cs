@@ -39,6 +39,7 @@ internal sealed class SetAsideFiles(LogEnvironment environment, string directory
     {
         string path = Path.Combine(directory, fileName);
         using IMemoryOwner<byte> chunk = MemoryPool<byte>.Shared.Rent(ChunkBytes);
+        if (position == endPosition) Store.WriteFrom(path, 0, []);
         for (long at = position; at < endPosition; at += ChunkBytes)
         {
             Span<byte> bytes = chunk.Memory.Span[..(int)Math.Min(ChunkBytes, endPosition - at)];

@@ -1,5 +1,6 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -173,6 +174,8 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     /// <summary>Copies bytes of the segment out; none when the walk becomes cold by that.</summary>
     public int ReadInto(int position, Span<byte> window)
     {
+        // A window reaches beyond the batches that are wanted, and a known bad sector there must not fail the read of those.
+        if (!OnlyCached && segment.Damage.HasBadSectors) return new BadSectorReader(segment.ReadInto).ReadInto(position, window);
         if (!OnlyCached) return segment.ReadInto(position, window);
 
         IsCold = IsCold || !segment.TryReadCached(position, window);

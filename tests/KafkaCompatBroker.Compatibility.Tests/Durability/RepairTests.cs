@@ -87,7 +87,7 @@ public sealed class RepairTests
     }
 
     [BrokerExecutableFact]
-    public async Task A_replica_is_repaired_by_offsets_from_one_that_is_compacted_further()
+    public async Task What_the_other_replica_has_compacted_away_is_kept_and_reported_and_the_rest_is_repaired()
     {
         await using var cluster = await StartAsync(
             Ours() with { Properties = ["log.cleaner.backoff.ms=100"] },
@@ -101,13 +101,13 @@ public sealed class RepairTests
         topic.Flip(2, 50);
         topic.Flip(2, active - 10);
 
-        await topic.UntilLoggedAsync(2, "Repaired offsets 50 to 50 of t-0 from broker 1");
+        await topic.UntilLoggedAsync(2, "Offsets 50 to 50 of t-0 are lost");
         await topic.UntilLoggedAsync(2, $"Repaired offsets {active - 10} to {active - 10} of t-0 from broker 1");
         string text = System.Text.Encoding.Latin1.GetString(topic.Bytes(2));
         int[] missing = [.. Enumerable.Range(0, DamagedTopic.RecordCount)
             .Where(offset => !text.Contains($"value-{offset:D4}-", StringComparison.Ordinal))];
         Assert.Equal([50], missing);
-        Assert.Empty(Directory.GetFiles(topic.Directory(2), "*.lost"));
+        Assert.Single(Directory.GetFiles(topic.Directory(2), "*.lost"));
     }
 
     [KafkaToolsFact]

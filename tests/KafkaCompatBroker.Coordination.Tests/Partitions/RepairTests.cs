@@ -32,10 +32,69 @@ public sealed class RepairTests
 
         RangeCopy plain = Copy();
         Assert.Empty(Take(plain, Batch(12), Batch(14)));
-        plain.Take(new() { ErrorCode = ErrorCode.CorruptMessage });
+        plain.Take(new() { ErrorCode = ErrorCode.CorruptMessage, LogStartOffset = 20 });
         Assert.Equal((null, 0), (plain.Source, plain.Unavailable.Count));
         Assert.Equal((10, 12), plain.GiveUp());
         Assert.Equal([12, 14], Take(plain, Batch(12), Batch(14)));
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.CorruptMessage, 12, 12)]
+    [InlineData(ErrorCode.CorruptMessage, -1, 11)]
+    [InlineData(ErrorCode.OffsetOutOfRange, 14, 14)]
+    [InlineData(ErrorCode.OffsetOutOfRange, -1, 11)]
+    [InlineData(ErrorCode.OffsetOutOfRange, long.MaxValue, 16)]
+    public void Only_offsets_that_every_replica_is_known_to_lack_are_given_up(ErrorCode error, long toldOffset, long expectedEnd)
+    {
+        RangeCopy copy = Copy();
+        copy.Take(new() { ErrorCode = ErrorCode.CorruptMessage, LogStartOffset = 30 });
+        copy.Take(new() { ErrorCode = error, LogStartOffset = toldOffset });
+        Assert.Equal((10, expectedEnd), copy.GiveUp());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Batches_behind_one_that_a_replica_serves_damaged_are_not_given_up(bool isCompacted)
+    {
+        RangeCopy copy = Copy(isCompacted);
+        byte[] damaged = Batch(10);
+        damaged[^1] ^= 1;
+        Assert.Empty(Take(copy, damaged, Batch(12)));
+        Assert.Empty(Take(copy, LostBatch.Build(10, 15, Epoch)));
+        Assert.Equal((10, 12), copy.GiveUp());
+    }
+
+    [Fact]
+    public void A_replica_that_has_compacted_further_is_the_last_choice_and_no_proof()
+    {
+        CompactedCopies copies = new(2 * Batch(10).Length);
+        void Note(int brokerId, params long[] baseOffsets)
+        {
+            RangeCopy trial = Copy(isCompacted: true);
+            Take(trial, [.. baseOffsets.Select(offset => Batch(offset)), Batch(30)]);
+            copies.Note(brokerId, trial);
+        }
+
+        Note(2, 14);
+        Assert.Equal((true, false), (copies.AreAllSmaller, copies.HasEqual));
+        Note(3, 10, 12, 14);
+        Assert.Equal((false, false), (copies.AreAllSmaller, copies.HasEqual));
+        Note(4, 10, 14);
+        Assert.True(copies.HasEqual);
+        Assert.Equal([4, 3, 2, 1], copies.Order([1, 2, 3, 4]));
+    }
+
+    [Theory]
+    [InlineData(-1, 30_000)]
+    [InlineData(3_000, 3_000)]
+    [InlineData(600_000, 30_000)]
+    public void An_unreadable_sector_counts_as_damage_after_a_while(long timeoutMs, long expectedMs)
+    {
+        RepairSchedule schedule = new(startedMs: 0, timeoutMs);
+        Assert.False(schedule.IsUnreadableForGood(1_000));
+        Assert.False(schedule.IsUnreadableForGood(999 + expectedMs));
+        Assert.True(schedule.IsUnreadableForGood(1_000 + expectedMs));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
@@ -25,10 +26,22 @@ internal sealed class RepairFetch(int brokerId, Partition partition, long offset
             {
                 Topic = partition.Name.Topic,
                 TopicId = partition.TopicId,
-                Partitions = [new() { Partition = partition.Name.Partition, FetchOffset = offset, PartitionMaxBytes = BytesMax }],
+
+                // No other consumer names a log start offset: see IsRepair.
+                Partitions =
+                [
+                    new() { Partition = partition.Name.Partition, FetchOffset = offset, LogStartOffset = 0, PartitionMaxBytes = BytesMax },
+                ],
             },
         ],
     };
+
+    /// <summary>
+    /// Whether a fetch is that of a repair. If it fails for want of the offset, the log start offset of its response is the next one that
+    /// the replica may have, which saves a request for each offset in between. Apache Kafka responds with -1.
+    /// </summary>
+    public static bool IsRepair(in FetchParameters parameters, FetchedPartition requested)
+        => parameters.ReplicaId == FetchParameters.DebuggingConsumerId && requested.FollowerLogStartOffset >= 0;
 
     public FetchResponse? Response { get; set; }
 

@@ -19,4 +19,9 @@ internal static partial class RepairLog
 
     [LoggerMessage(283, LogLevel.Warning, "The repair of {Partition} failed and will be retried: {Reason}")]
     public static partial void Failed(ILogger logger, TopicPartition partition, string reason);
+
+    [LoggerMessage(284, LogLevel.Warning, "No replica has offsets {FirstOffset} to {LastOffset} of the compacted partition {Partition} as "
+        + "they were here. If a tombstone has expired on only one side, its key is back on this replica. To rule that out, reassign the "
+        + "partition without this broker, and then with it")]
+    public static partial void CompactedDifferently(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition);
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Damage;
 using Microsoft.Extensions.Logging;
@@ -70,47 +71,102 @@ internal sealed class ReplicaRepair(
 
     private IEnumerable<RepairFetch> Repair(SegmentRepair segment, ReplicaReport replica)
     {
-        PartitionLog log = replica.Log;
-        DamagedReplica local = new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf);
-        int[] sources = Sources(replica.Assignment);
-        List<(DamagedRange Range, int Source)> repaired = [];
-        List<LostRange> lost = [];
+        List<FilledRange> filled = [];
         foreach (DamagedRange range in segment.Ranges)
         {
-            RangeCopy copy = new(range.FirstOffset, range.NextOffset, local, sources);
-            (int lastSource, int lostBefore) = (-1, lost.Count);
-            while (!copy.IsDone)
-            {
-                if (copy.Source is { } source)
-                {
-                    RepairFetch fetch = new(source, partition, copy.Offset, local.IsCompacted && range.NextOffset <= log.LastStableOffset);
-                    yield return fetch;
-                    copy.Take(fetch.Result).ForEach(batch => segment.Add(batch.Span));
-                    lastSource = source;
-                    continue;
-                }
-
-                if (copy.Offset == range.FirstOffset && segment.TryRestoreHeader(range))
-                {
-                    lastSource = brokerId;
-                    break;
-                }
-
-                if (!MayGiveUp(segment, copy, sources.Length)) yield break;
-                (long firstOffset, long nextOffset) = copy.GiveUp();
-                segment.GiveUp(firstOffset, nextOffset);
-                lost.Add(new(firstOffset, nextOffset - 1));
-            }
-
-            if (lastSource >= 0 && lost.Count == lostBefore) repaired.Add((range, lastSource));
+            foreach (RepairFetch fetch in Fill(segment, range, replica, filled)) yield return fetch;
+            if (filled.Count == 0 || filled[^1].Range != range) yield break;
         }
 
         if (!segment.TryCommit()) yield break;
 
-        RepairedCount += repaired.Count;
-        repaired.ForEach(done => RepairLog.Repaired(logger, done.Range.FirstOffset, done.Range.LastOffset, partition.Name, done.Source));
-        lost.ForEach(range => RepairLog.Lost(
-            logger, range.FirstOffset, range.LastOffset, partition.Name, Path.Combine(log.DirectoryPath, range.FileName)));
+        foreach ((DamagedRange range, int source, bool isDifferent) in filled.Where(static done => done.Source >= 0))
+        {
+            if (isDifferent) RepairLog.CompactedDifferently(logger, range.FirstOffset, range.LastOffset, partition.Name);
+            if (segment.Lost.Any(lost => lost.FirstOffset < range.NextOffset && lost.LastOffset >= range.FirstOffset)) continue;
+
+            RepairedCount++;
+            RepairLog.Repaired(logger, range.FirstOffset, range.LastOffset, partition.Name, source);
+        }
+
+        foreach (LostRange lost in segment.Lost)
+        {
+            string path = Path.Combine(replica.Log.DirectoryPath, lost.FileName);
+            RepairLog.Lost(logger, lost.FirstOffset, lost.LastOffset, partition.Name, path);
+        }
+    }
+
+    // Adds the range to those that are filled, unless the repair has to wait.
+    private IEnumerable<RepairFetch> Fill(SegmentRepair segment, DamagedRange range, ReplicaReport replica, List<FilledRange> filled)
+    {
+        PartitionLog log = replica.Log;
+        DamagedReplica local = new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf);
+        int[] sources = Sources(replica.Assignment);
+
+        // Records below the log start offset are deleted, and nothing older depends on the range then.
+        bool comparesSizes = local.IsCompacted && range.SizeBytes > 0 && range.FirstOffset >= local.LogStartOffset;
+        CompactedCopies copies = new(range.SizeBytes);
+        foreach (RepairFetch fetch in comparesSizes ? Compare(range, local, sources, copies) : []) yield return fetch;
+        if (comparesSizes && !copies.HasEqual && TryRestoreHeader(segment, range, filled)) yield break;
+
+        if (copies.AreAllSmaller && !MayGiveUp(segment, range.FirstOffset, copies.Unavailable, sources.Length)) yield break;
+        if (copies.AreAllSmaller) segment.ExpectIncomplete(range);
+
+        bool readsCommitted = local.IsCompacted && !copies.HasEqual && range.NextOffset <= log.LastStableOffset;
+        RangeCopy copy = new(range.FirstOffset, range.NextOffset, local, copies.Order(sources));
+        int lastSource = -1;
+        while (!copy.IsDone)
+        {
+            if (copy.Source is { } source)
+            {
+                RepairFetch fetch = new(source, partition, copy.Offset, readsCommitted);
+                yield return fetch;
+                copy.Take(fetch.Result).ForEach(batch => segment.Add(batch.Span));
+                lastSource = source;
+            }
+            else
+            {
+                if (copy.Offset == range.FirstOffset && TryRestoreHeader(segment, range, filled)) yield break;
+                if (!MayGiveUp(segment, copy.Offset, copy.Unavailable, sources.Length)) yield break;
+                (long firstOffset, long nextOffset) = copy.GiveUp();
+                segment.GiveUp(firstOffset, nextOffset);
+            }
+        }
+
+        // A source may have compacted since the comparison, or several may have delivered a part each.
+        bool isDifferent = comparesSizes && copy.SizeBytes != range.SizeBytes;
+        bool isReported = segment.Lost is [.., var last] && last.LastOffset >= range.FirstOffset;
+        if (isDifferent && copies.HasEqual) yield break;
+        if (isDifferent && copy.SizeBytes < range.SizeBytes && !isReported)
+        {
+            if (!MayGiveUp(segment, range.FirstOffset, copies.Unavailable, sources.Length)) yield break;
+            segment.ExpectIncomplete(range);
+        }
+
+        filled.Add(new(range, lastSource, isDifferent));
+    }
+
+    private IEnumerable<RepairFetch> Compare(DamagedRange range, DamagedReplica local, int[] sources, CompactedCopies copies)
+    {
+        foreach (int source in sources.TakeWhile(_ => !copies.HasEqual))
+        {
+            RangeCopy trial = new(range.FirstOffset, range.NextOffset, local, [source]);
+            while (!trial.IsDone && trial.Source is not null)
+            {
+                RepairFetch fetch = new(source, partition, trial.Offset, readsCommitted: false);
+                yield return fetch;
+                _ = trial.Take(fetch.Result);
+            }
+
+            copies.Note(source, trial);
+        }
+    }
+
+    private bool TryRestoreHeader(SegmentRepair segment, DamagedRange range, List<FilledRange> filled)
+    {
+        bool isRestored = segment.TryRestoreHeader(range);
+        if (isRestored) filled.Add(new(range, brokerId, IsDifferent: false));
+        return isRestored;
     }
 
     // The leader first, then the ISR. A replica that is not in sync may still have an old batch that all others have lost.
@@ -120,19 +176,20 @@ internal sealed class ReplicaRepair(
             .OrderBy(other => other == assignment.Leader ? 0 : assignment.Isr.Contains(other) ? 1 : 2),
     ];
 
-    private bool MayGiveUp(SegmentRepair segment, RangeCopy copy, int otherReplicas)
+    private bool MayGiveUp(SegmentRepair segment, long offset, List<(int BrokerId, ErrorCode Error)> unavailable, int otherReplicas)
     {
-        if (segment.HasBadSectors)
+        bool isLacking = _schedule.MayGiveUp(otherReplicas, unavailable.Count, MonotonicMs(time));
+        if (segment.HasBadSectors && !_schedule.IsUnreadableForGood(MonotonicMs(time)))
         {
-            string reason = $"the device cannot read offset {copy.Offset}, and no replica has delivered a copy";
+            string reason = $"the device cannot read offset {offset}, and no replica has delivered a copy";
             if (IsNewWarning(reason)) RepairLog.Failed(logger, partition.Name, reason);
             return false;
         }
 
-        if (_schedule.MayGiveUp(otherReplicas, copy.Unavailable.Count, MonotonicMs(time))) return true;
+        if (isLacking) return true;
 
-        string brokers = string.Join(", ", copy.Unavailable.Order().Select(static source => $"broker {source.BrokerId} ({source.Error})"));
-        if (brokers.Length > 0 && _loggedWaits.Add((copy.Offset, brokers))) RepairLog.Waiting(logger, partition.Name, copy.Offset, brokers);
+        string brokers = string.Join(", ", unavailable.Order().Select(static source => $"broker {source.BrokerId} ({source.Error})"));
+        if (brokers.Length > 0 && _loggedWaits.Add((offset, brokers))) RepairLog.Waiting(logger, partition.Name, offset, brokers);
         return false;
     }
 
@@ -142,4 +199,6 @@ internal sealed class ReplicaRepair(
         _lastWarning = text;
         return isNew;
     }
+
+    private sealed record FilledRange(DamagedRange Range, int Source, bool IsDifferent);
 }
