@@ -124,10 +124,12 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
                 "nowMs - startedMs >= timeoutMs"),
             new("takes_a_damaged_replica_for_a_compacted_one", "Partitions/RangeCopy.cs", "if (Offset > before)",
                 "if (response.ErrorCode == ErrorCode.CorruptMessage) _copiedTo = nextOffset; if (Offset > before)"),
+            new("gives_up_the_rest_of_a_range", "Partitions/RangeCopy.cs", "Math.Min(_resumesAt, nextOffset)", "nextOffset"),
         ]),
         .. Mutant.In("Storage",
         [
             new("cuts_flushed_batches_behind_damage", "SegmentRecovery.cs", "range.FirstOffset >= flushedEnd", "true"),
+            new("trusts_the_leader_epoch_of_a_batch", "BatchScanner.cs", "if (epoch < 0) return epoch == -1;", "if (true) return true;"),
         ]),
     ];
 

@@ -36,4 +36,5 @@ public enum Situation
     MemberFenced,
     DamageRepaired,
     RepairSourceDamaged,
+    RestartedDuringRepair,
 }

@@ -22,20 +22,26 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
 
     public int LastSequence => Sequence + (int)(NextOffset - Offset) - 1;
 
-    /// <summary>The whole batches among some bytes of a partition.</summary>
-    public static List<BatchFacts> In(ReadOnlySpan<byte> bytes, TopicPartition name)
+    /// <summary>The whole batches among some bytes of a partition. One that is rightly lost counts as what was committed.</summary>
+    public static List<BatchFacts> In(ReadOnlySpan<byte> bytes, TopicPartition name, CommittedBatches? committed = null)
     {
         List<BatchFacts> found = [];
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
         {
-            found.Add(batch.IsCrcValid() ? Of(batch, name) : throw new InvariantViolation("Read", $"{name}: damage at {batch.BaseOffset}"));
+            if (!batch.IsCrcValid()) throw new InvariantViolation("Read", $"{name}: damage at {batch.BaseOffset}");
+            if (!LostBatch.Is(batch)) found.Add(Of(batch, name));
+            for (long offset = batch.BaseOffset; LostBatch.Is(batch) && offset < batch.NextOffset; offset = found[^1].NextOffset)
+            {
+                found.Add(committed?.WithoutCopy.Contains(offset) == true
+                    ? committed.At(offset)! : throw new InvariantViolation("Lost", $"{name} has given up {offset} despite a good copy"));
+            }
         }
 
         return found;
     }
 
     /// <summary>The batches of a log from the one that holds an offset on, without those that wait for a repair.</summary>
-    public static IEnumerable<BatchFacts> In(PartitionLog log, long offset, long end)
+    public static IEnumerable<BatchFacts> In(PartitionLog log, long offset, long end, CommittedBatches committed)
     {
         while (offset < end)
         {
@@ -47,7 +53,7 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
                 continue;
             }
 
-            List<BatchFacts> batches = In(slice.Memory.Span, log.TopicPartition);
+            List<BatchFacts> batches = In(slice.Memory.Span, log.TopicPartition, committed);
             slice.Lease.Dispose();
             if (batches.Count == 0) throw new InvariantViolation("Read", $"{log.TopicPartition}: {slice.Status} at {offset} of {end}");
             foreach (BatchFacts batch in batches)
@@ -62,8 +68,6 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
 
     private static BatchFacts Of(in RecordBatchView batch, TopicPartition name)
     {
-        if (LostBatch.Is(batch)) throw new InvariantViolation("Lost", $"{name} has given up {batch.BaseOffset} despite a good copy");
-
         BatchFacts facts = new(
             batch.BaseOffset, batch.NextOffset, batch.PartitionLeaderEpoch, batch.Crc,
             batch.ProducerId, batch.ProducerEpoch, batch.BaseSequence)

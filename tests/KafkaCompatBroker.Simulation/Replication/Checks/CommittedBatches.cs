@@ -11,6 +11,9 @@ internal sealed class CommittedBatches(TopicPartition name)
 
     public List<BatchFacts> All { get; } = [];
 
+    /// <summary>The offsets of batches that were damaged on every replica. No other may be given up.</summary>
+    public HashSet<long> WithoutCopy { get; } = [];
+
     public long End => _byOffset.Count;
 
     /// <summary>What a reader of committed data gets.</summary>

@@ -37,7 +37,8 @@ internal sealed class ReplicaChecks(ClusterHistory history)
             if (history.Tell is not null) broker.Tell($"{Picture(broker, log)}");
             CommittedBatches committed = Committed(name);
             long known = committed.End;
-            foreach (BatchFacts batch in BatchFacts.In(log, Math.Max(seen.HighWatermark, log.Tier.LocalStartOffset), log.HighWatermark))
+            long from = Math.Max(seen.HighWatermark, log.Tier.LocalStartOffset);
+            foreach (BatchFacts batch in BatchFacts.In(log, from, log.HighWatermark, committed))
             {
                 committed.Confirm(broker.Id, batch);
             }
@@ -144,9 +145,9 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
 
     // What a log knows of producers is what its batches say, however it came to know it.
-    private static List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)
+    private List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)
     {
-        List<BatchFacts> batches = [.. BatchFacts.In(log, log.Tier.LocalStartOffset, log.LogEndOffset)];
+        List<BatchFacts> batches = [.. BatchFacts.In(log, log.Tier.LocalStartOffset, log.LogEndOffset, Committed(log.TopicPartition))];
         CheckProducers(broker, log, batches);
         return batches;
     }

@@ -88,7 +88,7 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
     {
         _highWatermark = Math.Max(_highWatermark, response.HighWatermark);
         List<FetchResponse.AbortedTransaction> aborted = [.. response.AbortedTransactions ?? []];
-        foreach (BatchFacts batch in BatchFacts.In((response.Records ?? default).Span, name))
+        foreach (BatchFacts batch in BatchFacts.In((response.Records ?? default).Span, name, _log))
         {
             if (batch != _log.At(_position))
             {
