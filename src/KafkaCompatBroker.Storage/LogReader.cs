@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>Reads of one log. Takes no lock: it sees the published segments and what each of them has published.</summary>
-internal sealed class LogReader(SegmentList segments)
+internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null)
 {
     // Fewer bytes cost less when they are read together with the headers that lead to them.
     private const int SentFromFileMin = 16 * 1024;
@@ -110,6 +110,7 @@ internal sealed class LogReader(SegmentList segments)
         slice = LogSlice.Empty;
         bool isFound = SegmentSearch.TryFindBatch(walk, offset);
         if (!isFound && offset < end.NextOffset && !segment.Damage.HasOffset(offset)) CheckEnd(walk, offset, end.SizeBytes);
+        if (!isFound && offset < end.NextOffset && missing?.IsSuspect(segment, offset) == true && walk.TryBlock()) missing.Check(segment);
         if (segment.Damage.HasOffset(Math.Max(offset, segment.BaseOffset)))
         {
             slice = LogSlice.Corrupt;

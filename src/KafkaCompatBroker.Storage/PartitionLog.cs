@@ -29,7 +29,7 @@ public sealed class PartitionLog : IDisposable
     {
         TopicId = topicId;
         _log = new LogState(environment, topicPartition, directory, config, loaded);
-        _reader = new LogReader(_log.Segments);
+        _reader = new LogReader(_log.Segments, new MissingBatches(_log));
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);

@@ -83,6 +83,18 @@ public sealed class LogDamage
         if ((_repeatedReads ??= new()).IsRepeated(replicaId, offset, nowMs)) _reader.Doubt(offset);
     }
 
+    /// <summary>Looks for offsets without bytes between the segments, and reports them as damage. Waits for the disk.</summary>
+    /// <exception cref="IOException">A segment cannot be read.</exception>
+    public void FindMissing(CancellationToken token)
+    {
+        var missing = new MissingBatches(_log);
+        foreach (Segment segment in _log.Segments.All.ToArray().TakeWhile(_ => !token.IsCancellationRequested))
+        {
+            missing.Check(segment);
+            if (!segment.Damage.IsEmpty) Report();
+        }
+    }
+
     /// <summary>Searches the segment in which a read failed, if any did, and logs damage that is new. May read a whole segment.</summary>
     /// <exception cref="IOException">The segment cannot be read at all.</exception>
     public void Investigate()

@@ -145,7 +145,9 @@ internal sealed class SegmentPatch : IDisposable
     {
         if ((long)Segment.SizeBytes + SizeBytes + batch.Length - Damage.Ranges.Sum(static range => range.SizeBytes) > int.MaxValue)
         {
-            throw new IOException($"The repaired segment {Segment.BaseOffset} of {_log.Directory} would exceed 2 GiB.");
+            throw new IOException(
+                $"The repaired segment {Segment.BaseOffset} of {_log.Directory} would exceed 2 GiB. If another replica is whole and in "
+                + "sync, stop this broker and move that directory away; the broker then copies the partition anew.");
         }
 
         _log.Environment.Reserve.AdmitCompaction(batch.Length);

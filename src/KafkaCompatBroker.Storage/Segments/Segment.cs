@@ -59,6 +59,9 @@ internal sealed class Segment : IDisposable
 
     public DerivedState StateMadeOverDamage { get; set; }
 
+    /// <summary>Whether <see cref="MissingBatches"/> has checked where its batches end.</summary>
+    public bool IsEndChecked { get; set; }
+
     /// <summary>Null until the segment is part of an open log.</summary>
     public KnownEpochs? Epochs { get; set; }
 
@@ -408,6 +411,17 @@ internal sealed class Segment : IDisposable
             DamagedRange[] found = scanner.ScanPastDamage(visit ?? (static (in RecordBatchView _, int _) => { }));
             Damage = _disposed ? SegmentDamage.None : Damage.After(found, reader.HasBadSectors);
             Verified.OnlyFrom(0);
+        }
+    }
+
+    /// <summary>Notes offsets behind the last batch that have no bytes, unless the segment has changed since they were found.</summary>
+    public void NoteMissing(DamagedRange range, DerivedState madeWithoutThem)
+    {
+        lock (_gate)
+        {
+            if (_disposed || End != new SegmentEnd(range.NextOffset, range.Position) || Damage.HasOffset(range.FirstOffset)) return;
+            Damage = Damage.After([.. Damage.Ranges, range], Damage.HasBadSectors);
+            if (StateMadeOverDamage != DerivedState.Producers) StateMadeOverDamage = madeWithoutThem;
         }
     }
 

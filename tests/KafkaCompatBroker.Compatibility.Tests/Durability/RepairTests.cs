@@ -28,6 +28,21 @@ public sealed class RepairTests
     }
 
     [BrokerExecutableFact]
+    public async Task A_segment_that_was_emptied_is_copied_back_without_a_read_or_a_scrub()
+    {
+        await using var cluster = await StartAsync(Ours(), Ours(), Ours());
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2, 3]);
+        await cluster.StopAsync(3);
+
+        File.WriteAllBytes(Directory.GetFiles(topic.Directory(3), "*.log").Order().ElementAt(1), []);
+        await cluster.StartAsync(3);
+
+        await topic.UntilLoggedAsync(3, "Repaired offsets");
+        Assert.Equal(topic.Bytes(1), topic.Bytes(3));
+    }
+
+    [BrokerExecutableFact]
     public async Task A_follower_that_rebuilds_finds_damage_and_gets_the_good_copy()
     {
         await using var cluster = await StartAsync(Ours(), Ours(), Ours());

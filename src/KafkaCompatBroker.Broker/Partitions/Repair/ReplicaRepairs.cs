@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
-/// <summary>Runs the repairs of this broker, one at a time, on a thread that exists only while a replica is damaged.</summary>
+/// <summary>Runs the repairs of this broker, one at a time, on a thread that exists only while there is work.</summary>
 internal sealed class ReplicaRepairs(
     PartitionHost host, LogStore logs, PeerConnections peers, long timeoutMs, TimeProvider time, ILogger logger) : IDisposable
 {
@@ -18,6 +18,7 @@ internal sealed class ReplicaRepairs(
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<TopicPartition, ReplicaRepair> _repairs = [];
     private Thread? _thread;
+    private Queue<PartitionLog> _unchecked = [];
     private bool _hasNewDamage;
     private bool _isStopped;
     private long _repairedCount;
@@ -28,8 +29,10 @@ internal sealed class ReplicaRepairs(
     /// <summary>Call it when the replicas are open, so that damage which recovery has found is repaired too.</summary>
     public void Start()
     {
+        // Loading trusts the names of closed segments, to be quick. Whether one is missing is checked here, while the broker serves.
+        _unchecked = new(logs.Logs.Where(static log => log.SegmentCount > 1 && !log.Config.IsCompacted));
         foreach (LogDirectory directory in logs.Directories) directory.Damaged.Added += Wake;
-        if (logs.Directories.Any(static directory => !directory.Damaged.IsEmpty)) Wake();
+        if (_unchecked.Count > 0 || logs.Directories.Any(static directory => !directory.Damaged.IsEmpty)) Wake();
     }
 
     public void Dispose()
@@ -55,6 +58,7 @@ internal sealed class ReplicaRepairs(
 
     private void Work()
     {
+        while (_unchecked.TryDequeue(out PartitionLog? log)) FindMissing(log);
         while (TakeTurn())
         {
             foreach (TopicPartition name in logs.Directories.SelectMany(static directory => directory.Damaged.Take()))
@@ -73,6 +77,18 @@ internal sealed class ReplicaRepairs(
             }
 
             _stopping.Token.WaitHandle.WaitOne(Interval);
+        }
+    }
+
+    private void FindMissing(PartitionLog log)
+    {
+        try
+        {
+            log.Damage.FindMissing(_stopping.Token);
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        {
+            // A read that reaches the gap finds it too, and reports a failure of the disk.
         }
     }
 

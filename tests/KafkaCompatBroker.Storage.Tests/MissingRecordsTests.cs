@@ -1,0 +1,101 @@
+using System.Globalization;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Damage;
+using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+/// <summary>Files of a log are emptied or removed while its broker is down.</summary>
+public sealed class MissingRecordsTests : IDisposable
+{
+    private const int RecordCount = 40;
+
+    private static readonly LogConfig Config = TestLog.Config() with { SegmentBytes = 600, IndexIntervalBytes = 100 };
+
+    private readonly TestDirectory _home = new();
+
+    public void Dispose() => _home.Dispose();
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_segment_that_is_emptied_or_removed_is_damage_that_a_repair_fills(bool isRemoved, bool isFoundByRead)
+    {
+        List<byte[]> batches = Write(step: 1);
+        string[] files = FilesOf(_home.Path, "*.log");
+        long[] missing = [.. Enumerable.Range(BaseOffset(files[1]), BaseOffset(files[2]) - BaseOffset(files[1])).Select(at => (long)at)];
+        if (isRemoved) File.Delete(files[1]);
+        else File.WriteAllBytes(files[1], []);
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        if (isFoundByRead) Assert.Equal(ReadStatus.Corrupt, test.Log.Read(missing[0], 1, long.MaxValue, atLeastOneBatch: true).Status);
+        else test.Log.Damage.FindMissing(CancellationToken.None);
+
+        DamagedRange range = Assert.Single(test.Log.Damage.Ranges);
+        Assert.Equal((missing[0], missing[^1]), (range.FirstOffset, range.LastOffset));
+        using (SegmentRepair repair = test.Log.Damage.BeginRepair(0, TestLog.NowMs)!)
+        {
+            foreach (long offset in missing) repair.Add(batches[(int)offset]);
+            Assert.True(repair.TryCommit());
+        }
+
+        Assert.Empty(Unreadable(test.Log));
+    }
+
+    [Fact]
+    public void The_gaps_of_a_log_that_was_compacted_once_are_no_damage()
+    {
+        Write(step: 2);
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        test.Log.Damage.FindMissing(CancellationToken.None);
+
+        Assert.False(test.Log.Damage.IsKnown);
+        Assert.Equal(RecordCount, TestLog.ReadAll(test.Log, 0).Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_log_that_has_lost_its_end_is_incomplete_at_every_start_until_it_is_whole(bool isDirectoryRemoved)
+    {
+        List<byte[]> batches = Write(step: 1);
+        if (isDirectoryRemoved) Directory.Delete(Path.Combine(_home.Path, "topic-0"), recursive: true);
+        else File.Delete(FilesOf(_home.Path, "*.log")[^1]);
+
+        for (int start = 0; start < 2; start++)
+        {
+            using TestLog test = TestLog.Open(_home.Path, Config);
+            Assert.Equal(RecordCount, test.Store.Incomplete.FormerEnds[TestLog.Partition]);
+            Assert.Equal(start == 0 ? -1 : 7, test.Store.Directories[0].PreviousBrokerEpoch);
+            if (start == 1) batches[(int)test.Log.LogEndOffset..].ForEach(batch => test.Log.AppendFromLeader(batch, TestLog.NowMs));
+            test.Store.Close(clean: true, brokerEpoch: 7);
+        }
+
+        using TestLog whole = TestLog.Open(_home.Path, Config);
+        Assert.True(whole.Store.Incomplete.IsEmpty);
+    }
+
+    private static int BaseOffset(string path) => int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
+
+    // As a follower, so that the offsets may have gaps.
+    private List<byte[]> Write(int step)
+    {
+        using TestLog test = TestLog.Open(_home.Path, Config);
+        List<byte[]> batches = [];
+        for (int index = 0; index < RecordCount; index++)
+        {
+            byte[] batch = Keyed.Batch($"key-{index}", $"value-{index}");
+            RecordBatchEdit.SetBaseOffset(batch, index * step);
+            RecordBatchEdit.SetPartitionLeaderEpoch(batch, 0);
+            Assert.Equal(ErrorCode.None, test.Log.AppendFromLeader(batch, TestLog.NowMs).Error);
+            batches.Add(batch);
+        }
+
+        test.Store.Close(clean: true, brokerEpoch: 6);
+        return batches;
+    }
+}
