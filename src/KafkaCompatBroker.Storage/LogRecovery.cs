@@ -189,7 +189,8 @@ internal sealed class LogRecovery
         segment.File.CloseDescriptor();
     }
 
-    // Null when the file is damaged. A missing one says that nothing was aborted, unless the offset index is missing, too.
+    // Null when the file is damaged. A missing one says that nothing was aborted, unless it has a checksum or the offset index
+    // is missing, too.
     private TransactionIndex? ReadTransactions(Segment segment, long nextOffset)
     {
         if (!_indexed.Contains(segment.BaseOffset))
@@ -198,7 +199,7 @@ internal sealed class LogRecovery
         }
 
         byte[]? bytes = _environment.Store.ReadAll(segment.PathOf(SegmentName.TransactionIndexSuffix));
-        if (bytes is not null && !IndexChecksums.AcceptTransactions(_environment.Store, segment, bytes)) return null;
+        if (!IndexChecksums.AcceptTransactions(_environment.Store, segment, bytes)) return null;
         return bytes is null ? new TransactionIndex() : TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);
     }
 

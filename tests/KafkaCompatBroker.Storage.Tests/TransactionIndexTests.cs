@@ -52,6 +52,16 @@ public class TransactionIndexTests
     }
 
     [Fact]
+    public void A_transaction_index_that_is_missing_alone_is_rebuilt()
+    {
+        using var home = new TestDirectory();
+        AbortedTransaction[] expected = Write(home.Path, clean: true);
+        foreach (string index in Files(home.Path, SegmentName.TransactionIndexSuffix)) File.Delete(index);
+        using TestLog test = TestLog.Open(home.Path, Config);
+        Assert.Equal(expected, test.Log.AbortedTransactions(0, long.MaxValue));
+    }
+
+    [Fact]
     public void A_log_knows_at_every_offset_whether_an_abort_follows()
     {
         using var home = new TestDirectory();
