@@ -335,7 +335,7 @@ internal sealed class RaftDriver
         {
             _files.Log.Append(ready.Entries);
             _files.Log.Flush();
-            _files.Log.NoteSynced(node.Voters.IsOnly(_options.Raft.Local));
+            _files.Log.NoteSynced(node.Voters.IsOnly(_options.Raft.Local), ready.Entries);
         }
         if (_files.Log.EndOffset != endOffset)
         {

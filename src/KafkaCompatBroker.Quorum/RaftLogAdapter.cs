@@ -11,6 +11,7 @@ namespace KafkaCompatBroker.Quorum;
 internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, SyncedEndFile synced, TimeProvider time) : IRaftLog
 {
     private const int ScanBytes = 1024 * 1024;
+    private const int NoOpBatchBytesMax = 80;
 
     public string DirectoryPath => log.DirectoryPath;
 
@@ -27,6 +28,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     {
         // The core treats the whole log as durable, but the previous process may have ended between an append and its sync.
         log.Flush();
+        snapshots.RefreshNewest();
         var newest = snapshots.Newest;
         // If the log ends below its snapshot, it was lost or the snapshot was copied here without it.
         if (newest is { } id && log.LogEndOffset < id.Id.Offset) log.TruncateFullyAndStartAt(id.Id.Offset, NowMs);
@@ -71,8 +73,12 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
     public void Flush() => log.Flush();
 
     /// <summary>Records that the whole log is synced.</summary>
-    public void NoteSynced(bool isOnlyVoter)
+    /// <param name="isOnlyVoter">Whether the quorum has no other voter.</param>
+    /// <param name="appended">What the sync added, if an append caused it.</param>
+    public void NoteSynced(bool isOnlyVoter, IReadOnlyList<RaftEntry>? appended = null)
     {
+        // An idle leader writes a NoOpRecord twice a second. If these counted, no file copy of a running single node would open.
+        if (isOnlyVoter && appended is not null && appended.All(IsNoOp)) return;
         try
         {
             synced.Raise(PositionAt(EndOffset), isOnlyVoter);
@@ -175,6 +181,11 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
 
         return length > 0 || offset < StartOffset || offset >= endOffset ? bytes[..length] : throw DamageAt(offset);
     }
+
+    private static bool IsNoOp(RaftEntry entry) =>
+        entry is { RecordCount: 1, Bytes.Length: <= NoOpBatchBytesMax }
+        && RecordBatchView.TryRead(entry.Bytes.Span, out var batch) == RecordBatchStatus.Ok
+        && BatchContents.Decode(batch).Records is [NoOpRecord];
 
     private static MetadataDamageException DamageAt(long offset) => new($"the batch at offset {offset} cannot be read", offset);
 

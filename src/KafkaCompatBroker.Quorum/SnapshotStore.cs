@@ -40,7 +40,7 @@ internal sealed class SnapshotStore
         Newest = ReadNewest();
     }
 
-    /// <summary>The newest intact snapshot when the store was opened. Later snapshots are not kept in memory.</summary>
+    /// <summary>The newest intact snapshot when the store was opened or last refreshed.</summary>
     public Snapshot? Newest { get; private set; }
 
     /// <summary>The oldest snapshot, null without one.</summary>
@@ -55,6 +55,14 @@ internal sealed class SnapshotStore
     public void ForgetContents()
     {
         if (Newest is { } newest) Newest = newest with { Bytes = default };
+    }
+
+    /// <summary>Brings <see cref="Newest"/> up to date for a core that starts over. The state machine needs no contents then.</summary>
+    public void RefreshNewest()
+    {
+        if (_ids.Count == 0 || _ids[^1] == Newest?.Id) return;
+        Newest = ReadNewest();
+        ForgetContents();
     }
 
     /// <summary>Writes a snapshot durably. May run on another thread than the other methods.</summary>

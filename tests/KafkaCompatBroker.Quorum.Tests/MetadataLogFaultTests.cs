@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Scrubbing;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
@@ -69,6 +70,22 @@ public sealed class MetadataLogFaultTests : IDisposable
         Assert.Contains("before", node.Machine.Topics);
         Assert.Contains("after", node.Machine.Topics);
         Assert.Equal(2, node.Log.Describe()!.Epoch);
+    }
+
+    [Fact]
+    public async Task A_full_disk_is_survived_after_a_snapshot_has_replaced_the_start_of_the_log()
+    {
+        using var node = MetadataNode.Open(_properties, _ => _files, scrub: new ScrubOptions(PeriodMs: 20, long.MaxValue));
+        await node.Log.Leading;
+        await node.AppendTopicAsync("before");
+        new MetadataFiles(_root["data"]).FlipIn("before"u8);
+        await UntilAsync(() => node.Log.StartOffset > 0);
+        _files.IsFull = true;
+        await Assert.ThrowsAsync<NotLeaderException>(() => node.AppendTopicAsync("refused"));
+        _files.IsFull = false;
+        await UntilAsync(async () => node.Failure is not null || await TryAppendAsync(node));
+        Assert.Null(node.Failure);
+        Assert.Empty(Enumerable.Except(["before", "after"], node.Machine.Topics));
     }
 
     private async Task<MetadataNode> OpenAsync()

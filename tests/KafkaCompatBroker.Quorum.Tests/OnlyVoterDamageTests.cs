@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Metadata;
@@ -88,6 +89,23 @@ public sealed class OnlyVoterDamageTests : IDisposable
         using MetadataNode again = await MetadataNode.LeadAsync(_properties);
         Assert.InRange(again.Machine.Topics.Count(), 1, Topics - 1);
         Assert.Equal(Enumerable.Range(0, again.Machine.Topics.Count()).Select(Name), again.Machine.Topics);
+    }
+
+    [Fact]
+    public async Task A_copy_of_an_idle_node_opens_although_its_log_was_copied_first()
+    {
+        _properties.Remove("internal.metadata.log.segment.bytes");
+        byte[] copied;
+        using (MetadataNode node = await MetadataNode.LeadAsync(_properties))
+        {
+            await node.AppendTopicAsync(Name(0));
+            copied = Storage.Files.SharedFile.ReadAllBytes(_files.Segments[0]);
+            await node.AppendAsync([(new NoOpRecord(), 0)], atomic: true);
+        }
+
+        File.WriteAllBytes(_files.Segments[0], copied);
+        using MetadataNode again = await MetadataNode.LeadAsync(_properties);
+        Assert.Equal([Name(0)], again.Machine.Topics);
     }
 
     [Fact]
