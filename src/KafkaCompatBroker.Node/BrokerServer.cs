@@ -222,8 +222,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Add(StartPhase.Serving, new UnusedSecurity(_config, publisher, _logger).CreateService());
         BindListeners(context, directories.Logs, cluster, metadataLog, quotas, (brokers, controllers));
 
-        ControllerActivation activation = new(
-            shell, endpoints, metadataLog.BootstrapRecords, NodeId, _loggers.CreateLogger<ControllerShell>());
+        ControllerActivation activation = new(shell, endpoints, metadataLog, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(
             shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged,
             _config.Values.Boolean("unstable.feature.versions.enable"));

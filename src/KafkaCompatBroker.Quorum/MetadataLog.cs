@@ -34,6 +34,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// </summary>
     public IReadOnlyList<IMessage> BootstrapRecords { get; }
 
+    /// <summary>What an accepted loss has undone.</summary>
+    public UndoneRecords Undone => _files.Undone;
+
     /// <summary>kraft.version: 0 with configured voters, 1 with voters in the log (KIP-853).</summary>
     public short KRaftVersion => _driver is { AreVotersRecorded: true } ? MetadataBatches.DynamicVotersVersion : (short)0;
 
@@ -56,7 +59,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         var files = new MetadataLogFiles(
             new RaftLogAdapter(log, snapshots, check.Synced, time), snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath),
-            check.AcceptPath);
+            check.AcceptPath, check.Undone);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 

@@ -3,7 +3,8 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>The files of the metadata log.</summary>
-internal sealed record MetadataLogFiles(RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath)
+internal sealed record MetadataLogFiles(
+    RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath, UndoneRecords Undone)
 {
     /// <summary>
     /// Adds the records or snapshot bytes to a response just before it is sent, so that it includes what was appended while it waited.

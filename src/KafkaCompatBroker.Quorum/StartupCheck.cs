@@ -18,6 +18,8 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     public SyncedEndFile Synced { get; } = new(directory.Store, directory.Id);
 
+    public UndoneRecords Undone { get; } = new(directory.Store);
+
     public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
 
     /// <returns>Whether anything was damaged.</returns>
@@ -39,6 +41,8 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         if (!isAccepted) return isDamaged;
         if (scan.HasLostRecords)
         {
+            Undone.Add(scan.SyncedEnd.Offset - scan.UsableEnd.Offset);
+            RefuseToLeadAlone();
             QuorumLog.LossAccepted(logger, scan.UsableEnd.Offset, scan.SyncedEnd.Offset, AcceptPath);
             Synced.Set(scan.UsableEnd, Synced.WasOnlyVoter == true);
         }
@@ -56,19 +60,31 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
             throw new QuorumException(
                 $"The metadata log in {_logPath} is damaged or incomplete: it was synced up to offset {scan.SyncedEnd.Offset}, but only "
                 + $"offsets below {scan.UsableEnd.Offset} are usable, and there is no other voter to fetch the rest from. Nothing was "
-                + "changed. Restore the node from a backup. Or, to give up all later changes of metadata, such as new topics and ACLs, "
-                + $"run 'touch {AcceptPath}' and start the node again.");
+                + "changed. Replace that directory by the copy that a stopped broker has, or restore the node from a backup. Or, to give "
+                + $"up all later changes of metadata, such as new topics and ACLs, run 'touch {AcceptPath}' and start the node again.");
         }
 
         Synced.Set(scan.SyncedEnd, isOnlyVoter);
     }
 
+    // Such a node needs no vote, and every voter with a whole log would truncate to its log.
+    private void RefuseToLeadAlone()
+    {
+        if (Synced.WasOnlyVoter != false || !VotersOf(MetadataLogScan.Run(_logPath, default)).IsOnly(options.Raft.Local)) return;
+        throw new QuorumException(
+            $"The loss is not accepted: the records that added the other voters are among the lost ones in {_logPath}, so this node would "
+            + $"lead alone and the others would give up their logs. Delete {AcceptPath}, and accept the loss on another damaged voter. "
+            + $"Only if no other voter has a usable log, delete {Synced.Path} too; this node then leads with what it has.");
+    }
+
+    private VoterSet VotersOf(MetadataLogScan scan) =>
+        RaftLogAdapter.Entries(scan.VotersBatch.Span) is [{ Control: VotersChange recorded }] ? recorded.Voters : options.StaticVoters;
+
     // The record that added the other voters may be among the lost ones, so both sources must agree.
     private bool IsOnlyVoter(MetadataLogScan scan)
     {
         if (!options.IsController || Synced.WasOnlyVoter == false) return false;
-        VoterSet voters = RaftLogAdapter.Entries(scan.VotersBatch.Span) is [{ Control: VotersChange recorded }]
-            ? recorded.Voters : options.StaticVoters;
+        VoterSet voters = VotersOf(scan);
         return voters.Count == 0 ? Synced.WasOnlyVoter == true : voters.IsOnly(options.Raft.Local);
     }
 

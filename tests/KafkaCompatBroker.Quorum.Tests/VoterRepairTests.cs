@@ -78,9 +78,44 @@ public sealed class VoterRepairTests
         FilesOf(first).FlipIn("earlier"u8);
 
         Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(first.Directory, "data"));
+        File.WriteAllBytes(FilesOf(first).Accept, []);
+        QuorumException refusal = Assert.Throws<QuorumException>(() => MetadataNode.Open(properties));
+        Assert.Contains("would lead alone", refusal.Message, StringComparison.Ordinal);
+
+        File.Delete(FilesOf(first).Accept);
         using MetadataNode alone = MetadataNode.Open(properties);
         await UntilAsync(() => alone.Log.Standing is not null);
         Assert.Equal(("unattached", true), (alone.Log.Standing!.Value.Role, alone.Log.Standing.Value.HasLostRecords));
+    }
+
+    [Fact]
+    public async Task After_an_accepted_loss_no_leader_epoch_or_producer_id_is_used_again()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, Quick);
+        TestBroker node = quorum.Nodes[0];
+        await node.CreateTopicAsync("earlier");
+        await node.CreateTopicAsync("later");
+        await node.RestartAsync();
+        (int Epoch, long ProducerId) before = await EpochAndProducerIdAsync(node);
+        await node.Server.StopAsync();
+        FilesOf(node).FlipIn("later"u8);
+        File.WriteAllBytes(FilesOf(node).Accept, []);
+
+        await node.RunAsync();
+
+        (int Epoch, long ProducerId) after = await EpochAndProducerIdAsync(node);
+        Assert.True(after.Epoch > before.Epoch && after.ProducerId > before.ProducerId, $"{before} became {after}.");
+        await UntilAsync(() => !File.Exists(Path.Combine(node.Directory, "data", "metadata-undone-records")));
+    }
+
+    private static async Task<(int, long)> EpochAndProducerIdAsync(TestBroker node)
+    {
+        using TestClient client = await node.ConnectAsync();
+        InitProducerIdResponse producer = await UntilAsync(
+            () => client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4),
+            response => response.ErrorCode == ErrorCode.None);
+        MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
+        return (metadata.Topics.Single(topic => topic.Name == "earlier").Partitions[0].LeaderEpoch, producer.ProducerId);
     }
 
     private static MetadataFiles FilesOf(TestBroker node) => new(Path.Combine(node.Directory, "data"));

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using Microsoft.Extensions.Logging;
@@ -7,9 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Controller;
 
 /// <summary>Follows the leadership of the quorum: this node's controller, if it has one, is active while the node leads.</summary>
-/// <param name="bootstrap">The records that the first leader of a new cluster writes.</param>
 internal sealed class ControllerActivation(
-    ControllerShell? controller, QuorumEndpoints endpoints, IReadOnlyList<IMessage> bootstrap, int nodeId, ILogger logger)
+    ControllerShell? controller, QuorumEndpoints endpoints, MetadataLog log, int nodeId, ILogger logger)
 {
     public void LeadershipChanged(Leadership leadership)
     {
@@ -24,7 +22,9 @@ internal sealed class ControllerActivation(
     {
         try
         {
-            await leading.ActivateAsync(epoch, bootstrap).ConfigureAwait(false);
+            int undoneCount = log.Undone.Count;
+            await leading.ActivateAsync(epoch, log.BootstrapRecords, undoneCount).ConfigureAwait(false);
+            if (undoneCount > 0) log.Undone.Clear();
             BrokerLog.ControllerActive(logger, nodeId, epoch);
         }
         catch (NotLeaderException cause)

@@ -98,8 +98,9 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     /// </summary>
     /// <param name="epoch">The leader epoch.</param>
     /// <param name="bootstrap">Records for a cluster that has none yet.</param>
+    /// <param name="undoneCount">See <see cref="UndoneRecords"/>.</param>
     /// <exception cref="NotLeaderException">Leadership was lost meanwhile.</exception>
-    public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap)
+    public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap, int undoneCount = 0)
     {
         lock (_gate) _leadingEpoch = epoch;
         await _turn.WaitAsync().ConfigureAwait(false);
@@ -109,7 +110,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             lock (_gate)
             {
                 controller.ForgetSessions();
-                records = controller.Activate(bootstrap);
+                records = [.. AcceptedLoss.Records(controller.Image, undoneCount), .. controller.Activate(bootstrap)];
             }
 
             await CommitAsync(records, isAtomic: true, epoch).ConfigureAwait(false);

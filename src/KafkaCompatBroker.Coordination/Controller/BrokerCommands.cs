@@ -8,6 +8,8 @@ namespace KafkaCompatBroker.Coordination.Controller;
 /// <summary>Decides the broker lifecycle: registration, fencing, controlled shutdown and unregistration.</summary>
 internal static class BrokerCommands
 {
+    public const int ProducerIdBlockSize = 1000;
+
     public const sbyte Set = 1;
     public const sbyte Clear = -1;
 
@@ -270,7 +272,6 @@ internal static class BrokerCommands
 
     public static Decision<AllocateProducerIdsResponse> AllocateProducerIds(ControllerContext context, AllocateProducerIdsRequest request)
     {
-        const int BlockSize = 1000;
         if (!context.Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? broker) || broker.Epoch != request.BrokerEpoch)
         {
             return Decision<AllocateProducerIdsResponse>.WithoutRecords(
@@ -278,15 +279,15 @@ internal static class BrokerCommands
         }
 
         long first = context.Image.NextProducerId;
-        if (first > long.MaxValue - BlockSize)
+        if (first > long.MaxValue - ProducerIdBlockSize)
         {
             return Decision<AllocateProducerIdsResponse>.WithoutRecords(
                 new AllocateProducerIdsResponse { ErrorCode = ErrorCode.UnknownServerError });
         }
 
         return new Decision<AllocateProducerIdsResponse>(
-            [new ProducerIdsRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, NextProducerId = first + BlockSize }],
-            new AllocateProducerIdsResponse { ProducerIdStart = first, ProducerIdLen = BlockSize });
+            [new ProducerIdsRecord { BrokerId = broker.Id, BrokerEpoch = broker.Epoch, NextProducerId = first + ProducerIdBlockSize }],
+            new AllocateProducerIdsResponse { ProducerIdStart = first, ProducerIdLen = ProducerIdBlockSize });
     }
 
     private static BrokerRegistrationChangeRecord Change(BrokerImage broker, sbyte fenced = 0, sbyte inControlledShutdown = 0) =>
