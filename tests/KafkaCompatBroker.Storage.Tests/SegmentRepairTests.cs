@@ -168,15 +168,19 @@ public class SegmentRepairTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_commit_marker_that_no_replica_has_is_written_again_so_that_its_transaction_ends(bool wasCompactedAway)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_commit_marker_that_no_replica_has_is_written_again_so_that_its_transaction_ends(bool wasCompactedAway, bool isExpired)
     {
         using var home = new TestDirectory();
         WriteAndClose(home.Path, AbortThenCommitAndFill, 3);
         Flip(home.Path, 3, RecordBatchLayout.Crc, 1);
         using TestLog leader = TestLog.Open(home.Path, Config);
         Assert.Equal([3], Unreadable(leader.Log));
+        if (isExpired) leader.Log.Config = Config with { ProducerExpirationMs = 1, ProducerExpirationCheckMs = 0 };
+        leader.Log.Tick(TestLog.NowMs + 1_000, long.MaxValue);
+        Assert.Equal(isExpired, leader.Log.Producers.Active().Length == 0);
         Repair(leader, wasCompactedAway ? repair => repair.ExpectIncomplete(repair.Ranges[0]) : repair => repair.GiveUp(3, 4));
 
         using TestLog follower = TestLog.Create(Config);

@@ -30,7 +30,7 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
     /// <summary>Finds the committed transactions that are open at an offset and whose marker is in no intact batch. Once a range.</summary>
     public void SearchCommitted(long offset)
     {
-        if (_isSearched || _producers.Count == 0) return;
+        if (_isSearched) return;
 
         _isSearched = true;
         ProducerStates states;
@@ -76,10 +76,10 @@ internal sealed class LostMarkers(LogState log, Segment segment, long nowMs)
         return markers;
     }
 
-    // Whether a transaction that a producer has open at an offset is known as committed.
+    // Whether a transaction that a producer has open at an offset is known as committed. A producer expires only between transactions.
     private bool IsCommitted(long producerId, long offset)
-        => _producers.TryGetValue(producerId, out ProducerRecord now)
-            && (now.TransactionFirstOffset < 0 || now.TransactionFirstOffset > offset)
+        => (!_producers.TryGetValue(producerId, out ProducerRecord now) || now.TransactionFirstOffset < 0
+                || now.TransactionFirstOffset > offset)
             && !new LogReader(log.Segments).AbortedTransactions(offset, offset + 1).Exists(aborted => aborted.ProducerId == producerId);
 
     private byte[] Build(bool commit, long producerId, short producerEpoch, long offset)
