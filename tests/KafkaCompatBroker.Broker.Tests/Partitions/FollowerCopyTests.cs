@@ -175,6 +175,17 @@ public sealed class FollowerCopyTests : IDisposable
     }
 
     [Fact]
+    public void A_batch_of_an_epoch_that_no_leader_has_had_is_fetched_again()
+    {
+        FollowerCopy copy = Follow(epoch: 2);
+        _partition.Log.AppendFromLeader((byte[])[.. Batch(0, 0, "a"), .. Batch(1, 256, "b")], NowMs);
+
+        Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 0, leaderEndOffset: 5, NowMs));
+
+        Assert.Equal(new FollowerPosition(0, 1, 0), copy.Position);
+    }
+
+    [Fact]
     public void Follower_tracks_the_transactions_of_the_leader()
     {
         FollowerCopy copy = Follow(epoch: 0);

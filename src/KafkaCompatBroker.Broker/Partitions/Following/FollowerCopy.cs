@@ -92,7 +92,12 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool truncatesFully);
-        if (truncatesFully)
+        if (before.LastEpoch > LeaderEpoch)
+        {
+            // No leader has had that epoch, so a bit of it has flipped. The leader cannot say where such a log diverges.
+            log.TruncateTo(log.OffsetForEpoch(LeaderEpoch).StartOffset, nowMs);
+        }
+        else if (truncatesFully)
         {
             log.TruncateFullyAndStartAt(end, nowMs);
         }
