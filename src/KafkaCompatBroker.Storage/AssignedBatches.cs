@@ -10,6 +10,9 @@ internal readonly record struct AssignedBatches(
     /// <summary>Whether any batch is a data batch rather than a control batch.</summary>
     public bool HasRecords { get; private init; }
 
+    /// <summary>Whether any batch begins above the end of the log or of the batch before it.</summary>
+    public bool HasGaps { get; private init; }
+
     /// <summary>Checks checksums and order; a partial batch at the end does not count.</summary>
     public static AssignedBatches Of(ReadOnlySpan<byte> bytes, long logEndOffset)
     {
@@ -18,6 +21,7 @@ internal readonly record struct AssignedBatches(
         long next = logEndOffset;
         long maxTimestampMs = -1;
         bool hasRecords = false;
+        bool hasGaps = false;
         while (RecordBatchView.TryRead(bytes[size..], out RecordBatchView batch) is var status && status != RecordBatchStatus.NeedMoreBytes)
         {
             if (status == RecordBatchStatus.Corrupt || !batch.IsCrcValid())
@@ -31,13 +35,18 @@ internal readonly record struct AssignedBatches(
             }
 
             firstOffset = firstOffset < 0 ? batch.BaseOffset : firstOffset;
+            hasGaps |= batch.BaseOffset > next;
             next = batch.NextOffset;
             maxTimestampMs = Math.Max(maxTimestampMs, batch.MaxTimestamp);
             hasRecords |= !batch.IsControl;
             size += batch.SizeInBytes;
         }
 
-        return new AssignedBatches(ErrorCode.None, null, size, firstOffset, next - 1, maxTimestampMs) { HasRecords = hasRecords };
+        return new AssignedBatches(ErrorCode.None, null, size, firstOffset, next - 1, maxTimestampMs)
+        {
+            HasRecords = hasRecords,
+            HasGaps = hasGaps,
+        };
     }
 
     /// <summary>

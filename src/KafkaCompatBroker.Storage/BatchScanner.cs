@@ -28,6 +28,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private int _epoch = -1;
     private int _doubtfulEnd;
     private bool _isHistoryContradicted;
+    private bool _hasSeenGap;
 
     /// <summary>Where the next batch begins.</summary>
     public int Position { get; set; }
@@ -38,8 +39,11 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <summary>From this offset on the bytes may be the remains of a crash, where a leader epoch that goes back ends the log.</summary>
     public long FlushedEnd { get; init; } = long.MaxValue;
 
-    /// <summary>The log end offset at a clean shutdown, or 0. Only that shows a damaged base offset in the last batch.</summary>
+    /// <summary>The log end offset at a clean shutdown, or 0. It shows a damaged base offset in the last batch.</summary>
     public long CleanEnd { get; init; }
+
+    /// <summary>Whether this is the end of a log that is not known to have gaps. One before the last batch alone is damage.</summary>
+    public bool ExpectsNoGap { get; init; }
 
     /// <summary>The leader epoch of an offset by the history of the log, or -1.</summary>
     public Func<long, int>? EpochOf { get; init; }
@@ -89,6 +93,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             // The visitor may wait, and a mapped batch must not be touched after a wait.
             (long next, int epoch, int size) = (batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
             _isHistoryContradicted = ContradictsHistory(batch.BaseOffset, epoch);
+            _hasSeenGap |= batch.BaseOffset > NextOffset;
             visit(batch, Position);
             NextOffset = next;
             _epoch = epoch < 0 ? _epoch : epoch;
@@ -180,7 +185,11 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private bool OverlapsNextBatch(in BatchHeader header, int end)
     {
         long endWithoutGap = NextOffset + (header.LastOffset - header.BaseOffset) + 1;
-        if (header.BaseOffset > NextOffset && end == length) return endWithoutGap == CleanEnd;
+        if (header.BaseOffset > NextOffset && end == length)
+        {
+            return CleanEnd > 0 ? endWithoutGap == CleanEnd : ExpectsNoGap && !_hasSeenGap && end - header.SizeInBytes == Position;
+        }
+
         if (header.BaseOffset == NextOffset || !_bytes.TryPeek(end, out BatchHeader next, out _)
             || next.BaseOffset > header.LastOffset || next.BaseOffset < endWithoutGap)
         {

@@ -8,7 +8,14 @@ namespace KafkaCompatBroker.Storage;
 /// <param name="RecoveryPoint">Everything below was durable.</param>
 /// <param name="LogStartOffset">Start of the log if it was moved into a segment.</param>
 /// <param name="HighWatermark">As last written.</param>
-public readonly record struct LogCheckpoint(bool CleanShutdown, long RecoveryPoint, long LogStartOffset, long HighWatermark);
+public readonly record struct LogCheckpoint(bool CleanShutdown, long RecoveryPoint, long LogStartOffset, long HighWatermark)
+{
+    /// <summary>
+    /// Whether the log began exactly at <see cref="LogStartOffset"/>. Apache Kafka leaves out a start at which a segment begins, and after
+    /// a crash the checkpoint is behind retention.
+    /// </summary>
+    public bool IsStartExact { get; init; }
+}
 
 /// <summary>A log as it was found on disk, or as recovery left it.</summary>
 internal sealed record LoadedLog(
@@ -25,6 +32,11 @@ internal sealed record LoadedLog(
 
     /// <summary>Whether the checkpoint vouches for offsets that the log does not have.</summary>
     public bool IsCheckpointBeyondEnd { get; init; }
+
+    public bool HasGapMark { get; init; }
+
+    /// <summary>Whether the last run did not close the log, so that its high watermark may have been above the checkpointed one.</summary>
+    public bool IsRecovered { get; init; }
 
     public LostRange[] Lost { get; init; } = [];
 

@@ -69,6 +69,7 @@ internal sealed class LogAppender
 
         ReadOnlySpan<byte> bytes = batches.Span[..facts.SizeBytes];
         _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, bytes.Length, isMarker: !facts.HasRecords);
+        if (facts.HasGaps) _log.Gaps.Set(_log.Directory);
         Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, nowMs);
         segment.Append(bytes);
         segment.LastUsedMs = nowMs;

@@ -19,6 +19,7 @@ public sealed class LogDirectory : IDisposable
     private readonly DiskProbe _probe;
     private IDisposable? _lock;
     private TopicNameRules? _nameRules;
+    private bool _hasOwnLogStarts;
     private long _closedEpoch = -1;
 
     internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, LogStoreOptions options)
@@ -78,6 +79,14 @@ public sealed class LogDirectory : IDisposable
     internal Dictionary<(string Topic, int Partition), long> CleanedOffsets { get; private set; } = [];
 
     internal Dictionary<(string Topic, int Partition), long> HighWatermarks { get; private set; } = [];
+
+    /// <summary>What the checkpoints said of a log at the start.</summary>
+    internal LogCheckpoint CheckpointOf((string Topic, int Partition) key) => new(
+        WasCleanShutdown, RecoveryPoints.GetValueOrDefault(key), LogStartOffsets.GetValueOrDefault(key),
+        HighWatermarks.GetValueOrDefault(key))
+    {
+        IsStartExact = WasCleanShutdown && _hasOwnLogStarts,
+    };
 
     /// <inheritdoc cref="DiskProbe.IsResponsive"/>
     public bool IsResponsive() => IsOffline || _probe.IsResponsive();
@@ -140,6 +149,13 @@ public sealed class LogDirectory : IDisposable
         Attempt("read checkpoints", () =>
         {
             WasCleanShutdown = CleanShutdownMarker.Take(Store, out _closedEpoch);
+
+            // Every clean shutdown writes this checkpoint. "rm -r *" removes it with the logs, and leaves the hidden marker.
+            if (WasCleanShutdown && !Store.FileExists(System.IO.Path.Combine(Path, OffsetCheckpoint.RecoveryPointFile)))
+            {
+                Environment.Run.NoteLoss();
+            }
+
             RecoveryPoints = Read(OffsetCheckpoint.RecoveryPointFile);
             LogStartOffsets = Read(OffsetCheckpoint.LogStartFile);
             HighWatermarks = Read(OffsetCheckpoint.HighWatermarkFile);
@@ -273,6 +289,7 @@ public sealed class LogDirectory : IDisposable
         {
             if (integrity == Integrity.Corrected) StorageLog.BitCorrected(Environment.Logger, System.IO.Path.Combine(Path, fileName));
             if (integrity != Integrity.Intact) _unprotected.Add(fileName);
+            _hasOwnLogStarts |= fileName == OffsetCheckpoint.LogStartFile && integrity is (Integrity.Intact or Integrity.Corrected);
             if (offsets.Count > 0) _written[fileName] = offsets;
             return offsets;
         }

@@ -26,6 +26,7 @@ internal sealed class LogRecovery
     private readonly ReplayMarks _replayMarks;
     private readonly EpochHistory _checkpointedEpochs = new();
     private long _cleanEnd;
+    private bool _mayHaveGaps;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
 
@@ -72,7 +73,8 @@ internal sealed class LogRecovery
 
     private LoadedLog Load(in LogCheckpoint checkpoint)
     {
-        LogFiles files = LogFiles.Collect(_environment.Store, _directory);
+        LogFiles files = LogFiles.Collect(_environment.Store, _directory, _config.Tiering is null ? checkpoint : default);
+        _mayHaveGaps = _config.IsCompacted || files.HasGapMark;
         _producers.Found(files.Snapshots);
         _unflushed.Found(files.Unflushed);
         _replayMarks.Found(files.Names);
@@ -124,6 +126,8 @@ internal sealed class LogRecovery
             ReplayMarks = _replayMarks,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
             Lost = files.Lost,
+            HasGapMark = files.HasGapMark,
+            IsRecovered = !checkpoint.CleanShutdown,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
@@ -283,7 +287,10 @@ internal sealed class LogRecovery
 
             int length = segment.File.FileLength;
             bool isLast = at + 1 == baseOffsets.Length;
-            var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _checkpointedEpochs, _config);
+            var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _checkpointedEpochs, _config)
+            {
+                ExpectsNoGap = isLast && !_mayHaveGaps,
+            };
             if (!isLast && baseOffsets[at + 1] <= flushedEnd)
             {
                 recovery.Reindex(baseOffsets[at + 1], DerivedState.Producers);
@@ -333,6 +340,7 @@ internal sealed class LogRecovery
         }
 
         DropEmptyEnd();
+        for (int at = first; at + 1 < _segments.All.Length; at++) _segments.All[at].ReachTo(baseOffsets[at + 1]);
         _producers.States.AdvanceTo(_segments.Active.End.NextOffset);
         return _segments.Active.End.NextOffset;
     }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -30,6 +31,8 @@ internal sealed class LogState
         Producers = loaded.Producers;
         Epochs = loaded.Epochs;
         Flusher = new LogFlusher(environment, directory, loaded);
+        Gaps = new GapMark(environment.Store, loaded.HasGapMark);
+        RecoveredEnd = loaded.IsRecovered ? loaded.LogEndOffset : 0;
         _config = config;
         _rules = config.ToValidationRules();
         _logStartOffset = loaded.LogStartOffset;
@@ -63,6 +66,11 @@ internal sealed class LogState
     public EpochLog Epochs { get; }
 
     public LogFlusher Flusher { get; }
+
+    public GapMark Gaps { get; }
+
+    /// <summary>Where the log ended after a crash, or 0. The high watermark before the crash may have been anywhere below.</summary>
+    public long RecoveredEnd { get; }
 
     public LogConfig Config
     {

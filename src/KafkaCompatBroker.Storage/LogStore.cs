@@ -393,11 +393,7 @@ public sealed class LogStore : IDisposable
         Uuid topicId = PartitionMetadata.Read(directory.Store, path);
         LogConfig config = configOf(topicPartition);
         var key = (topic, partition);
-        var checkpoint = new LogCheckpoint(
-            directory.WasCleanShutdown,
-            directory.RecoveryPoints.GetValueOrDefault(key),
-            directory.LogStartOffsets.GetValueOrDefault(key),
-            directory.HighWatermarks.GetValueOrDefault(key));
+        LogCheckpoint checkpoint = directory.CheckpointOf(key);
         LoadedLog loaded = LogRecovery.Load(directory.Environment, path, partition, config, checkpoint, NowMs);
         var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded)
         {

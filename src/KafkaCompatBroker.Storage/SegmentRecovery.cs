@@ -31,6 +31,9 @@ internal sealed class SegmentRecovery(
     private readonly List<DamagedRange> _damage = [];
     private long _nextOffset = segment.BaseOffset;
 
+    /// <inheritdoc cref="BatchScanner.ExpectsNoGap"/>
+    public bool ExpectsNoGap { get; init; }
+
     /// <summary>A full segment below the recovery point: it keeps its size and its end, whatever is damaged in it.</summary>
     public void Reindex(long nextBaseOffset, DerivedState made)
     {
@@ -59,6 +62,7 @@ internal sealed class SegmentRecovery(
         {
             FlushedEnd = flushedEnd,
             CleanEnd = cleanEnd,
+            ExpectsNoGap = ExpectsNoGap,
             EpochOf = offset => offset < flushedEnd ? checkpointed.EpochOf(offset) : -1,
         };
         using var bytes = new ScanBuffer(file.ReadInto, length);
@@ -74,12 +78,17 @@ internal sealed class SegmentRecovery(
 
             DamagedRange range = scanner.SkipDamage();
             bool isTail = range.EndPosition == length;
-            if (isTail && !config.IsCompacted && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } last)
+            long keptEnd = flushedEnd;
+            if (!config.IsCompacted && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } batch)
             {
-                (range, isTail) = (range with { NextOffset = range.FirstOffset + BatchHeaderRepair.OffsetCount(last) }, false);
+                long next = range.FirstOffset + BatchHeaderRepair.OffsetCount(batch);
+                if (isTail) (range, isTail) = (range with { NextOffset = next }, false);
+
+                // Only a power loss leaves a valid checksum behind a header that was never written.
+                if (range.NextOffset == next && environment.Run.HasKernelSurvived()) keptEnd = long.MaxValue;
             }
 
-            if (isTail || range.FirstOffset >= flushedEnd || range.NextOffset > flushedEnd)
+            if (isTail || range.FirstOffset >= keptEnd || range.NextOffset > keptEnd)
             {
                 validBytes = range.Position;
                 tail = range.EndPosition == length && bytes.IsTornBatch(range.Position, _nextOffset)

@@ -128,7 +128,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
         .. Mutant.In("Storage",
         [
-            new("cuts_flushed_batches_behind_damage", "SegmentRecovery.cs", "range.FirstOffset >= flushedEnd", "true"),
+            new("cuts_flushed_batches_behind_damage", "SegmentRecovery.cs", "range.FirstOffset >= keptEnd", "true"),
             new("trusts_the_leader_epoch_of_a_batch", "BatchScanner.cs", "if (epoch < 0) return epoch == -1;", "if (true) return true;"),
         ]),
     ];

@@ -82,6 +82,19 @@ public sealed class KeptRecordsTests : IDisposable
     }
 
     [Fact]
+    public void After_a_crash_the_records_above_the_checkpointed_high_watermark_are_kept_without_an_alert()
+    {
+        TopicPartition name = Fill("t").TopicPartition;
+        _store.Close(clean: false);
+        _store = Open(DayMs);
+
+        _store.Find(name)!.TruncateTo(4, TestLog.NowMs);
+
+        Assert.Equal(RecordsFrom(4), Restore(Assert.Single(KeptPaths)));
+        Assert.Equal(0, KeptBytes);
+    }
+
+    [Fact]
     public void A_stray_log_and_one_of_another_topic_id_are_kept()
     {
         Fill("recreated");
@@ -211,7 +224,9 @@ public sealed class KeptRecordsTests : IDisposable
         using var other = new TestDirectory();
         string directory = Directory.CreateDirectory(Path.Combine(other.Path, TestLog.Partition.ToString())).FullName;
         foreach (string file in Directory.GetFiles(kept, "*.log")) File.Copy(file, Path.Combine(directory, Path.GetFileName(file)));
-        using TestLog restored = TestLog.Open(other.Path);
+
+        // A crash between two renames leaves a gap, which is no damage in a compacted topic.
+        using TestLog restored = TestLog.Open(other.Path, TestLog.Config() with { IsCompacted = true });
         return TestLog.ReadAll(restored.Log, restored.Log.LogStartOffset);
     }
 

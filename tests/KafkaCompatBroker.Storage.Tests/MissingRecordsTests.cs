@@ -18,13 +18,17 @@ public sealed class MissingRecordsTests : IDisposable
     public void Dispose() => _home.Dispose();
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public void A_segment_that_is_emptied_or_removed_is_damage_that_a_repair_fills(bool isRemoved, bool isFoundByRead)
+    [InlineData(true, true, true)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    [InlineData(false, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    public void A_segment_that_is_emptied_or_removed_is_damage_that_a_repair_fills(bool isRemoved, bool isFoundByRead, bool wasClean)
     {
         List<byte[]> batches = Write(step: 1);
+        string[] lostInCrash = wasClean ? [] : [".kafka_cleanshutdown", "recovery-point-offset-checkpoint"];
+        foreach (string name in lostInCrash) File.Delete(Path.Combine(_home.Path, name));
         string[] files = FilesOf(_home.Path, "*.log");
         long[] missing = [.. Enumerable.Range(BaseOffset(files[1]), BaseOffset(files[2]) - BaseOffset(files[1])).Select(at => (long)at)];
         if (isRemoved) File.Delete(files[1]);
@@ -45,10 +49,64 @@ public sealed class MissingRecordsTests : IDisposable
         Assert.Empty(Unreadable(test.Log));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_removed_oldest_segment_is_damage_unless_Kafka_has_written_the_checkpoint(bool isFromKafka)
+    {
+        Write(step: 1);
+        string[] files = FilesOf(_home.Path, "*.log");
+        File.Delete(files[0]);
+        if (isFromKafka) File.WriteAllText(Path.Combine(_home.Path, "log-start-offset-checkpoint"), "0\n0\n");
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        test.Log.Damage.FindMissing(CancellationToken.None);
+
+        Assert.Equal(isFromKafka ? BaseOffset(files[1]) : 0, test.Log.LogStartOffset);
+        Assert.Equal(isFromKafka ? [] : [(0, BaseOffset(files[1]))], test.Log.Damage.Ranges.Select(ToOffsets));
+    }
+
+    [Theory]
+    [InlineData(RecordCount - 1, RecordBatchLayout.Length - 1, 0x40)]
+    [InlineData(RecordCount - 1, 1, 0x01)]
+    [InlineData(RecordCount - 3, RecordBatchLayout.PartitionLeaderEpoch + 2, 0x01)]
+    public void A_damaged_header_of_a_batch_that_a_kill_left_unflushed_costs_no_record(int offset, int byteInBatch, int mask)
+    {
+        LogConfig oneSegment = TestLog.Config();
+        using (TestLog killed = TestLog.Open(_home.Path, oneSegment))
+        {
+            for (int index = 0; index < RecordCount; index++) killed.Append(Batches.Of($"{index}"));
+            killed.Store.BeginRun(brokerEpoch: 6);
+        }
+
+        // Without a record of the run, as on Windows, a kill cannot be told from a power loss.
+        bool isKnownAsKill = File.Exists(Path.Combine(_home.Path, ".kafka_running"));
+        Flip(_home.Path, offset, byteInBatch, mask);
+        using TestLog test = TestLog.Open(_home.Path, oneSegment);
+
+        Assert.Equal(isKnownAsKill ? RecordCount : offset, test.Log.LogEndOffset);
+        Assert.Equal(isKnownAsKill ? [(offset, offset + 1)] : [], test.Log.Damage.Ranges.Select(ToOffsets));
+    }
+
     [Fact]
-    public void The_gaps_of_a_log_that_was_compacted_once_are_no_damage()
+    public void A_clean_shutdown_does_not_count_when_the_checkpoints_are_gone_with_the_logs()
+    {
+        Write(step: 1);
+        Directory.Delete(Path.Combine(_home.Path, "topic-0"), recursive: true);
+        Array.ForEach(Directory.GetFiles(_home.Path, "*-checkpoint"), File.Delete);
+
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        Assert.Equal(-1, test.Store.Directories[0].PreviousBrokerEpoch);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_gaps_of_a_log_that_was_compacted_once_are_no_damage(bool isFromKafka)
     {
         Write(step: 2);
+        if (isFromKafka) File.Delete(Assert.Single(FilesOf(_home.Path, GapMark.FileName)));
         using TestLog test = TestLog.Open(_home.Path, Config);
 
         test.Log.Damage.FindMissing(CancellationToken.None);
@@ -78,6 +136,8 @@ public sealed class MissingRecordsTests : IDisposable
         using TestLog whole = TestLog.Open(_home.Path, Config);
         Assert.True(whole.Store.Incomplete.IsEmpty);
     }
+
+    private static (long, long) ToOffsets(DamagedRange range) => (range.FirstOffset, range.NextOffset);
 
     private static int BaseOffset(string path) => int.Parse(Path.GetFileNameWithoutExtension(path), CultureInfo.InvariantCulture);
 

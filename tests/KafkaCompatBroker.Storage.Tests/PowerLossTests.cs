@@ -28,7 +28,7 @@ public sealed class PowerLossTests : IDisposable
             first.SetLength(BatchBytes);
         }
 
-        using TestLog reopened = TestLog.Open(_home.Path);
+        using TestLog reopened = TestLog.Open(_home.Path, TestLog.Config() with { IsCompacted = true });
 
         Assert.Equal(offsets, TestLog.ReadAll(reopened.Log, 0).Select(record => record.Offset));
         Assert.Empty(TestDirectory.DeletedFiles(LogPath));

@@ -34,24 +34,12 @@ internal sealed class RunRecord(IFileStore store)
     /// <summary>The broker epoch of the previous run if all its writes survived, else -1. Call it once every log is open.</summary>
     public long ReadEpoch()
     {
-        if (store.ReadAll(_path) is not { } content || HasLoss) return NoEpoch;
-
-        try
-        {
-            using JsonDocument document = JsonDocument.Parse(content);
-            JsonElement root = document.RootElement;
-            string? place = root.GetProperty("place").GetString();
-            lock (_gate)
-            {
-                return root.GetProperty("logs").GetUInt64() == _logs && store.IdentitiesOf(_path).Contains(place)
-                    ? root.GetProperty("brokerEpoch").GetInt64() : NoEpoch;
-            }
-        }
-        catch (Exception torn) when (torn is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
-        {
-            return NoEpoch;
-        }
+        if (HasLoss || ReadOfThisMount() is not { } last) return NoEpoch;
+        lock (_gate) return last.Logs == _logs ? last.Epoch : NoEpoch;
     }
+
+    /// <summary>Whether only the process has ended since the previous run, so that no write can have survived in part.</summary>
+    public bool HasKernelSurvived() => ReadOfThisMount() is not null;
 
     /// <summary>Starts the record for this run. No record is kept where the kernel cannot distinguish mounts.</summary>
     public void Begin(long epoch)
@@ -117,6 +105,24 @@ internal sealed class RunRecord(IFileStore store)
         catch (IOException)
         {
             // A file system that refuses this must be remounted, and the record is invalid on a new mount.
+        }
+    }
+
+    private (long Epoch, ulong Logs)? ReadOfThisMount()
+    {
+        if (store.ReadAll(_path) is not { } content) return null;
+
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(content);
+            JsonElement root = document.RootElement;
+            string? place = root.GetProperty("place").GetString();
+            return store.IdentitiesOf(_path).Contains(place)
+                ? (root.GetProperty("brokerEpoch").GetInt64(), root.GetProperty("logs").GetUInt64()) : null;
+        }
+        catch (Exception torn) when (torn is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            return null;
         }
     }
 

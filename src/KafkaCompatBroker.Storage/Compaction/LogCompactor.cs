@@ -48,6 +48,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
         int truncations = log.Truncations;
         Segment[] segments = log.Segments.All.ToArray();
         ReadDirty(segments, range, keys, pace);
+        log.Gaps.Set(log.Directory);
         long endOffset = keys.LatestOffset + 1;
         var round = new CleaningRound(keys, range.FirstUncleanable, LastBatches(), log.Config.DeleteRetentionMs, nowMs);
         var cleaner = new BatchCleaner(round);

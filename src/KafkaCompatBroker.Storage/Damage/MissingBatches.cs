@@ -6,14 +6,15 @@ namespace KafkaCompatBroker.Storage.Damage;
 
 /// <summary>
 /// Finds offsets that have no bytes between two segments, as when a file was emptied or removed, and notes them as damage of the earlier
-/// one. Only compaction leaves gaps rightly. A log that was compacted once keeps them, so a gap counts only where the batches around it
-/// show no other. Any thread.
+/// one. Only compaction leaves gaps rightly. A log that was compacted once keeps them. One that Apache Kafka or an earlier release
+/// compacted has no <see cref="GapMark"/>, so a gap counts only where the batches around it show no other. Any thread.
 /// </summary>
 internal sealed class MissingBatches(LogState log)
 {
     /// <summary>Whether a read that finds no batch from an offset to the end of a segment should call <see cref="Check"/>.</summary>
     public bool IsSuspect(Segment segment, long offset) =>
-        !segment.IsEndChecked && !log.Config.IsCompacted && offset >= log.CleanedUpTo && log.TopicPartition != LogStore.MetadataPartition;
+        !segment.IsEndChecked && !log.Config.IsCompacted && !log.Gaps.IsSet && offset >= log.CleanedUpTo
+        && log.TopicPartition != LogStore.MetadataPartition;
 
     /// <summary>Checks where a closed segment ends, once. That costs two small reads unless there is a gap.</summary>
     /// <exception cref="IOException">The segment cannot be read.</exception>

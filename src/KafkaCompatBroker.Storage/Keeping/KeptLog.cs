@@ -5,10 +5,10 @@ namespace KafkaCompatBroker.Storage.Keeping;
 /// <summary>What is logged about kept records.</summary>
 internal static partial class KeptLog
 {
-    [LoggerMessage(70, LogLevel.Warning,
+    [LoggerMessage(EventId = 70, Message =
         "{Reason}. {Bytes} bytes are kept in {Path} for {RetentionMs} ms from then, or until the disk is nearly full. "
         + "Read them with kafka-dump-log.sh; move the directory out of the log directory to keep them longer")]
-    public static partial void Kept(ILogger logger, string reason, long bytes, string path, long retentionMs);
+    public static partial void Kept(ILogger logger, LogLevel level, string reason, long bytes, string path, long retentionMs);
 
     [LoggerMessage(71, LogLevel.Information, "Deleted the kept records in {Path}: log.kept.retention.ms has passed")]
     public static partial void Expired(ILogger logger, string path);

@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage.Keeping;
 
@@ -13,6 +14,7 @@ namespace KafkaCompatBroker.Storage.Keeping;
 public sealed class KeptLogs
 {
     private const int TimeDigits = 12;
+    private const string PrecautionDigits = "00000000";
 
     // How often directories that an operator has removed are looked for.
     private const long CheckMs = 60_000;
@@ -25,12 +27,12 @@ public sealed class KeptLogs
 
     internal KeptLogs(LogEnvironment environment, long retentionMs) => (_environment, _retentionMs) = (environment, retentionMs);
 
-    /// <summary>The size of the kept segments.</summary>
+    /// <summary>The size of the kept segments, except for those that are only kept as a precaution.</summary>
     public long Bytes
     {
         get
         {
-            lock (_lock) return _oldestFirst.Sum(static entry => entry.Bytes);
+            lock (_lock) return _oldestFirst.Sum(static entry => IsPrecaution(entry.Path) ? 0 : entry.Bytes);
         }
     }
 
@@ -38,9 +40,16 @@ public sealed class KeptLogs
 
     private IFileStore Store => _environment.Store;
 
-    /// <summary>The path for records of a partition that are kept from now on.</summary>
-    internal string NewPath(TopicPartition name, long nowMs) => Path.Combine(Store.Root, SegmentName.MarkedDirectory(
-        name.Topic, name.Partition, Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(nowMs)), SegmentName.StrayDirectorySuffix));
+    /// <summary>
+    /// The path for records of a partition that are kept from now on. A precaution is for records that were probably never committed, as
+    /// most crashes leave them. It raises no alert, and the last digits of its id say so.
+    /// </summary>
+    internal string NewPath(TopicPartition name, long nowMs, bool isPrecaution = false)
+    {
+        Guid id = Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(nowMs));
+        if (isPrecaution) id = Guid.Parse(id.ToString("N")[..^PrecautionDigits.Length] + PrecautionDigits);
+        return Path.Combine(Store.Root, SegmentName.MarkedDirectory(name.Topic, name.Partition, id, SegmentName.StrayDirectorySuffix));
+    }
 
     /// <summary>Takes over a directory at a <see cref="NewPath"/> once it is filled, and reports it.</summary>
     /// <param name="path">The directory.</param>
@@ -50,7 +59,7 @@ public sealed class KeptLogs
     {
         var entry = new Entry(path, TimeOf(path)!.Value, bytes);
         lock (_lock) _oldestFirst.Insert(_oldestFirst.FindLastIndex(other => other.KeptMs <= entry.KeptMs) + 1, entry);
-        KeptLog.Kept(_environment.Logger, reason, bytes, path, _retentionMs);
+        KeptLog.Kept(_environment.Logger, IsPrecaution(path) ? LogLevel.Information : LogLevel.Warning, reason, bytes, path, _retentionMs);
     }
 
     /// <summary>Takes over a directory that an earlier run kept; false when it is not one.</summary>
@@ -94,11 +103,17 @@ public sealed class KeptLogs
     internal bool TryMakeRoom(long bytes)
     {
         long missingBytes = _environment.Reserve.MissingBytes(bytes);
-        if (missingBytes > Bytes) return false;
+        lock (_lock)
+        {
+            if (missingBytes > _oldestFirst.Sum(static entry => entry.Bytes)) return false;
+        }
 
         Free(missingBytes);
         return true;
     }
+
+    private static bool IsPrecaution(string path) =>
+        path.EndsWith(PrecautionDigits + SegmentName.StrayDirectorySuffix, StringComparison.Ordinal);
 
     private static long? TimeOf(string path)
     {

@@ -18,15 +18,16 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
 
     private IFileStore Store => log.Environment.Store;
 
-    /// <summary>Null when no record from the offset on is below the high watermark, or nothing is kept.</summary>
+    /// <summary>Null when no record from the offset on may have been below the high watermark, or nothing is kept.</summary>
     public static KeptTruncation? Begin(LogState log, long offset, long nowMs)
     {
         // The metadata log is truncated for a snapshot that has its records, and a future log is only a copy.
         bool isReplica = log.TopicPartition != LogStore.MetadataPartition
             && !log.Directory.EndsWith(SegmentName.FutureDirectorySuffix, StringComparison.Ordinal);
-        return isReplica && !log.IsClosed && Math.Max(offset, log.LocalStartOffset) < log.HighWatermark
+        long first = Math.Max(offset, log.LocalStartOffset);
+        return isReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
-            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, nowMs)) : null;
+            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, nowMs, isPrecaution: first >= log.HighWatermark)) : null;
     }
 
     /// <summary>Copies the batches from the offset to the end of its segment. The caller keeps other writers out.</summary>
@@ -88,7 +89,8 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
     {
         if (_bytes > 0)
         {
-            kept.Add(directory, _bytes, $"{log.TopicPartition} is truncated to offset {offset}, below its high watermark {_highWatermark}");
+            string cause = offset < _highWatermark ? $"below its high watermark {_highWatermark}" : "after an unclean shutdown";
+            kept.Add(directory, _bytes, $"{log.TopicPartition} is truncated to offset {offset}, {cause}");
         }
         else if (_hasDirectory)
         {

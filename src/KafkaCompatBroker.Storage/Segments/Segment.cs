@@ -425,6 +425,9 @@ internal sealed class Segment : IDisposable
         }
     }
 
+    /// <summary>Lets a full segment that was just recovered reach to the next one, as one that is loaded without recovery does.</summary>
+    public void ReachTo(long nextBaseOffset) => Publish(Math.Clamp(nextBaseOffset, End.NextOffset, BaseOffset + int.MaxValue), SizeBytes);
+
     /// <inheritdoc cref="IndexResidence.Rebuild"/>
     public IIndexSearch RebuildIndexes() => _indexes.Rebuild();
 }
