@@ -110,7 +110,8 @@ internal sealed class ClusterHistory
         BalancerOperator? balancer = Swarm.HasBalancer ? new(this) : null;
         balancer?.Spawn(balancer.RunAsync);
         if (Swarm.FlipsBits) new BitFlips(this).Begin();
-        if (Swarm.LosesLogs) new LostLogs(this).Begin();
+        if (Swarm.LosesLogs && Random.Chance(Swarm.Settings.Rolls ? 300 : 800)) new LostLogs(this).Begin();
+        else if (Swarm.LosesLogs) new DamagedFiles(this).Begin();
         await _director.SleepAsync(faultyMs);
         IsFaulty = false;
         nemesis.Heal();

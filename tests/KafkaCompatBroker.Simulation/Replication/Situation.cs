@@ -24,6 +24,8 @@ public enum Situation
     LeaderHandedOverInSync,
     LastLeaderLostItsLog,
     LongerLogElected,
+    FileBesideSegmentsDamaged,
+    OlderSegmentLost,
     Reassigned,
     ControllerFailedOver,
     DuplicateRecognized,

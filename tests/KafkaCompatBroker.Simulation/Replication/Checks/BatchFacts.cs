@@ -47,7 +47,7 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
         {
             LogSlice slice = log.Read(offset, 8_000, log.LogEndOffset, atLeastOneBatch: true);
             if (slice.Status == ReadStatus.Corrupt
-                && log.Damage.Ranges.Find(range => range.FirstOffset == offset) is { SizeBytes: > 0 } damage)
+                && log.Damage.Ranges.Find(range => range.FirstOffset == offset) is { NextOffset: > 0 } damage)
             {
                 offset = damage.NextOffset;
                 continue;

@@ -140,7 +140,7 @@ internal sealed class BrokerProcess : Actor
         Host.SetAsideStrays(_publisher.Image);
         Host.Follow(_publisher);
         _hasReplicas = true;
-        if (History.Swarm.FlipsBits) Spawn(new ReplicaRepairer(this).RunAsync);
+        if (History.Swarm.FlipsBits || History.Swarm.LosesLogs) Spawn(new ReplicaRepairer(this).RunAsync);
         TakeRoles(new MetadataChanges());
         KeepHouse();
         while (await BeatAsync() is var response && response is not { ShouldShutDown: true })

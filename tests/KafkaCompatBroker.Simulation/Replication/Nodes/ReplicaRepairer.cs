@@ -15,6 +15,12 @@ internal sealed class ReplicaRepairer(BrokerProcess broker)
 
     public async Task RunAsync()
     {
+        await broker.SleepAsync(0);
+        foreach (TopicPartition name in broker.History.Partitions)
+        {
+            broker.Machine.Life.Unharmed(() => broker.Logs.Find(name)?.Damage.FindMissing(CancellationToken.None));
+        }
+
         while (true)
         {
             await broker.SleepAsync(IntervalMs);
