@@ -176,7 +176,8 @@ internal sealed class LogBroker
                 if ((!isTransactions && !name.EndsWith(".index", StringComparison.Ordinal)) || _random.Next(3) > 0) continue;
                 if (!disk.FileExists(path)) continue;
                 damaged.Add(name.TrimStart('0'));
-                // A segment without its offset index is recovered, but a missing transaction index alone cannot be detected.
+                // Apache Kafka deletes the checksums. Without them, a transaction index that is missing alone cannot be detected.
+                if (_random.Next(2) == 0) disk.Delete(Path.ChangeExtension(path, ".crc.deleted"));
                 if (isTransactions) disk.Write(path, disk.ReadAll(path).AsSpan()[1..], durable: true);
                 else disk.Delete(path);
                 if (!isTransactions && _random.Next(2) == 0) disk.Delete(Path.ChangeExtension(path, ".txnindex"));
