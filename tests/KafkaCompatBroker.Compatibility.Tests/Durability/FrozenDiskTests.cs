@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
@@ -110,8 +111,18 @@ public sealed partial class FrozenDiskTests
 
             using var admin = ConfluentClients.Admin(cluster.Bootstrap(1));
             await admin.CreateTopicsAsync([new() { Name = "new", NumPartitions = 1, ReplicasAssignments = new() { [0] = [3, 1, 2] } }]);
-            await using OrderedLoad load = new(cluster.Bootstrap(1), "new");
-            await load.MoreAsync(100);
+
+            // The frozen node cannot learn of the topic, and a real client might ask it.
+            using TestClient client = await TestClient.ConnectAsync(cluster.Address(1).Port);
+            ProduceRequest request = new()
+            {
+                Acks = -1,
+                TimeoutMs = 5_000,
+                TopicData = [new() { Name = "new", PartitionData = [new() { Records = Batches.Of("record") }] }],
+            };
+            await UntilAsync(
+                () => client.CallAsync<ProduceRequest, ProduceResponse>(request, 9),
+                static response => response.Responses[0].PartitionResponses[0].ErrorCode == Protocol.Messages.ErrorCode.None);
         }
 
         await topics.UntilInSyncAsync("new", 1, 2, 3);
