@@ -3,7 +3,8 @@ using System.Buffers.Binary;
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
-/// The batch at <see cref="Position"/> ends at <see cref="LastOffset"/>; -1 for the start of the segment, which no entry vouches for.
+/// The batch at <see cref="Position"/> ends at <see cref="LastOffset"/>, or before it in a file of Apache Kafka 3. The offset is -1 for
+/// the start of the segment, which no entry vouches for.
 /// </summary>
 internal readonly record struct IndexEntry(long LastOffset, int Position)
 {

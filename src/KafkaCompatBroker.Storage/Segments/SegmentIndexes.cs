@@ -73,10 +73,22 @@ internal sealed class SegmentIndexes(OffsetIndex offsets, TimeIndex time) : IInd
     }
 
     /// <summary>
-    /// Whether the batch that an entry leads to is the one it names. Finds files that are damaged or belong to other contents.
+    /// Whether an entry leads to the batch that it names. Finds files that are damaged or belong to other contents. Up to release 3.9,
+    /// Apache Kafka wrote one entry for all batches of an append: the position of the first with the last offset of the last.
     /// </summary>
+    /// <remarks>If an entry is confirmed, the walk stands at the batch at its position.</remarks>
     public static bool Confirms(BatchWalk walk, in IndexEntry entry)
-        => entry.LastOffset < 0 || (walk.At(entry.Position).MoveNext() && walk.Current.LastOffset == entry.LastOffset);
+    {
+        if (entry.LastOffset < 0) return true;
+        walk.At(entry.Position);
+        for (long next = 0; walk.MoveNext() && walk.Current.BaseOffset >= next; next = walk.Current.LastOffset + 1)
+        {
+            if (walk.Current.LastOffset < entry.LastOffset) continue;
+            return walk.Current.LastOffset == entry.LastOffset && (next == 0 || walk.At(entry.Position).MoveNext());
+        }
+
+        return false;
+    }
 
     /// <summary>Whether the batch that a time entry leads to has its timestamp.</summary>
     public static bool Confirms(BatchWalk walk, IIndexSearch indexes, in TimeEntry? entry)
