@@ -24,11 +24,15 @@ public sealed record TopicSettings(
     /// <param name="values">The effective properties of the topic.</param>
     /// <param name="broker">The effective properties of the broker.</param>
     /// <param name="brokerId">The broker.</param>
-    public static TopicSettings Of(ConfigValues values, ConfigValues broker, int brokerId)
+    /// <param name="isInternal">Internal topics are never tiered.</param>
+    public static TopicSettings Of(ConfigValues values, ConfigValues broker, int brokerId, bool isInternal = false)
     {
         IReadOnlyList<string> policies = values.List("cleanup.policy");
         (CompressionType? codec, int? level) = Compression(values);
         bool hasTieredStorage = broker.Boolean("remote.log.storage.system.enable");
+
+        // A tiered topic cannot be given the policy compact, but a default may change under it. Its remote records must outlast that.
+        bool isTiered = hasTieredStorage && !isInternal && values.Boolean("remote.storage.enable");
         LogConfig log = new()
         {
             SegmentBytes = values.IntOrNull("internal.segment.bytes") ?? values.Int("segment.bytes"),
@@ -42,7 +46,7 @@ public sealed record TopicSettings(
             FlushMessages = values.Long("flush.messages"),
             FlushMs = values.Long("flush.ms"),
             IsDeleted = policies.Contains("delete"),
-            IsCompacted = policies.Contains("compact"),
+            IsCompacted = policies.Contains("compact") && !isTiered,
             MinCleanableDirtyRatio = values.Double("min.cleanable.dirty.ratio"),
             MinCompactionLagMs = values.Long("min.compaction.lag.ms"),
             MaxCompactionLagMs = values.Long("max.compaction.lag.ms"),
@@ -58,7 +62,7 @@ public sealed record TopicSettings(
             ProducerExpirationMs = broker.Int("producer.id.expiration.ms"),
             ProducerExpirationCheckMs = broker.Int("producer.id.expiration.check.interval.ms"),
             VerifiesTransactions = broker.Boolean("transaction.partition.verification.enable"),
-            Tiering = hasTieredStorage && values.Boolean("remote.storage.enable") && !policies.Contains("compact") ? Tiering(values) : null,
+            Tiering = isTiered ? Tiering(values) : null,
             DeletesRemoteOnDisable = hasTieredStorage && values.Boolean("remote.log.delete.on.disable"),
         };
         return new(
@@ -77,6 +81,7 @@ public sealed record TopicSettings(
             LocalRetentionMs = localMs,
             LocalRetentionBytes = localBytes,
             IsCopyDisabled = values.Boolean("remote.log.copy.disable"),
+            InheritsCompaction = values.List("cleanup.policy").Contains("compact"),
             CopyLagMs = Inherit("remote.copy.lag.ms", -1, localMs),
             CopyLagBytes = Inherit("remote.copy.lag.bytes", -1, localBytes),
         };

@@ -18,11 +18,10 @@ public sealed class TopicSettingsSource(ConfigResolver resolver, int brokerId)
     public TopicSettings Of(MetadataImage image, string topic)
     {
         Inherited inherited = InheritedAt(image);
-        TopicSettings settings = image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
-            ? TopicSettings.Of(resolver.TopicValues(own, inherited.Dynamic), inherited.Broker, brokerId)
-            : inherited.Topic;
         bool isInternal = TopicName.IsInternal(topic) || topic == RemoteLogRecords.Topic;
-        return isInternal && settings.Log.Tiering is not null ? settings with { Log = settings.Log with { Tiering = null } } : settings;
+        return image.Configs.TryGetValue(ConfigResource.Topic(topic), out var own)
+            ? TopicSettings.Of(resolver.TopicValues(own, inherited.Dynamic), inherited.Broker, brokerId, isInternal)
+            : inherited.Topic;
     }
 
     private Inherited InheritedAt(MetadataImage image)

@@ -12,6 +12,9 @@ public sealed record TieredLogConfig
     /// <summary>remote.log.copy.disable</summary>
     public bool IsCopyDisabled { get; init; }
 
+    /// <summary>The topic inherits a cleanup.policy with compact, which does not apply to it.</summary>
+    public bool InheritsCompaction { get; init; }
+
     /// <summary>remote.copy.lag.ms</summary>
     public long CopyLagMs { get; init; }
 
