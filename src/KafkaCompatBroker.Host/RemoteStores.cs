@@ -13,7 +13,8 @@ namespace KafkaCompatBroker.Host;
 /// <summary>The store of tiered storage for the commands of the executable, which alone links the S3 client.</summary>
 internal static class RemoteStores
 {
-    private const int CheckTimeoutSeconds = 30;
+    // The stores notice silence sooner. This ends a check of one that is merely very slow.
+    private const int CheckTimeoutSeconds = 120;
 
     public static IObjectStore OpenBucket(S3Settings settings) => new S3Store(settings);
 
@@ -42,16 +43,16 @@ internal static class RemoteStores
             ? throw new BrokerConfigException(refusal) : RemoteStoreSettings.Read(new ConfigResolver(properties)).Open(OpenBucket);
     }
 
-    /// <summary>Writes, reads, lists and deletes one object. Returns the store's location if all of that works.</summary>
+    /// <summary>Writes, reads, lists and deletes an object. Returns the store's location if all of that works.</summary>
     public static string? Check(BrokerConfig config, Findings findings)
     {
         try
         {
             if (Read(config, findings) is not { } settings) return null;
-            using IObjectStore store = settings.OpenObjects(OpenBucket);
             using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(CheckTimeoutSeconds));
-            StoreProbe.RunAsync(store, settings.KeyPrefix, timeout.Token).GetAwaiter().GetResult();
-            return store.Location;
+            (string location, string? warning) = settings.ProbeAsync(OpenBucket, timeout.Token).GetAwaiter().GetResult();
+            if (warning is not null) findings.Warnings.Add(warning);
+            return location;
         }
         catch (Exception cause) when (cause is BrokerConfigException or BrokerStartException or ObjectStoreException
             or OperationCanceledException)

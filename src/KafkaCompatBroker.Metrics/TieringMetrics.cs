@@ -53,6 +53,9 @@ internal sealed class TieringMetrics(TieredStorage tier) : IMetricsSource
 
         writer.Add(Rows, [all, .. topics.Values.Where(topic => writer.Config.Topics.Admits(topic.Name!))]);
         writer.Add(Metric.Gauge("kafka_tier_failing_partitions", "Tiered partitions whose last copy or expiry failed."), failing);
+        writer.Add(
+            Metric.Gauge("kafka_tier_divergent_segments", "Remote segments that do not fit the epochs of the partitions led here."),
+            all.Led.Sum(static partition => partition.DivergentSegments));
         writer.Add(Metric.Gauge("kafka_tier_unowned_bytes", "Bytes of unknown topics in the remote store."), tier.UnownedBytes);
         return ValueTask.CompletedTask;
 

@@ -55,6 +55,8 @@ internal static class TieringServices
 
         public int BrokerId => host.BrokerId;
 
+        public string ClusterId => cluster.ClusterId;
+
         public MetadataImage Image => host.Image;
 
         public ConfigValues Values => cluster.BrokerValues();

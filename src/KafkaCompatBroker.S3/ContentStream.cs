@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using System.Security.Cryptography;
 using KafkaCompatBroker.ObjectStorage.Objects;
 
 namespace KafkaCompatBroker.S3;
@@ -6,8 +7,14 @@ namespace KafkaCompatBroker.S3;
 /// <summary>A range of an object's content as the body of a request. The SDK seeks back to retry.</summary>
 internal sealed class ContentStream(IObjectContent content, long start, long length, S3Call call) : Stream
 {
+    private readonly IncrementalHash? _md5 = EntityTags.TryCreateMd5();
+    private long _hashedBytes;
+
     /// <summary>What the content threw. The SDK wraps it as if the store had failed.</summary>
     public ExceptionDispatchInfo? Failure { get; private set; }
+
+    /// <summary>The MD5 of what was read last from the start to the end; null if that is not known.</summary>
+    public byte[]? Md5 => _hashedBytes == length ? _md5?.GetCurrentHash() : null;
 
     public override bool CanRead => true;
 
@@ -24,7 +31,7 @@ internal sealed class ContentStream(IObjectContent content, long start, long len
         int count = (int)Math.Clamp(length - Position, 0, Math.Min(buffer.Length, IObjectContent.PieceBytes));
         if (count == 0) return 0;
         Failure?.Throw();
-        call.PauseTimeout();
+        call.PauseTimeouts();
         try
         {
             await content.ReadAsync(start + Position, buffer[..count], call.Token).ConfigureAwait(false);
@@ -39,6 +46,14 @@ internal sealed class ContentStream(IObjectContent content, long start, long len
             call.ExpectProgress();
         }
 
+        if (Position == 0)
+        {
+            _md5?.GetHashAndReset();
+            _hashedBytes = 0;
+        }
+
+        _md5?.AppendData(buffer.Span[..count]);
+        _hashedBytes = _hashedBytes == Position ? Position + count : -1;
         Position += count;
         return count;
     }
@@ -59,4 +74,10 @@ internal sealed class ContentStream(IObjectContent content, long start, long len
     public override void SetLength(long value) => throw new NotSupportedException();
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing) _md5?.Dispose();
+        base.Dispose(disposing);
+    }
 }

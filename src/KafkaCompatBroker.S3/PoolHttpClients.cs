@@ -8,22 +8,17 @@ namespace KafkaCompatBroker.S3;
 /// The SDK's HTTP client, with all its work on the thread pool. The executable completes socket operations on the threads that serve
 /// Kafka's clients, which would otherwise also encrypt, sign and copy the bytes of every transfer.
 /// </summary>
-internal sealed class PoolHttpClients(TimeSpan? attemptTimeout) : HttpClientFactory, IDisposable
+/// <param name="watchesProgress">True for the store. Requests for credentials are short, and get a plain timeout.</param>
+internal sealed class PoolHttpClients(bool watchesProgress) : HttpClientFactory, IDisposable
 {
     // S3's addresses change, and only a new connection resolves the name again.
     private static readonly TimeSpan ConnectionLifetime = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CredentialsTimeout = TimeSpan.FromSeconds(30);
 
-    private readonly HttpClient _client = new(
-        new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            PooledConnectionLifetime = ConnectionLifetime,
-            ConnectTimeout = S3Call.StallTimeout / 3,
-            ConnectCallback = ConnectAsync,
-        })
+    private readonly HttpClient _client = new(watchesProgress ? new ProgressHandler(CreateHandler()) : CreateHandler())
     {
-        Timeout = attemptTimeout ?? Timeout.InfiniteTimeSpan,
+        Timeout = watchesProgress ? Timeout.InfiniteTimeSpan : CredentialsTimeout,
     };
 
     public override HttpClient CreateHttpClient(IClientConfig clientConfig) => _client;
@@ -33,6 +28,15 @@ internal sealed class PoolHttpClients(TimeSpan? attemptTimeout) : HttpClientFact
     public override bool DisposeHttpClientsAfterUse(IClientConfig clientConfig) => false;
 
     public void Dispose() => _client.Dispose();
+
+    private static SocketsHttpHandler CreateHandler() => new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        PooledConnectionLifetime = ConnectionLifetime,
+        ConnectTimeout = ConnectTimeout,
+        ConnectCallback = ConnectAsync,
+    };
 
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {

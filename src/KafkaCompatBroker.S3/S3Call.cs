@@ -1,19 +1,68 @@
-using Amazon.S3;
+using KafkaCompatBroker.ObjectStorage.Settings;
 
 namespace KafkaCompatBroker.S3;
 
-/// <summary>One request with its retries. It is cancelled when no byte has moved for a while, so a slow transfer may take long.</summary>
-internal sealed class S3Call(AmazonS3Client client, CancellationTokenSource stall)
+/// <summary>
+/// The timeouts of one request with its retries. It is cancelled when no byte has moved for a while, so a slow transfer may take long.
+/// </summary>
+internal sealed class S3Call : IDisposable
 {
-    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(30);
+    private static readonly AsyncLocal<S3Call?> Running = new();
 
-    public AmazonS3Client Client { get; } = client;
+    private readonly S3Settings _settings;
+    private readonly StoreTimeout _whole;
+    private readonly StoreTimeout _silence;
+    private volatile StoreTimeout? _attempt;
+    private TimeSpan _silenceMax;
 
-    public CancellationToken Token { get; } = stall.Token;
+    public S3Call(S3Settings settings, CancellationToken cancellation)
+    {
+        _settings = settings;
+        _whole = new StoreTimeout(settings.CallTimeout, cancellation);
+        _silence = new StoreTimeout(null, _whole.Token);
+        AllowSilence(settings.SilenceMax);
+        AllowSilence(settings.AttemptTimeout ?? TimeSpan.Zero);
+    }
 
-    /// <summary>Starts the timeout again.</summary>
-    public void ExpectProgress() => stall.CancelAfter(StallTimeout);
+    /// <summary>The call for which the SDK is working. It passes nothing else of a request on to its HTTP client.</summary>
+    public static S3Call? Current => Running.Value;
 
-    /// <summary>Stops the timeout while the call waits for something else than the store, such as the copy quota.</summary>
-    public void PauseTimeout() => stall.CancelAfter(Timeout.InfiniteTimeSpan);
+    public CancellationToken Token => _silence.Token;
+
+    /// <summary>Whether the caller reads the body of a successful response itself, and reports the progress.</summary>
+    public bool ReadsBody { get; set; }
+
+    /// <summary>Makes this the current call for the rest of the calling asynchronous method.</summary>
+    public void MakeCurrent() => Running.Value = this;
+
+    public void AllowSilence(TimeSpan time)
+    {
+        if (time > _silenceMax) _silenceMax = time;
+        ExpectProgress();
+    }
+
+    /// <summary>Starts the timeout of one HTTP request, after which the SDK retries.</summary>
+    public StoreTimeout BeginAttempt(CancellationToken cancellation) => _attempt = new(_settings.AttemptTimeout, cancellation);
+
+    /// <summary>Bytes have moved, or the wait for something else has ended.</summary>
+    public void ExpectProgress()
+    {
+        _silence.Restart(_silenceMax);
+        _whole.Resume();
+        _attempt?.Resume();
+    }
+
+    /// <summary>Stops all timeouts while the call waits for the local disk or the copy quota.</summary>
+    public void PauseTimeouts()
+    {
+        _silence.Pause();
+        _whole.Pause();
+        _attempt?.Pause();
+    }
+
+    public void Dispose()
+    {
+        _silence.Dispose();
+        _whole.Dispose();
+    }
 }

@@ -16,21 +16,19 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
     private const string RegionOfOtherStores = "us-east-1";
 
     private readonly Lock _creation = new();
-    private readonly PoolHttpClients _http = new(settings.AttemptTimeout);
+    private readonly PoolHttpClients _http = new(watchesProgress: true);
     private volatile AmazonS3Client? _client;
 
     public string Location { get; } = $"s3://{settings.Bucket}" + (settings.Endpoint is { } url ? $" at {url.Authority}" : "");
 
-    public async Task<T> RunAsync<T>(string operation, Func<S3Call, Task<T>> request, CancellationToken cancellation)
+    public async Task<T> RunAsync<T>(string operation, Func<AmazonS3Client, S3Call, Task<T>> request, CancellationToken cancellation)
     {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        if (settings.CallTimeout is { } limit) timeout.CancelAfter(limit);
-        using var stall = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token);
-        stall.CancelAfter(S3Call.StallTimeout);
+        using S3Call call = new(settings, cancellation);
+        call.MakeCurrent();
         try
         {
             // The SDK looks for credentials with blocking calls that cannot be cancelled.
-            return await Task.Run(() => request(new S3Call(Client(), stall)), stall.Token).WaitAsync(stall.Token).ConfigureAwait(false);
+            return await Task.Run(() => request(Client(), call), call.Token).WaitAsync(call.Token).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is not (ObjectStoreException or OutOfMemoryException))
         {
@@ -64,9 +62,9 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
     };
 
     private static bool IsRetriable(AmazonServiceException response) =>
-        response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout
-            or < HttpStatusCode.Ambiguous
-        || response.ErrorCode is "RequestTimeout" or "OperationAborted";
+        response.StatusCode is (>= HttpStatusCode.InternalServerError and not HttpStatusCode.NotImplemented)
+            or HttpStatusCode.TooManyRequests or HttpStatusCode.RequestTimeout or < HttpStatusCode.Ambiguous
+        || response.ErrorCode is "RequestTimeout" or "OperationAborted" or "BadDigest";
 
     // Made at the first request, and again after a failure: a node starts even while its credentials cannot be found.
     private AmazonS3Client Client()
@@ -97,6 +95,6 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         }
 
-        return S3Credentials.Of(settings) is { } credentials ? new AmazonS3Client(credentials, config) : new AmazonS3Client(config);
+        return new AmazonS3Client(S3Credentials.Of(settings), config);
     }
 }

@@ -1,7 +1,7 @@
 using Amazon;
 using Amazon.Runtime;
-using Amazon.RuntimeDependencies;
-using Amazon.SecurityToken;
+using Amazon.Runtime.CredentialManagement;
+using Amazon.Runtime.Credentials;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Storage.Checkpoints;
@@ -11,11 +11,7 @@ namespace KafkaCompatBroker.S3;
 /// <summary>Chooses the source of credentials. The SDK renews those that expire.</summary>
 internal static class S3Credentials
 {
-    // The SDK's registry belongs to the process, so its clients outlive any one store.
-    private static readonly PoolHttpClients StsHttp = new(S3Call.StallTimeout);
-
-    /// <returns>Null to let the SDK search its default chain.</returns>
-    public static AWSCredentials? Of(S3Settings settings)
+    public static AWSCredentials Of(S3Settings settings)
     {
         if (settings.AccessKeyId is { } id)
         {
@@ -24,29 +20,38 @@ internal static class S3Credentials
         }
 
         if (settings.CredentialsFile is { } path) return new FileCredentials(path);
-
-        // For a web identity the SDK would load this client by reflection, which a native executable does not have.
-        GlobalRuntimeDependencyRegistry.Instance.RegisterSecurityTokenServiceClient(context =>
-            CreateStsClient(context.SecurityTokenServiceClientContextData?.Region ?? Region(settings)));
+        RegionEndpoint? region = settings.Region is { } name ? RegionEndpoint.GetBySystemName(name) : null;
+        CredentialServices.Register(region);
         return settings.CredentialSource switch
         {
             S3CredentialSource.Environment => new EnvironmentVariablesAWSCredentials(),
             S3CredentialSource.WebIdentity => AssumeRoleWithWebIdentityCredentials.FromEnvironmentVariables(),
             S3CredentialSource.Container => new GenericContainerCredentials(),
             S3CredentialSource.InstanceRole => new InstanceProfileAWSCredentials(),
-            _ => null,
+            S3CredentialSource.Profile => AssumedRole.Replace(ReadProfile(), region),
+            _ => new DefaultChain(region),
         };
     }
 
-    // The SDK parses a response with blocking reads, which would wait for ever on the thread that polls the socket.
-    private static AmazonSecurityTokenServiceClient CreateStsClient(RegionEndpoint? region)
+    private static AWSCredentials ReadProfile()
     {
-        AmazonSecurityTokenServiceConfig config = new() { HttpClientFactory = StsHttp };
-        if (region is not null) config.RegionEndpoint = region;
-        return new AmazonSecurityTokenServiceClient(new AnonymousAWSCredentials(), config);
+        string name = Environment.GetEnvironmentVariable("AWS_PROFILE") ?? SharedCredentialsFile.DefaultProfileName;
+        return new CredentialProfileStoreChain().TryGetAWSCredentials(name, out AWSCredentials? found)
+            ? found : throw new ObjectStoreException(ObjectStoreError.Refused, $"~/.aws has no credentials for the profile {name}.");
     }
 
-    private static RegionEndpoint? Region(S3Settings settings) => settings.Region is { } name ? RegionEndpoint.GetBySystemName(name) : null;
+    /// <summary>Asks the SDK for each request. It returns the same object until a file in ~/.aws changes.</summary>
+    private sealed class DefaultChain(RegionEndpoint? region) : AWSCredentials
+    {
+        private volatile Tuple<AWSCredentials, AWSCredentials>? _last;
+
+        public override ImmutableCredentials GetCredentials()
+        {
+            AWSCredentials found = DefaultAWSCredentialsIdentityResolver.GetCredentials();
+            if (_last is not { } last || last.Item1 != found) _last = last = new(found, AssumedRole.Replace(found, region));
+            return last.Item2.GetCredentials();
+        }
+    }
 
     /// <summary>Reads the file for each request, so that new keys take effect at once.</summary>
     private sealed class FileCredentials(string path) : AWSCredentials

@@ -9,29 +9,43 @@ using KafkaCompatBroker.ObjectStorage.Settings;
 namespace KafkaCompatBroker.S3;
 
 /// <summary>A bucket of S3 or of a compatible store.</summary>
-public sealed class S3Store(S3Settings settings) : IObjectStore
+public sealed class S3Store : IObjectStore
 {
-    private readonly S3Calls _calls = new(settings);
+    private readonly S3Settings _settings;
+    private readonly S3Calls _calls;
+    private readonly OpenUploads _uploads;
+
+    public S3Store(S3Settings settings)
+    {
+        _settings = settings;
+        _calls = new S3Calls(settings);
+        _uploads = new OpenUploads(_calls, settings.Bucket);
+    }
 
     public string Location => _calls.Location;
 
-    public Task PutAsync(string key, IObjectContent content, CancellationToken cancellation) =>
-        new S3Upload(_calls, settings, key, content).RunAsync(cancellation);
+    public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
+    {
+        bool isConfirmed = await new S3Upload(_calls, _uploads, _settings, key, content).RunAsync(cancellation).ConfigureAwait(false);
+        _uploads.RetryAborts();
+        return isConfirmed;
+    }
 
     public Task<int> ReadAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) => _calls.RunAsync(
         $"read {key}",
-        async call =>
+        async (client, call) =>
         {
+            call.ReadsBody = true;
             if (destination.IsEmpty) return 0;
             GetObjectRequest request = new()
             {
-                BucketName = settings.Bucket,
+                BucketName = _settings.Bucket,
                 Key = key,
                 ByteRange = new ByteRange(position, position + destination.Length - 1),
             };
             try
             {
-                using GetObjectResponse response = await call.Client.GetObjectAsync(request, call.Token).ConfigureAwait(false);
+                using GetObjectResponse response = await client.GetObjectAsync(request, call.Token).ConfigureAwait(false);
 
                 // A proxy that ignores the range sends the object from its start.
                 if (!(response.ContentRange ?? "bytes 0-").StartsWith($"bytes {position}-", StringComparison.Ordinal))
@@ -52,9 +66,10 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
 
     public Task<byte[]> ReadAllAsync(string key, int bytesMax, CancellationToken cancellation) => _calls.RunAsync(
         $"read {key}",
-        async call =>
+        async (client, call) =>
         {
-            using GetObjectResponse response = await call.Client.GetObjectAsync(settings.Bucket, key, call.Token).ConfigureAwait(false);
+            call.ReadsBody = true;
+            using GetObjectResponse response = await client.GetObjectAsync(_settings.Bucket, key, call.Token).ConfigureAwait(false);
             if (response.ContentLength < 0) throw new IOException("The response has no Content-Length.");
             if (response.ContentLength > bytesMax) throw ObjectStoreException.TooLarge(key, response.ContentLength, bytesMax);
             byte[] bytes = new byte[response.ContentLength];
@@ -68,7 +83,8 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
     {
         try
         {
-            await _calls.RunAsync($"delete {key}", call => call.Client.DeleteObjectAsync(settings.Bucket, key, call.Token), cancellation)
+            await _calls
+                .RunAsync($"delete {key}", (client, call) => client.DeleteObjectAsync(_settings.Bucket, key, call.Token), cancellation)
                 .ConfigureAwait(false);
         }
         catch (ObjectStoreException missing) when (missing.Error == ObjectStoreError.NotFound)
@@ -77,46 +93,53 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
         }
     }
 
-    public async Task DeleteUnfinishedAsync(string key, CancellationToken cancellation)
-    {
-        try
-        {
-            ListMultipartUploadsRequest request = new() { BucketName = settings.Bucket, Prefix = key };
-            ListMultipartUploadsResponse response = await _calls.RunAsync(
-                $"list the uploads of {key}", call => call.Client.ListMultipartUploadsAsync(request, call.Token), cancellation)
-                .ConfigureAwait(false);
-            foreach (MultipartUpload upload in (response.MultipartUploads ?? []).Where(upload => upload.Key == key))
-            {
-                await S3Upload.AbortAsync(_calls, settings, key, upload.UploadId, cancellation).ConfigureAwait(false);
-            }
-        }
-        catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.Refused or ObjectStoreError.NotFound)
-        {
-            // A policy without s3:ListBucketMultipartUploads must not stop expiry. A lifecycle rule of the bucket can free the parts.
-        }
-    }
+    public Task<bool> DeleteUnfinishedAsync(string key, CancellationToken cancellation) => _uploads.AbortAllAsync(key, cancellation);
 
     public async IAsyncEnumerable<StoredObject> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        string? continuation = null;
-        do
+        Page page = new([], IsTruncated: true, Token: null, Marker: null);
+        while (page.IsTruncated)
         {
-            ListObjectsV2Request request = new() { BucketName = settings.Bucket, Prefix = prefix, ContinuationToken = continuation };
-            ListObjectsV2Response page = await _calls
-                .RunAsync("list objects", call => call.Client.ListObjectsV2Async(request, call.Token), cancellation).ConfigureAwait(false);
-            foreach (S3Object listed in page.S3Objects ?? [])
+            Page previous = page;
+            page = await _calls.RunAsync("list objects", (client, call) => ListAsync(client, prefix, previous, call.Token), cancellation)
+                .ConfigureAwait(false);
+            if (page.IsTruncated && page.Token == previous.Token && page.Marker == previous.Marker)
+            {
+                throw new ObjectStoreException(ObjectStoreError.Corrupt, $"{Location} does not continue its listing of objects.");
+            }
+
+            foreach (S3Object listed in page.Objects)
             {
                 // An object without a time counts as new, so that nothing deletes it for its age.
                 DateTimeOffset modified = listed.LastModified?.ToUniversalTime() ?? DateTimeOffset.MaxValue;
                 yield return new StoredObject(listed.Key, listed.Size ?? 0, modified.ToUnixTimeMilliseconds());
             }
-
-            continuation = page.IsTruncated == true ? page.NextContinuationToken : null;
         }
-        while (continuation is not null);
     }
 
     public void Dispose() => _calls.Dispose();
+
+    // A store without ListObjectsV2 refuses it, or takes it for the first version and sends no token. That version continues after a key.
+    private async Task<Page> ListAsync(AmazonS3Client client, string prefix, Page previous, CancellationToken cancellation)
+    {
+        try
+        {
+            if (previous.Marker is null)
+            {
+                ListObjectsV2Request request = new() { BucketName = _settings.Bucket, Prefix = prefix, ContinuationToken = previous.Token };
+                ListObjectsV2Response response = await client.ListObjectsV2Async(request, cancellation).ConfigureAwait(false);
+                return Page.Of(response.S3Objects, response.IsTruncated, response.NextContinuationToken);
+            }
+        }
+        catch (AmazonS3Exception refusal) when (refusal.StatusCode == HttpStatusCode.NotImplemented && previous.Token is null)
+        {
+            // The first version follows.
+        }
+
+        ListObjectsRequest older = new() { BucketName = _settings.Bucket, Prefix = prefix, Marker = previous.Marker };
+        ListObjectsResponse listed = await client.ListObjectsAsync(older, cancellation).ConfigureAwait(false);
+        return Page.Of(listed.S3Objects, listed.IsTruncated, token: null);
+    }
 
     private static async Task FillAsync(S3Call call, Stream body, Memory<byte> destination)
     {
@@ -129,5 +152,12 @@ public sealed class S3Store(S3Settings settings) : IObjectStore
             BulkWork.Advance(count);
             destination = destination[count..];
         }
+    }
+
+    private sealed record Page(List<S3Object> Objects, bool IsTruncated, string? Token, string? Marker)
+    {
+        public static Page Of(List<S3Object>? objects, bool? isTruncated, string? token) => string.IsNullOrEmpty(token)
+            ? new(objects ?? [], isTruncated == true, Token: null, objects?.LastOrDefault()?.Key)
+            : new(objects ?? [], isTruncated == true, token, Marker: null);
     }
 }

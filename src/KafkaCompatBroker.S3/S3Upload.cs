@@ -6,37 +6,41 @@ using KafkaCompatBroker.ObjectStorage.Settings;
 namespace KafkaCompatBroker.S3;
 
 /// <summary>The upload of one object: in one request, or part after part. No part is held in memory.</summary>
-internal sealed class S3Upload(S3Calls calls, S3Settings settings, string key, IObjectContent content)
+internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings settings, string key, IObjectContent content)
 {
+    // Some stores copy all parts into one file before they send a byte.
+    private static readonly TimeSpan CompletionSilence = TimeSpan.FromMinutes(10);
+
     private readonly string _operation = $"write {key}";
 
-    // A signature over the payload costs more CPU than the rest of the upload, and TLS already protects the bytes.
+    // A signature over the payload costs more CPU than the rest of the upload, and the bytes are verified afterwards.
     private readonly bool _skipsPayloadSignature = settings.Endpoint is null or { Scheme: "https" };
 
     private S3StorageClass? StorageClass => settings.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;
 
-    public static Task AbortAsync(S3Calls calls, S3Settings settings, string key, string uploadId, CancellationToken cancellation) =>
-        calls.RunAsync(
-            $"abort the upload of {key}", call => call.Client.AbortMultipartUploadAsync(settings.Bucket, key, uploadId, call.Token),
+    /// <returns>Whether the store has confirmed a checksum of the bytes.</returns>
+    public async Task<bool> RunAsync(CancellationToken cancellation)
+    {
+        if (content.Length > settings.PartBytes) return await PutPartsAsync(cancellation).ConfigureAwait(false);
+        (PutObjectResponse response, byte[]? md5) = await SendAsync(0, content.Length, PutWholeAsync, cancellation).ConfigureAwait(false);
+        return EntityTags.Confirms(response.ETag, md5) || (settings.UsesChecksums && response.ChecksumCRC32 is not null);
+    }
+
+    private Task<PutObjectResponse> PutWholeAsync(AmazonS3Client client, Stream body, CancellationToken cancellation) =>
+        client.PutObjectAsync(
+            new PutObjectRequest
+            {
+                BucketName = settings.Bucket,
+                Key = key,
+                InputStream = body,
+                AutoCloseStream = false,
+                StorageClass = StorageClass,
+                ContentType = "application/octet-stream",
+                DisablePayloadSigning = _skipsPayloadSignature,
+            },
             cancellation);
 
-    public Task RunAsync(CancellationToken cancellation) =>
-        content.Length > settings.PartBytes ? PutPartsAsync(cancellation) : SendAsync(0, content.Length, PutWholeAsync, cancellation);
-
-    private Task<PutObjectResponse> PutWholeAsync(S3Call call, Stream body) => call.Client.PutObjectAsync(
-        new PutObjectRequest
-        {
-            BucketName = settings.Bucket,
-            Key = key,
-            InputStream = body,
-            AutoCloseStream = false,
-            StorageClass = StorageClass,
-            ContentType = "application/octet-stream",
-            DisablePayloadSigning = _skipsPayloadSignature,
-        },
-        call.Token);
-
-    private async Task PutPartsAsync(CancellationToken cancellation)
+    private async Task<bool> PutPartsAsync(CancellationToken cancellation)
     {
         InitiateMultipartUploadRequest start = new()
         {
@@ -47,53 +51,76 @@ internal sealed class S3Upload(S3Calls calls, S3Settings settings, string key, I
             ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
         };
         InitiateMultipartUploadResponse started = await calls
-            .RunAsync(_operation, call => call.Client.InitiateMultipartUploadAsync(start, call.Token), cancellation).ConfigureAwait(false);
-        string uploadId = started.UploadId;
+            .RunAsync(_operation, (client, call) => client.InitiateMultipartUploadAsync(start, call.Token), cancellation)
+            .ConfigureAwait(false);
+        bool isConfirmed;
         try
         {
-            CompleteMultipartUploadRequest end = new() { BucketName = settings.Bucket, Key = key, UploadId = uploadId, PartETags = [] };
-            for (long position = 0; position < content.Length; position += settings.PartBytes)
-            {
-                int number = end.PartETags.Count + 1;
-                UploadPartResponse part = await SendAsync(
-                    position, Math.Min(settings.PartBytes, content.Length - position),
-                    (call, body) => PutPartAsync(call, body, uploadId, number), cancellation).ConfigureAwait(false);
-                end.PartETags.Add(new PartETag(part, copyChecksums: settings.UsesChecksums));
-            }
-
-            await calls.RunAsync(_operation, call => call.Client.CompleteMultipartUploadAsync(end, call.Token), cancellation)
-                .ConfigureAwait(false);
+            isConfirmed = await PutPartsAsync(started.UploadId, cancellation).ConfigureAwait(false);
         }
         catch
         {
-            // Not awaited, because the store may hang. If it fails, DeleteUnfinishedAsync frees the parts later.
-            _ = AbortAsync(calls, settings, key, uploadId, CancellationToken.None);
+            uploads.GiveUp(key, started.UploadId);
             throw;
         }
+
+        // An attempt whose first response was lost has left an upload whose id is unknown. If this fails, the object's deletion repeats it.
+        await ((Task)uploads.AbortAllAsync(key, cancellation)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return isConfirmed;
     }
 
-    private Task<UploadPartResponse> PutPartAsync(S3Call call, Stream body, string uploadId, int number) => call.Client.UploadPartAsync(
-        new UploadPartRequest
+    private async Task<bool> PutPartsAsync(string uploadId, CancellationToken cancellation)
+    {
+        CompleteMultipartUploadRequest end = new() { BucketName = settings.Bucket, Key = key, UploadId = uploadId, PartETags = [] };
+        List<byte[]?> digests = [];
+        for (long position = 0; position < content.Length; position += settings.PartBytes)
         {
-            BucketName = settings.Bucket,
-            Key = key,
-            UploadId = uploadId,
-            PartNumber = number,
-            InputStream = body,
-            PartSize = body.Length,
-            DisablePayloadSigning = _skipsPayloadSignature,
-            ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
-        },
-        call.Token);
+            int number = end.PartETags.Count + 1;
+            (UploadPartResponse part, byte[]? md5) = await SendAsync(
+                position, Math.Min(settings.PartBytes, content.Length - position),
+                (client, body, token) => client.UploadPartAsync(PartRequest(body, uploadId, number), token), cancellation)
+                .ConfigureAwait(false);
+            end.PartETags.Add(new PartETag(part, copyChecksums: settings.UsesChecksums));
+            digests.Add(md5);
+        }
 
-    private async Task<T> SendAsync<T>(long start, long length, Func<S3Call, Stream, Task<T>> send, CancellationToken cancellation)
+        CompleteMultipartUploadResponse completed = await calls.RunAsync(
+            _operation,
+            (client, call) =>
+            {
+                call.AllowSilence(CompletionSilence);
+                return client.CompleteMultipartUploadAsync(end, call.Token);
+            },
+            cancellation).ConfigureAwait(false);
+        return EntityTags.ConfirmsParts(completed.ETag, digests) || (settings.UsesChecksums && completed.ChecksumCRC32 is not null);
+    }
+
+    private UploadPartRequest PartRequest(Stream body, string uploadId, int number) => new()
+    {
+        BucketName = settings.Bucket,
+        Key = key,
+        UploadId = uploadId,
+        PartNumber = number,
+        InputStream = body,
+        PartSize = body.Length,
+        DisablePayloadSigning = _skipsPayloadSignature,
+        ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
+    };
+
+    private async Task<(T Response, byte[]? Md5)> SendAsync<T>(
+        long start, long length, Func<AmazonS3Client, Stream, CancellationToken, Task<T>> send, CancellationToken cancellation)
     {
         ContentStream? body = null;
         try
         {
-            return await calls
-                .RunAsync(_operation, call => send(call, body = new ContentStream(content, start, length, call)), cancellation)
-                .ConfigureAwait(false);
+            return await calls.RunAsync(
+                _operation,
+                async (client, call) =>
+                {
+                    using ContentStream stream = body = new ContentStream(content, start, length, call);
+                    return (await send(client, stream, call.Token).ConfigureAwait(false), stream.Md5);
+                },
+                cancellation).ConfigureAwait(false);
         }
         catch (ObjectStoreException) when (body?.Failure is { } failure)
         {

@@ -14,6 +14,7 @@ internal sealed class EpochLog(LogEnvironment environment, string directory)
     private readonly Lock _writing = new();
     private readonly HashSet<uint> _checksums = [];
     private bool _isDamaged;
+    private bool _isMissing;
     private int _version;
     private int _writtenVersion;
     private int _durableVersion;
@@ -31,20 +32,22 @@ internal sealed class EpochLog(LogEnvironment environment, string directory)
         Integrity integrity = Check(content);
         if (integrity == Integrity.Corrected) StorageLog.BitCorrected(environment.Logger, path);
         _isDamaged = integrity == Integrity.Damaged;
-
-        // Only the file has the epochs of a remote part.
-        long localStart = files.BaseOffsets.FirstOrDefault();
-        History.Load(EpochCheckpoint.Parse(content).Where(entry => !_isDamaged || entry.StartOffset < localStart));
+        _isMissing = content.Length == 0;
+        if (!_isDamaged) History.Load(EpochCheckpoint.Parse(content));
         Changed(integrity == Integrity.Unchecked ? History.Entries.Count > 0 : integrity != Integrity.Intact);
     }
 
     /// <summary>Takes the epochs from the batches if the checkpoint was damaged. That reads the whole log.</summary>
-    public void RebuildIfDamaged(ReadOnlySpan<Segment> segments)
+    /// <param name="segments">The local segments. The epochs of a remote part come from the remote log metadata later.</param>
+    /// <param name="isRequired">A missing checkpoint counts as damaged, because no segment is copied without its epochs.</param>
+    public void RebuildIfDamaged(ReadOnlySpan<Segment> segments, bool isRequired)
     {
-        if (!_isDamaged) return;
+        bool isLost = isRequired && _isMissing && segments[0].SizeBytes > 0 && History.EpochOf(segments[0].BaseOffset) < 0;
+        if (!_isDamaged && !isLost) return;
 
         StorageLog.EpochsDamaged(environment.Logger, directory);
-        History.TruncateFromEnd(segments[0].BaseOffset);
+        History.Clear();
+        Changed(true);
         foreach (Segment segment in segments)
         {
             using var walk = new BatchWalk(segment, segment.SizeBytes);

@@ -83,7 +83,9 @@ internal sealed class LogRecovery
         _checkpointedEpochs.Load(_epochs.History.Entries);
         _cleanEnd = checkpoint.CleanShutdown ? checkpoint.RecoveryPoint : 0;
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
-        long logStartOffset = Math.Max(checkpoint.LogStartOffset, MayHaveRemotePart(files) ? 0 : files.BaseOffsets.FirstOrDefault());
+
+        // Local files cannot show that a tiered log has no remote part. If its checkpoint is stale, the leader raises the start.
+        long logStartOffset = Math.Max(checkpoint.LogStartOffset, _config.Tiering is not null ? 0 : files.BaseOffsets.FirstOrDefault());
         if (files.BaseOffsets.Length == 0)
         {
             AddEmpty(logStartOffset);
@@ -110,7 +112,7 @@ internal sealed class LogRecovery
         }
 
         _producers.RemoveStray(_segments.All.ToArray().Select(segment => segment.BaseOffset).ToHashSet());
-        _epochs.RebuildIfDamaged(_segments.All);
+        _epochs.RebuildIfDamaged(_segments.All, isRequired: _config.Tiering is not null);
         _epochs.Changed(_epochs.History.TruncateFromEnd(logEndOffset));
         _epochs.Changed(_epochs.History.TruncateFromStart(logStartOffset));
         bool clean = checkpoint.CleanShutdown && trusted == files.BaseOffsets.Length;
@@ -131,11 +133,6 @@ internal sealed class LogRecovery
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
-
-    // A remote part leaves its epochs and a producer snapshot behind. A log that was emptied and restarted at an offset has neither.
-    private bool MayHaveRemotePart(LogFiles files) =>
-        _config.Tiering is not null && files.BaseOffsets is [var first, ..]
-        && (files.Snapshots.Contains(first) || _epochs.History.EpochOf(first - 1) >= 0);
 
     private Segment OpenSegment(long baseOffset)
         => new(_environment.Store, _directory, baseOffset, _config, _nowMs,

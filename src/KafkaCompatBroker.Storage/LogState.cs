@@ -19,6 +19,7 @@ internal sealed class LogState
     private long _firstUnstableOffset;
     private long _cleanedUpTo;
     private long _copiedEndOffset;
+    private long _doubtfulEndOffset;
     private long _notedSegment = -1;
     private bool _isChanged;
 
@@ -37,6 +38,8 @@ internal sealed class LogState
         _rules = config.ToValidationRules();
         _logStartOffset = loaded.LogStartOffset;
         _logEndOffset = loaded.LogEndOffset;
+        bool isShort = loaded.IsCheckpointBeyondEnd || loaded.HighWatermark > loaded.LogEndOffset;
+        _doubtfulEndOffset = isShort || loaded.LogStartOffset == loaded.LogEndOffset ? loaded.LogEndOffset : 0;
         _highWatermark = Math.Clamp(loaded.HighWatermark, LocalStartOffset, loaded.LogEndOffset);
         Producers.States.HighWatermarkMovedTo(_highWatermark);
         _firstUnstableOffset = Producers.States.FirstUnstableOffset;
@@ -130,6 +133,13 @@ internal sealed class LogState
     {
         get => Volatile.Read(ref _copiedEndOffset);
         set => Volatile.Write(ref _copiedEndOffset, value);
+    }
+
+    /// <summary>Where the log ended when it was found empty or shorter than its checkpoints, or when it was last emptied.</summary>
+    public long DoubtfulEndOffset
+    {
+        get => Volatile.Read(ref _doubtfulEndOffset);
+        set => Volatile.Write(ref _doubtfulEndOffset, value);
     }
 
     public long LogEndOffset

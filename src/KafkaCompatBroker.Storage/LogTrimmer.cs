@@ -58,6 +58,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         {
             log.Producers.RemoveAll(offset);
             log.Epochs.Changed(log.Epochs.History.Clear());
+            log.DoubtfulEndOffset = offset;
             log.LogStartOffset = offset;
             log.LogEndOffset = offset;
             log.Flusher.TruncatedTo(offset);

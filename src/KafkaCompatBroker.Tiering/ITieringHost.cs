@@ -12,6 +12,8 @@ public interface ITieringHost
 {
     int BrokerId { get; }
 
+    string ClusterId { get; }
+
     MetadataImage Image { get; }
 
     /// <summary>The broker's properties, including dynamic ones.</summary>
@@ -37,7 +39,7 @@ public interface ITieringHost
 /// <summary>The role of a replica.</summary>
 /// <param name="LeaderEpoch">The epoch in which it leads; -1 if it does not.</param>
 /// <param name="IsHighWatermarkKnown">False while a new leader may not show everything that is committed.</param>
-/// <param name="AwaitsRemoteEnd">It leads with an empty log, and serves nothing until <see cref="IHostedReplica.Resume"/>.</param>
+/// <param name="AwaitsRemoteEnd">Its log may end too early, so it serves nothing until <see cref="IHostedReplica.Resume"/>.</param>
 public readonly record struct ReplicaRole(int LeaderEpoch, bool IsHighWatermarkKnown, bool AwaitsRemoteEnd)
 {
     public bool IsLeader => LeaderEpoch >= 0;

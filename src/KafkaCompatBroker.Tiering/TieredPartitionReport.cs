@@ -10,7 +10,11 @@ namespace KafkaCompatBroker.Tiering;
 /// <param name="DeleteLag">The remote segments that wait for deletion.</param>
 /// <param name="LastError">Why the last run failed; null if it did not.</param>
 public sealed record TieredPartitionReport(
-    TopicPartition Name, bool IsLeader, SegmentTotal Remote, SegmentTotal CopyLag, SegmentTotal DeleteLag, string? LastError);
+    TopicPartition Name, bool IsLeader, SegmentTotal Remote, SegmentTotal CopyLag, SegmentTotal DeleteLag, string? LastError)
+{
+    /// <summary>The remote segments that do not fit the leader's epochs.</summary>
+    public int DivergentSegments { get; init; }
+}
 
 /// <summary>The number and size of some segments.</summary>
 public readonly record struct SegmentTotal(int Segments, long Bytes)

@@ -37,12 +37,13 @@ public sealed class TieredStorage : IAsyncDisposable
         RemoteMetadata metadata = new(context, checkpoints);
         _cache = new DownloadCache(context, _stopping.Token);
         Reads = new RemoteReads(context, metadata, _cache);
-        _services = new UpkeepServices(context, metadata, new LogRestore(context, metadata, _stopping.Token));
+        StoreMarker marker = new(context, metadata);
+        _services = new UpkeepServices(context, metadata, marker, new LogRestore(context, metadata, marker, _stopping.Token));
         _deletedTopics = new DeletedTopics(_services);
         _topicDeletion = new RecurringWork(
             context, "delete the remote segments of deleted topics", new TopicPartition(RemoteLogRecords.Topic, 0),
                 _deletedTopics.RunAsync);
-        _unowned = new UnownedObjects(context);
+        _unowned = new UnownedObjects(context, marker);
         _unownedSearch = new RecurringWork(
             context, "search for objects of unknown topics", new TopicPartition(RemoteLogRecords.Topic, 0), _unowned.RunAsync);
         _timer = context.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);

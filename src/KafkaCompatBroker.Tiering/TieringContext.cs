@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using Microsoft.Extensions.Logging;
 
@@ -14,34 +16,22 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
 
     internal long MonotonicMs => (long)Time.GetElapsedTime(0).TotalMilliseconds;
 
-    /// <summary>Calls the store, and gives up after <see cref="TieringOptions.StoreTimeout"/> even if the call does not end.</summary>
-    /// <exception cref="TimeoutException">The store did not respond.</exception>
-    internal Task<T> CallStoreAsync<T>(Func<CancellationTokenSource, Task<T>> call, CancellationToken cancellation) =>
-        CallStoreAsync(call, Options.StoreTimeout, cancellation);
-
-    /// <summary>The same with another timeout.</summary>
-    internal async Task<T> CallStoreAsync<T>(Func<CancellationTokenSource, Task<T>> call, TimeSpan timeout, CancellationToken cancellation)
+    /// <summary>Whether the store has a segment's log to its last byte. The result is noted in the segment.</summary>
+    internal async Task<bool> IsStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
     {
-        using CancellationTokenSource deadline = new(timeout, Time);
-        using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
         try
         {
-            return await call(deadline).WaitAsync(deadline.Token).ConfigureAwait(false);
+            int length = Math.Min(1, segment.SizeBytes);
+            await Store.ReadAsync(key, segment.SizeBytes - length, new byte[length], cancellation).ConfigureAwait(false);
+            segment.Presence = Presence.Found;
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {
-            throw new TimeoutException($"{Store.Location} did not respond within {timeout.TotalSeconds} s.");
+            segment.Presence = Presence.Missing;
         }
-    }
 
-    /// <summary>The same for a call without a result.</summary>
-    internal Task CallStoreAsync(Func<CancellationTokenSource, Task> call, CancellationToken cancellation) => CallStoreAsync(
-        async deadline =>
-        {
-            await call(deadline).ConfigureAwait(false);
-            return true;
-        },
-        cancellation);
+        return segment.Presence == Presence.Found;
+    }
 
     // Unlike Task.Delay, it continues on the thread that cancels.
     internal async Task DelayAsync(long delayMs, CancellationToken cancellation)

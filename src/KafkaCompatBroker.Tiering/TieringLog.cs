@@ -1,3 +1,4 @@
+using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
@@ -21,8 +22,8 @@ internal static partial class TieringLog
     [LoggerMessage(2904, LogLevel.Error, "Tiered storage met an unexpected error while trying to {Work} for {Partition}")]
     public static partial void Unexpected(ILogger logger, Exception cause, string work, TopicPartition partition);
 
-    [LoggerMessage(2905, LogLevel.Warning, "{Partition} became the leader with an empty log and continues at offset {Offset}, after its "
-        + "remote segments. Records that were not copied are lost, and {Aborted} transactions that were open there are aborted")]
+    [LoggerMessage(2905, LogLevel.Warning, "{Partition} became the leader without its latest records and continues at offset {Offset}, "
+        + "after its remote segments. Records that were not copied are lost, and {Aborted} transactions open there are aborted")]
     public static partial void ResumedAfterRemote(ILogger logger, TopicPartition partition, long offset, int aborted);
 
     [LoggerMessage(2906, LogLevel.Information, "The log start offset of {Partition} moves to {Offset}: the store has no earlier record")]
@@ -31,7 +32,28 @@ internal static partial class TieringLog
     [LoggerMessage(2907, LogLevel.Warning, "The record at offset {Offset} of __remote_log_metadata-{Partition} is skipped: {Reason}")]
     public static partial void RecordSkipped(ILogger logger, long offset, int partition, string reason);
 
-    [LoggerMessage(2908, LogLevel.Information, "{Partition} is empty and starts at offset 0. The store could not be searched for "
-        + "segments of it: {Reason}")]
-    public static partial void StartedUnchecked(ILogger logger, TopicPartition partition, string reason);
+    [LoggerMessage(2908, LogLevel.Information, "{Partition} is empty and starts at offset {Offset}. The store could not be searched "
+        + "for segments of it: {Reason}")]
+    public static partial void StartedUnchecked(ILogger logger, TopicPartition partition, long offset, string reason);
+
+    [LoggerMessage(2920, LogLevel.Information, "The leader epochs of the remote part of {Partition} were taken from __remote_log_metadata")]
+    public static partial void EpochsRestored(ILogger logger, TopicPartition partition);
+
+    [LoggerMessage(2921, LogLevel.Warning, "{Count} remote segments of {Partition} from offset {Offset} on do not fit the leader epochs of "
+        + "its log, as after an unclean election. Consumers do not get their records. They go only by retention or DeleteRecords")]
+    public static partial void SegmentsDiverge(ILogger logger, int count, TopicPartition partition, long offset);
+
+    [LoggerMessage(2922, LogLevel.Warning, "{Partition} has remote.storage.enable=true, so the default log.cleanup.policy does not make it "
+        + "compacted. To compact it, switch its tiering off first; to end this warning, give its topic cleanup.policy=delete")]
+    public static partial void CompactionIgnored(ILogger logger, TopicPartition partition);
+
+    [LoggerMessage(2923, LogLevel.Warning, "{Store} lacks the {Segment}, or has it in part. Its records are copied again")]
+    public static partial void CopyMissing(ILogger logger, string store, RemoteSegmentKey segment);
+
+    [LoggerMessage(2924, LogLevel.Warning, "The transaction index of the remote {Segment} is damaged or missing. It is made from the "
+        + "batches whenever it is needed, which delays read_committed consumers")]
+    public static partial void TransactionIndexDamaged(ILogger logger, RemoteSegmentKey segment);
+
+    [LoggerMessage(2925, LogLevel.Information, "{Store} is marked as a store of this cluster by the object {Key}")]
+    public static partial void Marked(ILogger logger, string store, string key);
 }

@@ -44,9 +44,6 @@ public sealed record TieringOptions
     /// <summary>How many metadata records of a partition make a new checkpoint worth writing.</summary>
     public int CheckpointRecords { get; init; } = 1_000;
 
-    /// <summary>How long a call of the store may go without progress.</summary>
-    public TimeSpan StoreTimeout { get; init; } = TimeSpan.FromMinutes(2);
-
     /// <summary>Whether a property belongs to the store or the metadata topic, or is one that Apache Kafka does not have.</summary>
     public static bool Owns(string property) => property is ReadMemoryProperty or GarbageProperty or GarbageIntervalProperty
         || property.StartsWith("rsm.config.", StringComparison.Ordinal) || property.StartsWith("rlmm.config.", StringComparison.Ordinal);

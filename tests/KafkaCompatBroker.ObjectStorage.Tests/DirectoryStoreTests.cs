@@ -3,6 +3,7 @@ using System.Text;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
 using static KafkaCompatBroker.ObjectStorage.Tests.StoreContract;
 
@@ -48,8 +49,6 @@ public sealed class DirectoryStoreTests : IDisposable
             "brokerId":2,"eventTimestampMs":2000,"segmentLeaderEpochs":{"0":100,"3":200}}}
             """.ReplaceLineEndings(""),
             File.ReadAllText(Manifest));
-        RemoteLogSegmentMetadataRecord described = await Aiven.DescribeAsync(await Aiven.ListAsync(default).SingleAsync(), default);
-        Assert.Equal(RemoteLogRecords.Write(Record(1000)), RemoteLogRecords.Write(described));
         await FailsAsync(ObjectStoreError.NotFound, () => Aiven.ReadIndexAsync(Key, SegmentIndexKind.Transaction, default));
     }
 
@@ -58,13 +57,35 @@ public sealed class DirectoryStoreTests : IDisposable
     [InlineData("\"compression\"", "\"encryption\":{},\"compression\"", ObjectStoreError.Refused, "encryption.enabled")]
     [InlineData("\"-dh9", "\"Adh9", ObjectStoreError.Corrupt, "another segment")]
     [InlineData("\"size\":12", "\"size\":2000000000", ObjectStoreError.Corrupt, "2000000000 bytes")]
-    [InlineData("\"leaderEpoch\"", "\"other\"", ObjectStoreError.Corrupt, "leaderEpoch is missing")]
+    [InlineData("{\"position\":22,\"size\":8}", "null", ObjectStoreError.Corrupt, "leaderEpoch is missing")]
+    [InlineData("\"transaction\"", "\"tsansaction\"", ObjectStoreError.Corrupt, "unknown index")]
     public async Task No_byte_is_read_behind_an_unusable_manifest(string text, string replacement, ObjectStoreError error, string reason)
     {
         await Aiven.CopyAsync(Record(1000), Contents(Bytes(1000)), default);
         File.WriteAllText(Manifest, File.ReadAllText(Manifest).Replace(text, replacement));
 
         Assert.Contains(reason, await FailsAsync(error, () => Aiven.ReadAsync(Key, 0, new byte[1], default)));
+    }
+
+    [Theory]
+    [InlineData("version", "version")]
+    [InlineData("\"endOffset\":999", "\"endOffset\":199")]
+    [InlineData("\"endOffset\":999", "\"endOffset\":9999")]
+    [InlineData("\"maxTimestampMs\":1000", "\"maxTimestampMs\":100")]
+    public async Task A_segment_is_described_as_its_objects_bear_out_whatever_its_manifest_says(string text, string wrong)
+    {
+        RecordBatchBuilder batch = new(new RecordBatchOptions { BaseOffset = 999 });
+        batch.Append(1000, null, [1]);
+        byte[] log = batch.Build();
+        RemoteLogSegmentMetadataRecord record = Record(log.Length);
+        byte[] epochs = "0\n2\n0 0\n3 200\n"u8.ToArray();
+        await Aiven.CopyAsync(record, new(new MemoryContent(log), default, default, default, epochs, default), default);
+        File.WriteAllText(Manifest.Replace("00100-", "01000-"), "the next segment");
+        File.WriteAllText(Manifest, File.ReadAllText(Manifest).Replace(text, wrong));
+
+        RemoteLogSegmentMetadataRecord described = await Aiven.DescribeAsync(await Aiven.ListAsync(default).FirstAsync(), default);
+
+        Assert.Equal(RemoteLogRecords.Write(record), RemoteLogRecords.Write(described));
     }
 
     [Fact]

@@ -15,7 +15,9 @@ public sealed class TieredHistoryTests
             new("deletes_a_local_segment_that_is_not_copied", "LogTrimmer.cs", "Math.Max(log.CopiedEndOffset, log.LogStartOffset)",
                 "log.LogEndOffset"),
             new("forgets_the_producers_of_remote_records", "LogTrimmer.cs", "log.Producers.Found([head.NextOffset]);", ""),
-            new("starts_a_tiered_log_at_its_first_local_segment", "LogRecovery.cs", "MayHaveRemotePart(files) ? 0", "false ? 0"),
+            new("starts_a_tiered_log_at_its_first_local_segment", "LogRecovery.cs", "_config.Tiering is not null ? 0", "false ? 0"),
+            new("keeps_wrong_epochs_of_a_remote_part", "Remote/LogTier.cs", "if (_log.Truncations != truncations) return false;",
+                "if (truncations >= 0) return false;"),
         ]),
         .. Mutant.In("Coordination",
         [

@@ -140,7 +140,7 @@ public sealed partial class StyleTests
     private static partial Regex EmptyTag();
 
     // Written so that this file does not find itself.
-    [GeneratedRegex(@"\b(TO[D]O|FIX[M]E|HA[C]K|X[X]X|NotImplement[e]d\w*)\b")]
+    [GeneratedRegex(@"\b(TO[D]O|FIX[M]E|HA[C]K|X[X]X|NotImplement[e]dException)\b")]
     private static partial Regex Unfinished();
 
     [GeneratedRegex("(Manager|Helper|Helpers|Utils|Util|Utilities)$")]

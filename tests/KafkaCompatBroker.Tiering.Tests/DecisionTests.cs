@@ -37,6 +37,38 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    public void Segments_that_do_not_fit_the_epochs_go_only_by_retention_and_the_start_does_not_pass_them()
+    {
+        RemoteSegment[] older = [Add(0, 10), Add(10, 20)];
+        ReplicaExtent replica = new(0, 20, new([new(3, 0)], 30));
+
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 3, NowMs: 100).In(Segments, replica));
+        Assert.Equal(0, replica.CorrectedStartOffset(Segments));
+        Assert.Equal([older[0]], new RemoteGarbage(BrokerId: 0, 3, NowMs: 100, RetentionMs: 85).In(Segments, replica));
+    }
+
+    [Fact]
+    public void Lost_epochs_are_taken_from_the_segments_that_lead_up_to_the_local_records()
+    {
+        Add(0, 10);
+        Add(10, 20);
+        Add(10, 20, epoch: 1);
+        Add(10, 25, epoch: 2);
+        Add(10, 20, epoch: 5);
+
+        Assert.Equal([new(0, 0), new(1, 10)], RemoteEpochs.Find(Segments, new(0, 20, new([new(3, 20)], 30)))!);
+    }
+
+    [Fact]
+    public void An_unfinished_copy_stays_if_it_is_the_only_one_of_records_that_are_no_longer_local()
+    {
+        Add(0, 10, isCopied: false);
+        Add(10, 20);
+
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(localStart: 20)));
+    }
+
+    [Fact]
     public void The_copied_end_stops_at_a_gap()
     {
         Add(0, 10);
@@ -163,7 +195,7 @@ public sealed class DecisionTests
 
     private static ReplicaExtent Replica(long localStart) => new(0, localStart, new([new(0, 0)], 100));
 
-    private RemoteSegment Add(long start, long next, bool isCopied = true)
+    private RemoteSegment Add(long start, long next, bool isCopied = true, int epoch = 0)
     {
         RemoteSegment segment = new()
         {
@@ -172,7 +204,7 @@ public sealed class DecisionTests
             NextOffset = next,
             MaxTimestampMs = next,
             SizeBytes = 100,
-            Epochs = [new(0, start)],
+            Epochs = [new(epoch, start)],
         };
         Segments.Add(segment);
         if (isCopied) Segments.Update(segment.Id, RemoteSegmentState.CopyFinished);

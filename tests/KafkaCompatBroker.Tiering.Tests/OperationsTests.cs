@@ -3,8 +3,6 @@ using System.Net.Http.Headers;
 using System.Text;
 using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.ObjectStorage.Objects;
-using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
@@ -222,9 +220,5 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         return Path.Combine(target, Path.GetFileName(file));
     }
 
-    private string Rebuild(params string[] options)
-    {
-        using LocalTieredLayout store = new(new DirectoryStore(_store.Path, createsRoot: false));
-        return _partition.Rebuild(store, options);
-    }
+    private string Rebuild(params string[] options) => _partition.Rebuild(_store.Open(), options);
 }

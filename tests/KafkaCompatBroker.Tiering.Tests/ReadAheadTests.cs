@@ -46,12 +46,17 @@ public sealed class ReadAheadTests
     [InlineData(32, 600_000)]
     [InlineData(32, 1_000_000)]
     [InlineData(32, 1_500_000)]
+    [InlineData(16, 5_000_000)]
     public async Task Large_batches_are_downloaded_about_once(int partitions, int valueBytes)
     {
         TestDownloads downloads = new(valueBytes);
-        TestCursor[] cursors = [.. Enumerable.Range(0, partitions).Select(_ => downloads.NewCursor(batches: 21))];
+        TestCursor[] unread = [.. Enumerable.Range(0, partitions).Select(_ => downloads.NewCursor(valueBytes > 3_000_000 ? 3 : 21))];
 
-        while (!cursors[0].IsAtEnd) await downloads.FetchAsync(cursors);
+        // Only the first partition of a fetch may exceed its limit, so consumers move it to the end.
+        for (; unread.Length > 0; unread = [.. unread.Skip(1).Append(unread[0]).Where(static cursor => !cursor.IsAtEnd)])
+        {
+            await downloads.FetchAsync(unread);
+        }
 
         Assert.InRange((double)downloads.DownloadedBytes / downloads.FetchedBytes, 1, 1.1);
     }

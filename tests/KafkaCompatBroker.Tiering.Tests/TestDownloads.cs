@@ -84,8 +84,8 @@ internal sealed class TestDownloads : TimeProvider
     public async Task<bool> FetchAsync(params TestCursor[] cursors)
     {
         Task<RemoteRead[]> reading = Task.WhenAll(cursors.Select(cursor => _reader.ReadAsync(
-            KeyOf(cursor.Segment.Id), new RemotePart(cursor.Segment, cursor.Segment.NextOffset), following: null, cursor.Offset, FetchBytes,
-            default)));
+            KeyOf(cursor.Segment.Id), cursor.Segment, following: null,
+            new RemoteRange(cursor.Offset, cursor.Segment.NextOffset, FetchBytes, NeedsBatch: cursor == cursors[0]), default)));
         bool waits = !reading.IsCompleted;
 
         // Without the test's synchronization context all continuations run inline, so every run is the same.
@@ -144,11 +144,11 @@ internal sealed class TestDownloads : TimeProvider
             return Task.FromResult<byte[]>([]);
         }
 
-        public Task PutAsync(string key, IObjectContent content, CancellationToken cancellation) => throw new NotSupportedException();
+        public Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation) => throw new NotSupportedException();
 
         public Task DeleteAsync(string key, CancellationToken cancellation) => throw new NotSupportedException();
 
-        public Task DeleteUnfinishedAsync(string key, CancellationToken cancellation) => throw new NotSupportedException();
+        public Task<bool> DeleteUnfinishedAsync(string key, CancellationToken cancellation) => throw new NotSupportedException();
 
         public IAsyncEnumerable<StoredObject> ListAsync(string prefix, CancellationToken cancellation) => throw new NotSupportedException();
 
@@ -160,6 +160,8 @@ internal sealed class TestDownloads : TimeProvider
         public ConfigValues Values { get; } = new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None);
 
         public int BrokerId => 1;
+
+        public string ClusterId => "cluster";
 
         public MetadataImage Image => throw new NotSupportedException();
 

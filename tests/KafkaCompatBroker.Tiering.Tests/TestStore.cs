@@ -1,3 +1,6 @@
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+
 namespace KafkaCompatBroker.Tiering.Tests;
 
 /// <summary>A directory store, and the properties of brokers that use it and do their periodic work at once.</summary>
@@ -30,6 +33,8 @@ internal sealed class TestStore : IDisposable
     public string[] Objects(string pattern = "*") =>
         System.IO.Path.Combine(Path, "kafka-tiered-storage") is var root && Directory.Exists(root)
         ? [.. Directory.GetFiles(root, pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)] : [];
+
+    public LocalTieredLayout Open() => new(new DirectoryStore(Path, createsRoot: false));
 
     public void Dispose() => Directory.Delete(Path, recursive: true);
 }

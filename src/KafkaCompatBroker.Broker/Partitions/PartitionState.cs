@@ -42,15 +42,15 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
     public bool HasLostLeadership => Replica.IsLeader && (Replica.LeaderEpoch <= EndedLeaderEpoch || Deferred is not null);
 
     /// <summary>
-    /// The last epoch in which an empty log was compared with the remote store. A topic in its first epoch has nothing there.
+    /// The last epoch in which the end of the log was compared with the remote store. A topic in its first epoch has nothing there.
     /// </summary>
     public int ResumedLeaderEpoch { get; set; }
 
     /// <summary>
-    /// Whether the replica leads with an empty log, which may have to continue after remote segments because a disk was lost.
+    /// Whether the replica leads with a log that is empty or has lost records, and may have to continue after remote segments.
     /// </summary>
     public bool AwaitsRemoteEnd =>
-        Replica.LogEndOffset == 0 && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch && Log.Config.Tiering is not null;
+        Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch && Log.Tier.MayEndTooEarly;
 
     /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode RequestError =>

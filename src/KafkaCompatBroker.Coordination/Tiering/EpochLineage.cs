@@ -43,6 +43,9 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
     /// <summary>Whether the epoch of an offset is known.</summary>
     public bool Reaches(long offset) => Epochs.Count > 0 && Epochs[0].StartOffset <= offset;
 
+    /// <summary>The epoch of an offset; -1 if it is not known.</summary>
+    public int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.StartOffset <= offset, new EpochEntry(-1, -1)).Epoch;
+
     private int IndexOf(int epoch)
     {
         (int low, int high) = (0, Epochs.Count);

@@ -12,7 +12,7 @@ public readonly record struct RemoteRetention(long RetentionMs, long RetentionBy
     /// <param name="nowMs">The time as Unix milliseconds.</param>
     public long LogStartOffset(RemoteSegments segments, ReplicaExtent replica, long uncopiedBytes, long nowMs)
     {
-        IEnumerable<RemotePart> parts = segments.From(replica.LogStartOffset, replica.Lineage);
+        IEnumerable<RemotePart> parts = segments.From(replica.FirstReadableOffset(segments), replica.Lineage);
         bool mayBeTooLarge = RetentionBytes >= 0 && segments.CopiedBytes + uncopiedBytes > RetentionBytes;
         long excessBytes = mayBeTooLarge ? parts.Sum(static part => (long)part.Segment.SizeBytes) + uncopiedBytes - RetentionBytes : 0;
         long start = replica.LogStartOffset;

@@ -3,7 +3,23 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Tiering;
 
-/// <summary>A segment in the remote store. Only its state changes. A broker may hold very many, so it has no names.</summary>
+/// <summary>Whether this broker has found the objects of a segment. Its store may not be the one to which another broker copied.</summary>
+public enum Presence : byte
+{
+    Unknown,
+    Found,
+    Missing,
+}
+
+/// <summary>What this broker has learned about the transactions of a segment. It is lost with a restart.</summary>
+/// <param name="IndexChecksum">The CRC-32C of the transaction index once that is known to be right.</param>
+/// <param name="FirstOpenOffset">Where the oldest transaction began that is open at the end of the segment.</param>
+public sealed record TransactionFacts(uint? IndexChecksum = null, long? FirstOpenOffset = null)
+{
+    public static TransactionFacts None { get; } = new();
+}
+
+/// <summary>A segment in the remote store. A broker may hold very many, so it has no names.</summary>
 public sealed class RemoteSegment
 {
     // Nearly every segment has one epoch. Keeping that one here saves an array for each.
@@ -38,6 +54,10 @@ public sealed class RemoteSegment
 
     /// <summary>Once the segment is in <see cref="RemoteSegments"/>, only that class may change it.</summary>
     public RemoteSegmentState State { get; set; }
+
+    public Presence Presence { get; set; }
+
+    public TransactionFacts Transactions { get; set; } = TransactionFacts.None;
 
     public bool IsCopied => State == RemoteSegmentState.CopyFinished;
 

@@ -67,18 +67,28 @@ public sealed class RemoteSegments(string topic)
         }
     }
 
-    /// <summary>The segment from which a log reads an offset: of those that have its record, the one that reaches furthest.</summary>
+    /// <summary>
+    /// The segment from which a log reads an offset: of those that have its record, the one that reaches furthest. One whose objects were
+    /// not found is the last choice.
+    /// </summary>
     public RemotePart? Find(long offset, EpochLineage lineage)
     {
         RemotePart? best = null;
+        RemotePart? missing = null;
         foreach (RemoteSegment segment in Covering(offset))
         {
             long end = lineage.CommonEnd(segment);
-            if (end > (best?.EndOffset ?? offset)) best = new RemotePart(segment, end);
+            if (end <= (best?.EndOffset ?? offset)) continue;
+            if (segment.Presence == Presence.Missing) missing = new RemotePart(segment, end);
+            else best = new RemotePart(segment, end);
         }
 
-        return best;
+        return best ?? missing;
     }
+
+    /// <summary>Whether a log can read a range of offsets from copied segments that are not known to be missing.</summary>
+    public bool HaveRecords(long from, long to, EpochLineage lineage) =>
+        From(from, lineage).TakeWhile(static part => part.Segment.Presence != Presence.Missing).Any(part => part.EndOffset >= to);
 
     /// <summary>The segments that a reader goes through from an offset on, until the first offset that is not remote.</summary>
     public IEnumerable<RemotePart> From(long offset, EpochLineage lineage)
@@ -95,7 +105,8 @@ public sealed class RemoteSegments(string topic)
         .. _byStart.Skip(CountUpTo(from - _longestOffsets))
             .Where(segment => segment is { MayHaveAbortedTransactions: true, IsCopied: true } && segment.StartOffset < to)
             .Select(segment => new RemotePart(segment, lineage.CommonEnd(segment)))
-            .Where(part => part.EndOffset > from),
+            .Where(part => part.EndOffset > from)
+            .Where(part => part.Segment.Presence != Presence.Missing || !HaveRecords(part.Segment.StartOffset, part.EndOffset, lineage)),
     ];
 
     private static bool MayChange(RemoteSegmentState from, RemoteSegmentState to) => to switch

@@ -7,32 +7,60 @@ namespace KafkaCompatBroker.Coordination.Tiering;
 public sealed record ReplicaExtent(long LogStartOffset, long LocalStartOffset, EpochLineage Lineage)
 {
     /// <summary>
-    /// The offset up to which local records are also in the store, without a gap. Local segments below it may be deleted, and copying
-    /// continues there. It is 0 if nothing was ever copied.
+    /// The offset up to which the metadata lists copies of the local records, without a gap. It is 0 if nothing was ever copied.
     /// </summary>
-    public long CopiedEndOffset(RemoteSegments segments)
-    {
-        long end = LocalStartOffset;
-        while (WholeEndAt(segments, end) is { } further) end = further;
-        if (end > LocalStartOffset || WholeEndAt(segments, end - 1) is not null) return end;
-        return Math.Min(segments.DeletedEndOffset, LogStartOffset);
-    }
+    public long CopiedEndOffset(RemoteSegments segments) => EndOfCopies(segments, static _ => true);
 
     /// <summary>
-    /// The first offset from the log start offset on that is in the store or on the disk. It is higher if the log start offset is stale:
-    /// after a crash, or on a new leader that has not heard of the last expiry.
+    /// The same for the copies that this broker has found in its store. Local segments below it may go, and copying continues there.
     /// </summary>
-    public long FirstAvailableOffset(RemoteSegments segments)
-    {
-        if (LogStartOffset == LocalStartOffset || segments.Find(LogStartOffset, Lineage) is not null) return LogStartOffset;
+    public long FoundEndOffset(RemoteSegments segments) => EndOfCopies(segments, static segment => segment.Presence == Presence.Found);
 
-        // Without the epochs of the remote part, no segment can be ruled out.
-        RemoteSegment? first = segments.All.FirstOrDefault(segment => segment.IsCopied && segment.NextOffset > LogStartOffset
-            && (!Lineage.Reaches(LogStartOffset) || Lineage.CommonEnd(segment) > LogStartOffset));
+    /// <summary>The copies that this broker has to find in its store before <see cref="FoundEndOffset"/> can move on.</summary>
+    public RemoteSegment[] CopiesToFind(RemoteSegments segments)
+    {
+        long found = Math.Max(LocalStartOffset, FoundEndOffset(segments));
+        return [.. segments.All.Where(segment =>
+            segment is { IsCopied: true, Presence: not Presence.Found } && segment.NextOffset > found && IsWhole(segment))];
+    }
+
+    /// <summary>The first offset from the log start offset on that can be read from the store or from the disk.</summary>
+    public long FirstReadableOffset(RemoteSegments segments)
+    {
+        if (LogStartOffset == LocalStartOffset) return LogStartOffset;
+        RemoteSegment? first = segments.All.FirstOrDefault(segment => segment.IsCopied && Lineage.CommonEnd(segment) > LogStartOffset);
         return Math.Clamp(first?.StartOffset ?? LocalStartOffset, LogStartOffset, LocalStartOffset);
     }
 
-    // A segment of which only a part belongs to the log cannot restore a follower, so that part is copied again.
-    private long? WholeEndAt(RemoteSegments segments, long offset) => segments.Covering(offset)
-        .Where(segment => Lineage.CommonEnd(segment) == segment.NextOffset).Max(static segment => (long?)segment.NextOffset);
+    /// <summary>
+    /// Where the log starts if its log start offset is stale: after a crash, or on a new leader that has not heard of the last expiry.
+    /// Segments below the log start offset are deleted, so it does not pass one merely because that does not fit the epochs.
+    /// </summary>
+    public long CorrectedStartOffset(RemoteSegments segments)
+    {
+        long readable = FirstReadableOffset(segments);
+        long expired = Math.Max(LogStartOffset, segments.DeletedEndOffset);
+        RemoteSegment? passed = segments.All.TakeWhile(segment => segment.StartOffset < readable)
+            .FirstOrDefault(segment => segment.IsCopied && segment.NextOffset > expired && segment.NextOffset <= readable);
+        return passed is null ? readable : Math.Max(LogStartOffset, passed.StartOffset);
+    }
+
+    /// <summary>Whether a copied segment above the log start offset has none of this log's records, as after an unclean election.</summary>
+    public bool DivergesFrom(RemoteSegment segment) =>
+        segment.IsCopied && segment.NextOffset > LogStartOffset && Lineage.CommonEnd(segment) <= LogStartOffset;
+
+    /// <summary>A segment of which only a part belongs to the log cannot restore a follower, so that part is copied again.</summary>
+    public bool IsWhole(RemoteSegment segment) => Lineage.CommonEnd(segment) == segment.NextOffset;
+
+    private long EndOfCopies(RemoteSegments segments, Func<RemoteSegment, bool> counts)
+    {
+        long end = LocalStartOffset;
+        while (segments.Covering(end).Where(IsWhole).Where(counts).Max(static segment => (long?)segment.NextOffset) is { } further)
+        {
+            end = further;
+        }
+
+        if (end > LocalStartOffset || segments.Covering(end - 1).Any(IsWhole)) return end;
+        return Math.Min(segments.DeletedEndOffset, LogStartOffset);
+    }
 }

@@ -11,6 +11,9 @@ internal sealed class DirectoryCalls(string root)
     // Cancelled calls stay queued while the mount hangs, with their buffers.
     private const int PendingMax = 256;
 
+    // No call moves more than a few megabytes.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
     // Never disposed, because that would wait for a call that hangs. Idle threads end by themselves.
     private readonly DiskThreads _threads = new("remote-store");
     private int _pending;
@@ -24,7 +27,22 @@ internal sealed class DirectoryCalls(string root)
         },
         cancellation);
 
-    public Task<T> RunAsync<T>(string operation, Func<T> call, CancellationToken cancellation)
+    public async Task<T> RunAsync<T>(string operation, Func<T> call, CancellationToken cancellation)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(Timeout);
+        try
+        {
+            return await Start(operation, call, deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            string message = $"Cannot {operation} in the directory {root}: it did not respond within {Timeout.TotalSeconds} s.";
+            throw new ObjectStoreException(ObjectStoreError.Retriable, message) { IsTimeout = true };
+        }
+    }
+
+    private Task<T> Start<T>(string operation, Func<T> call, CancellationToken cancellation)
     {
         if (Interlocked.Increment(ref _pending) > PendingMax)
         {

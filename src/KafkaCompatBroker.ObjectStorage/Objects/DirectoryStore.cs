@@ -39,7 +39,7 @@ public sealed class DirectoryStore : IObjectStore
 
     public string Location => _files.Root;
 
-    public async Task PutAsync(string key, IObjectContent content, CancellationToken cancellation)
+    public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
     {
         (string path, string temporary, string operation) = (PathOf(key), TemporaryPathOf(key), $"write {key}");
         SafeFileHandle file = await _calls.RunAsync(operation, () => Create(temporary), cancellation).ConfigureAwait(false);
@@ -57,6 +57,7 @@ public sealed class DirectoryStore : IObjectStore
 
             ArrayPool<byte>.Shared.Return(piece);
             await _calls.RunAsync(operation, () => Publish(file, temporary, path), cancellation).ConfigureAwait(false);
+            return false;
         }
         catch
         {
@@ -72,6 +73,17 @@ public sealed class DirectoryStore : IObjectStore
         {
             using SafeFileHandle file = Open(key);
             return Fill(file, position, destination.Span);
+        },
+        cancellation);
+
+    public Task<int> ReadOnceAsync(string key, long position, Memory<byte> destination, CancellationToken cancellation) => _calls.RunAsync(
+        $"read {key}",
+        () =>
+        {
+            using SafeFileHandle file = Open(key);
+            int count = Fill(file, position, destination.Span);
+            PageCache.Evict(file);
+            return count;
         },
         cancellation);
 
@@ -98,8 +110,12 @@ public sealed class DirectoryStore : IObjectStore
         },
         cancellation);
 
-    public Task DeleteUnfinishedAsync(string key, CancellationToken cancellation) =>
-        _calls.RunAsync($"delete the unfinished {key}", () => _files.Delete(TemporaryPathOf(key)), cancellation);
+    public async Task<bool> DeleteUnfinishedAsync(string key, CancellationToken cancellation)
+    {
+        await _calls.RunAsync($"delete the unfinished {key}", () => _files.Delete(TemporaryPathOf(key)), cancellation)
+            .ConfigureAwait(false);
+        return true;
+    }
 
     public async IAsyncEnumerable<StoredObject> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellation)
     {

@@ -25,13 +25,15 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
 
     public string Location => store.Location;
 
+    public ClusterMarkers Markers { get; } = new(store, prefix);
+
     public async Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation)
     {
         var key = RemoteSegmentKey.Of(segment);
-        await store.PutAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
-        await store.PutAsync(KeyOf(key, IndexesSuffix), JoinIndexes(contents), cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, IndexesSuffix), JoinIndexes(contents), cancellation).ConfigureAwait(false);
         MemoryContent manifest = new(AivenManifest.Write(segment, contents, chunkBytes));
-        await store.PutAsync(KeyOf(key, ManifestSuffix), manifest, cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, ManifestSuffix), manifest, cancellation).ConfigureAwait(false);
     }
 
     public async Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation)
@@ -43,6 +45,8 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
 
     public async Task<byte[]> ReadIndexAsync(RemoteSegmentKey segment, SegmentIndexKind kind, CancellationToken cancellation)
     {
+        // A caller that cannot use a snapshot reads it again, and must not be misled by the same cached manifest.
+        if (kind == SegmentIndexKind.ProducerSnapshot) _manifests.TryRemove(segment.SegmentId, out _);
         AivenManifest manifest = await ManifestAsync(segment, cancellation).ConfigureAwait(false);
         if (manifest.Indexes[(int)kind] is not var (position, size))
         {
@@ -71,13 +75,37 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
         SegmentObjects.ListAsync(
             store, prefix, DirectoryOf(topic, partition.TopicId, partition.Partition), ParseDirectory, Suffixes, cancellation);
 
+    public async Task<bool?> HasThisPrefixAsync(StoredSegment segment, CancellationToken cancellation)
+    {
+        if (!segment.IsComplete) return null;
+        byte[] manifest = await store.ReadAllAsync(KeyOf(segment.Key, ManifestSuffix), ManifestBytesMax, cancellation)
+            .ConfigureAwait(false);
+        return AivenManifest.FindTopic(manifest) is { } topic ? topic == segment.Key.Topic : null;
+    }
+
+    // The manifest has no checksum, so its record counts only as far as the other objects bear it out.
     public async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation)
     {
-        AivenManifest manifest = await ReadManifestAsync(segment.Key, cancellation).ConfigureAwait(false);
-        RemoteLogSegmentMetadataRecord record =
-            manifest.Segment ?? await SegmentInspection.DescribeAsync(this, segment, cancellation).ConfigureAwait(false);
-        return segment.LogBytes >= record.SegmentSizeInBytes
-            ? record : throw ObjectStoreException.TooShort(KeyOf(segment.Key, SegmentObjects.LogSuffix), segment.LogBytes);
+        RemoteSegmentKey key = segment.Key;
+        AivenManifest manifest = await ReadManifestAsync(key, cancellation).ConfigureAwait(false);
+        if (segment.LogBytes < manifest.Segment?.SegmentSizeInBytes)
+        {
+            throw ObjectStoreException.TooShort(KeyOf(key, SegmentObjects.LogSuffix), segment.LogBytes);
+        }
+
+        RemoteLogSegmentMetadataRecord found = await SegmentInspection.DescribeAsync(this, segment, cancellation).ConfigureAwait(false);
+        if (manifest.Segment is not { } stated) return found;
+        found.BrokerId = stated.BrokerId;
+        found.EventTimestampMs = stated.EventTimestampMs;
+        found.MaxTimestampMs = Math.Max(found.MaxTimestampMs, stated.MaxTimestampMs);
+
+        // Compaction may have removed the last records. Then no other segment begins among their offsets.
+        bool hasGapAtEnd = stated.EndOffset > found.EndOffset
+            && !await ListAsync(key.Topic, new TopicIdPartition(key.TopicId, key.Partition), cancellation)
+                .AnyAsync(other => other.Key.StartOffset > found.EndOffset && other.Key.StartOffset <= stated.EndOffset, cancellation)
+                .ConfigureAwait(false);
+        if (hasGapAtEnd) found.EndOffset = stated.EndOffset;
+        return found;
     }
 
     public void Dispose() => store.Dispose();

@@ -50,6 +50,13 @@ internal sealed record AivenManifest(IReadOnlyList<(int Position, int Size)?> In
             }
 
             JsonElement indexes = root.GetProperty("segmentIndexes");
+
+            // With a damaged name, the transaction index would pass for absent.
+            if (Find(indexes, IndexNames[^1]) is null && indexes.EnumerateObject().Any(static index => !IndexNames.Contains(index.Name)))
+            {
+                throw new FormatException("It names an unknown index.");
+            }
+
             (int, int)?[] ranges = [.. IndexNames.Select(name => ReadRange(indexes, name, isRequired: name != IndexNames[^1]))];
             int logBytes = root.GetProperty("chunkIndex").GetProperty("originalFileSize").GetInt32();
             return new AivenManifest(
@@ -60,6 +67,21 @@ internal sealed record AivenManifest(IReadOnlyList<(int Position, int Size)?> In
             or OverflowException)
         {
             throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The manifest of {key} is malformed: {cause.Message}");
+        }
+    }
+
+    /// <summary>The topic that a manifest of any format names; null if it is malformed or names none.</summary>
+    public static string? FindTopic(byte[] bytes)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(bytes);
+            return document.RootElement.GetProperty("remoteLogSegmentMetadata").GetProperty("remoteLogSegmentId")
+                .GetProperty("topicIdPartition").GetProperty("topicPartition").GetProperty("topic").GetString();
+        }
+        catch (Exception cause) when (cause is JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            return null;
         }
     }
 

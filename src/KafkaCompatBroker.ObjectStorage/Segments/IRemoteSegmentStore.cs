@@ -13,7 +13,9 @@ public interface IRemoteSegmentStore : IDisposable
     /// <inheritdoc cref="IObjectStore.Location"/>
     string Location { get; }
 
-    /// <summary>Stores all objects of a segment durably.</summary>
+    ClusterMarkers Markers { get; }
+
+    /// <summary>Stores all objects of a segment durably, and verifies each.</summary>
     /// <param name="segment">The record with which the copy started.</param>
     Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation);
 
@@ -33,6 +35,12 @@ public interface IRemoteSegmentStore : IDisposable
 
     /// <summary>Lists the segments of one partition in the same way.</summary>
     IAsyncEnumerable<StoredSegment> ListAsync(string topic, TopicIdPartition partition, CancellationToken cancellation);
+
+    /// <summary>
+    /// Whether a listed segment was written with this store's prefix; null if it does not tell. Where one prefix continues another, the
+    /// rest of the longer one looks like a part of the topic's name.
+    /// </summary>
+    Task<bool?> HasThisPrefixAsync(StoredSegment segment, CancellationToken cancellation);
 
     /// <summary>Reconstructs from its objects the record with which the copy of a complete segment started.</summary>
     Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation);

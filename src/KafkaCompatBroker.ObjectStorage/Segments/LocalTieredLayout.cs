@@ -19,6 +19,8 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
 
     public string Location => store.Location;
 
+    public ClusterMarkers Markers { get; } = new(store, prefix: "");
+
     public async Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation)
     {
         var key = RemoteSegmentKey.Of(segment);
@@ -26,10 +28,11 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
         // The log comes last: a segment then looks complete only if its transaction index is there too.
         foreach ((SegmentIndexKind kind, ReadOnlyMemory<byte> bytes) in contents.Indexes())
         {
-            await store.PutAsync(KeyOf(key, IndexSuffixes[(int)kind]), new MemoryContent(bytes), cancellation).ConfigureAwait(false);
+            await store.PutVerifiedAsync(KeyOf(key, IndexSuffixes[(int)kind]), new MemoryContent(bytes), cancellation)
+                .ConfigureAwait(false);
         }
 
-        await store.PutAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
     }
 
     public Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation) =>
@@ -53,6 +56,9 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
     public IAsyncEnumerable<StoredSegment> ListAsync(string topic, TopicIdPartition partition, CancellationToken cancellation) =>
         SegmentObjects.ListAsync(
             store, Prefix, DirectoryOf(topic, partition.TopicId, partition.Partition), ParseDirectory, RequiredSuffixes, cancellation);
+
+    // This layout has no prefix.
+    public Task<bool?> HasThisPrefixAsync(StoredSegment segment, CancellationToken cancellation) => Task.FromResult<bool?>(true);
 
     public Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation) =>
         SegmentInspection.DescribeAsync(this, segment, cancellation);

@@ -5,25 +5,23 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Remote;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
-/// <summary>Reconstructs the record of a segment that has no manifest, from its indexes and the headers of its last batches.</summary>
+/// <summary>Reconstructs the record of a segment from its indexes and its last batches.</summary>
 internal static class SegmentInspection
 {
-    private const int OffsetEntryBytes = 8;
-    private const int TimeEntryBytes = 12;
-
     public static async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(
         IRemoteSegmentStore store, StoredSegment segment, CancellationToken cancellation)
     {
         RemoteSegmentKey key = segment.Key;
         if (segment.LogBytes is <= 0 or > int.MaxValue) throw Malformed(key, $"its log has {segment.LogBytes} bytes");
-        long endOffset = await FindEndOffsetAsync(store, key, (int)segment.LogBytes, cancellation).ConfigureAwait(false);
+        (long endOffset, long tailTimestampMs) = await ReadTailAsync(store, key, (int)segment.LogBytes, cancellation).ConfigureAwait(false);
 
-        // The last entry of a full segment's time index has its largest timestamp.
+        // Retention goes by this timestamp, so a damaged index must not make the segment older than its last batches.
         byte[] times = await store.ReadIndexAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
-        long maxTimestampMs = times.Length >= TimeEntryBytes ? BinaryPrimitives.ReadInt64BigEndian(times.AsSpan(^TimeEntryBytes)) : -1;
+        long maxTimestampMs = Math.Max(tailTimestampMs, RemoteIndexes.FindLargestTimestamp(times));
 
         byte[] checkpoint = await store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
         List<EpochStart> epochs = EpochCheckpoint.Parse(checkpoint).FindAll(epoch => epoch.StartOffset <= endOffset);
@@ -47,26 +45,27 @@ internal static class SegmentInspection
         };
     }
 
-    private static async Task<long> FindEndOffsetAsync(
+    // The last offset, and the largest timestamp of the batches from the last index entry on.
+    private static async Task<(long EndOffset, long TimestampMs)> ReadTailAsync(
         IRemoteSegmentStore store, RemoteSegmentKey key, int logBytes, CancellationToken cancellation)
     {
         byte[] index = await store.ReadIndexAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
-        long position = index.Length >= OffsetEntryBytes ? BinaryPrimitives.ReadUInt32BigEndian(index.AsSpan(^sizeof(int))) : 0;
-        long endOffset = -1;
-        byte[] header = new byte[RecordBatchLayout.LastOffsetDelta + sizeof(int)];
-        while (position < logBytes)
+        long position = (uint)RemoteIndexes.FindPosition(index, key.StartOffset, long.MaxValue).Position;
+        (long EndOffset, long TimestampMs) tail = (-1, -1);
+        while (position + RecordBatchLayout.Overhead <= logBytes)
         {
+            byte[] header = new byte[RecordBatchLayout.Overhead];
             await store.ReadAsync(key, (int)position, header, cancellation).ConfigureAwait(false);
-            int length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(RecordBatchLayout.Length));
-            if (length <= 0) break;
-
-            // Before magic 2, a batch carries the offset of its last record.
-            endOffset = BinaryPrimitives.ReadInt64BigEndian(header) + (header[RecordBatchLayout.Magic] < 2
-                ? 0 : BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(RecordBatchLayout.LastOffsetDelta)));
-            position += (long)RecordBatchLayout.Overhead + length;
+            long size = (long)RecordBatchLayout.Overhead + BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(RecordBatchLayout.Length));
+            if (size <= RecordBatchLayout.Overhead || size > Math.Min(logBytes - position, SegmentObjects.IndexBytesMax)) break;
+            byte[] bytes = new byte[size];
+            await store.ReadAsync(key, (int)position, bytes, cancellation).ConfigureAwait(false);
+            if (RecordBatchView.TryRead(bytes, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid()) break;
+            tail = (batch.LastOffset, Math.Max(tail.TimestampMs, batch.MaxTimestamp));
+            position += size;
         }
 
-        return position == logBytes && endOffset >= key.StartOffset ? endOffset : throw Malformed(key, "its log does not end with a batch");
+        return position == logBytes && tail.EndOffset >= key.StartOffset ? tail : throw Malformed(key, "its log does not end with a batch");
     }
 
     private static async Task<bool> HasNoAbortedTransactionsAsync(

@@ -39,31 +39,31 @@ internal static class SegmentObjects
         if (count < destination.Length) throw ObjectStoreException.TooShort(key, position + count);
     }
 
-    /// <summary>Joins the adjacent objects of each segment.</summary>
+    /// <summary>
+    /// Joins the objects of each segment. A segment is returned once it is complete and another one follows, so a store that lists in
+    /// order needs memory only for the incomplete ones.
+    /// </summary>
     /// <param name="directory">The directory after the prefix, with its slash; empty for all directories.</param>
     /// <param name="required">The suffixes that a complete segment has.</param>
     public static async IAsyncEnumerable<StoredSegment> ListAsync(
         IObjectStore store, string prefix, string directory, DirectoryParser parse, string[] required,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
-        StoredSegment? current = null;
-        int requiredFound = 0;
+        Dictionary<RemoteSegmentKey, (StoredSegment Segment, int RequiredFound)> open = [];
+        StoredSegment previous = default;
         await foreach (StoredObject stored in store.ListAsync(prefix + directory, cancellation).ConfigureAwait(false))
         {
             if (Parse(stored.Key[prefix.Length..], parse) is not var (key, suffix)) continue;
-            if (current is not { } segment || segment.Key != key)
-            {
-                if (current is { } finished) yield return finished;
-                (segment, requiredFound) = (new StoredSegment { Key = key }, 0);
-            }
-
+            if (previous.IsComplete && previous.Key != key && open.Remove(previous.Key)) yield return previous;
+            (StoredSegment segment, int requiredFound) = open.GetValueOrDefault(key);
             if (required.Contains(suffix)) requiredFound++;
-            current = new StoredSegment(
+            previous = new StoredSegment(
                 key, segment.SizeBytes + stored.SizeBytes, suffix == LogSuffix ? stored.SizeBytes : segment.LogBytes,
                 Math.Max(segment.ModifiedMs, stored.ModifiedMs), requiredFound == required.Length);
+            open[key] = (previous, requiredFound);
         }
 
-        if (current is { } last) yield return last;
+        foreach ((StoredSegment segment, _) in open.Values) yield return segment;
     }
 
     private static (RemoteSegmentKey Key, string Suffix)? Parse(string path, DirectoryParser parse)

@@ -71,13 +71,24 @@ public sealed class RemoteStoreSettings
     /// <summary>Opens the store, without reading or writing.</summary>
     /// <param name="openBucket">Null in a process that does not link the AWS SDK.</param>
     /// <exception cref="BrokerConfigException">The store is a bucket, and the process cannot open one.</exception>
-    public IRemoteSegmentStore Open(Func<S3Settings, IObjectStore>? openBucket) => _hasKafkasLayout
-        ? new LocalTieredLayout(OpenObjects(openBucket)) : new AivenLayout(OpenObjects(openBucket), KeyPrefix, _chunkBytes);
+    public IRemoteSegmentStore Open(Func<S3Settings, IObjectStore>? openBucket)
+    {
+        IObjectStore objects = OpenObjects(openBucket, _bucket);
+        return _hasKafkasLayout ? new LocalTieredLayout(objects) : new AivenLayout(objects, KeyPrefix, _chunkBytes);
+    }
 
-    /// <inheritdoc cref="Open"/>
-    public IObjectStore OpenObjects(Func<S3Settings, IObjectStore>? openBucket) =>
-        _bucket is null ? new DirectoryStore(_directory, createsRoot: _hasKafkasLayout)
-        : openBucket?.Invoke(_bucket) ?? throw new BrokerConfigException(
+    /// <summary>Tries the calls that a broker needs. Returns the location of the store, and a warning or null.</summary>
+    /// <exception cref="ObjectStoreException">The store cannot be used.</exception>
+    public async Task<(string Location, string? Warning)> ProbeAsync(Func<S3Settings, IObjectStore> openBucket, CancellationToken timeout)
+    {
+        using IObjectStore objects = OpenObjects(openBucket, _bucket?.WithSmallestParts());
+        int? partBytes = _bucket is { PartBytes: < int.MaxValue } ? S3Settings.PartBytesLeast : null;
+        return (objects.Location, await StoreProbe.RunAsync(objects, KeyPrefix, partBytes, timeout).ConfigureAwait(false));
+    }
+
+    private IObjectStore OpenObjects(Func<S3Settings, IObjectStore>? openBucket, S3Settings? bucket) =>
+        bucket is null ? new DirectoryStore(_directory, createsRoot: _hasKafkasLayout)
+        : openBucket?.Invoke(bucket) ?? throw new BrokerConfigException(
             $"{ClassProperty}: an embedded broker has no S3 client. Use directory, or run the executable kafka-broker.");
 
     private static bool IsS3(string? className, StoreProperties properties)

@@ -11,6 +11,9 @@ public enum S3CredentialSource
     WebIdentity,
     Container,
     InstanceRole,
+
+    /// <summary>The profile in ~/.aws that AWS_PROFILE names.</summary>
+    Profile,
 }
 
 /// <summary>The settings of an S3 bucket, under the names of Aiven's plugin. Not a record, which would print its secrets.</summary>
@@ -19,10 +22,12 @@ public sealed class S3Settings
     public const string AccessKeyName = "aws.access.key.id";
     public const string SecretKeyName = "aws.secret.access.key";
     public const string SessionTokenName = "aws.session.token";
+    public const int PartBytesLeast = 5 * 1024 * 1024;
 
-    private const int PartBytesLeast = 5 * 1024 * 1024;
     private const int PartBytesDefault = 64 * 1024 * 1024;
     private const string ProviderPackage = "software.amazon.awssdk.auth.credentials.";
+
+    private int _partBytes = PartBytesDefault;
 
     public required string Bucket { get; init; }
 
@@ -38,12 +43,15 @@ public sealed class S3Settings
     public string? StorageClass { get; init; }
 
     /// <summary>Larger objects are uploaded in parts of this size.</summary>
-    public int PartBytes { get; init; } = PartBytesDefault;
+    public int PartBytes { get => _partBytes; init => _partBytes = value; }
 
     /// <summary>For a request with its retries.</summary>
     public TimeSpan? CallTimeout { get; init; }
 
     public TimeSpan? AttemptTimeout { get; init; }
+
+    /// <summary>How long a request may go without a byte moving, unless <see cref="AttemptTimeout"/> is longer.</summary>
+    public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether the SDK adds and validates S3's optional checksums, which some other stores refuse.</summary>
     public bool UsesChecksums { get; init; }
@@ -85,6 +93,14 @@ public sealed class S3Settings
         return settings;
     }
 
+    /// <summary>The same with the smallest parts, so that a small object tries a multipart upload.</summary>
+    internal S3Settings WithSmallestParts()
+    {
+        var copy = (S3Settings)MemberwiseClone();
+        copy._partBytes = PartBytesLeast;
+        return copy;
+    }
+
     private static TimeSpan? Duration(int? milliseconds) => milliseconds is { } given ? TimeSpan.FromMilliseconds(given) : null;
 
     // The message does not show the value, because a URL can hold a password.
@@ -114,6 +130,7 @@ public sealed class S3Settings
             ProviderPackage + "WebIdentityTokenFileCredentialsProvider" => S3CredentialSource.WebIdentity,
             ProviderPackage + "ContainerCredentialsProvider" => S3CredentialSource.Container,
             ProviderPackage + "InstanceProfileCredentialsProvider" => S3CredentialSource.InstanceRole,
+            ProviderPackage + "ProfileCredentialsProvider" => S3CredentialSource.Profile,
             _ => throw properties.Invalid(
                 Name, "this Java class is not built in; remove the property to use the environment, a web identity or a role"),
         };

@@ -132,6 +132,17 @@ public sealed class EpochHistory
         return true;
     }
 
+    /// <summary>Replaces all entries in one step, leaving out what is not in order. False when nothing changed.</summary>
+    public bool Replace(IEnumerable<EpochStart> entries, long startOffset)
+    {
+        EpochHistory ordered = new();
+        ordered.Load(entries);
+        ordered.TruncateFromStart(startOffset);
+        if (ordered._entries.AsSpan().SequenceEqual(_entries)) return false;
+        Publish(ordered._entries);
+        return true;
+    }
+
     public bool Clear()
     {
         bool had = _entries.Length > 0;

@@ -26,7 +26,8 @@ public readonly struct LogTier
     /// <inheritdoc cref="LogState.CopiedEndOffset"/>
     public long CopiedEndOffset => _log.CopiedEndOffset;
 
-    public bool HasRemotePart => _log.LogStartOffset < _log.LocalStartOffset;
+    /// <summary>Whether the log is empty or has lost records, and got none since. The remote store may then have later ones.</summary>
+    public bool MayEndTooEarly => _log.LogEndOffset is var end && (end == 0 || end == _log.DoubtfulEndOffset);
 
     /// <summary>The local segments that have records from an offset on, oldest first, and the active one.</summary>
     public List<LocalSegment> SegmentsFrom(long offset)
@@ -62,6 +63,23 @@ public readonly struct LogTier
         lock (_log.MemoryLock)
         {
             if (_log.Truncations == truncations && _log.Config.Tiering is not null) _log.CopiedEndOffset = endOffset;
+        }
+    }
+
+    /// <summary>Replaces the epochs below an offset, unless the log was truncated after the caller looked at it.</summary>
+    /// <returns>Whether that changed them.</returns>
+    public bool ReplaceEpochsBefore(long offset, IEnumerable<EpochStart> earlier, int truncations)
+    {
+        lock (_log.Lock)
+        {
+            lock (_log.MemoryLock)
+            {
+                if (_log.Truncations != truncations) return false;
+                EpochHistory history = _log.Epochs.History;
+                EpochStart[] first = offset < _log.LogEndOffset ? [new(history.EpochOf(offset), offset)] : [];
+                EpochStart[] all = [.. earlier, .. first, .. history.Entries.Where(entry => entry.StartOffset >= offset)];
+                return _log.Epochs.Changed(history.Replace(all, _log.LogStartOffset));
+            }
         }
     }
 

@@ -6,18 +6,28 @@ namespace KafkaCompatBroker.Storage.Remote;
 /// <summary>Searches index files that come from a remote store. The caller must confirm a result with the batch that it leads to.</summary>
 public static class RemoteIndexes
 {
-    /// <summary>The position of a batch that ends at or before an offset, and its last offset; (0, -1) without one.</summary>
+    /// <summary>
+    /// The position of a batch that ends at or before an offset, and the last offset of that batch or of a later one; (0, -1) without one.
+    /// </summary>
     public static (int Position, long LastOffset) FindPosition(byte[] offsetIndex, long baseOffset, long offset)
     {
-        int at = LastBelow(offsetIndex.Length / OffsetIndex.EntryBytes, entry => LastOffsetOf(entry) <= offset);
+        int at = LastBelow(CountEntries(offsetIndex, OffsetIndex.EntryBytes), entry => LastOffsetOf(entry) <= offset);
         return at < 0 ? (0, -1) : (ReadInt32(offsetIndex, (at * OffsetIndex.EntryBytes) + sizeof(int)), LastOffsetOf(at));
 
         long LastOffsetOf(int entry) => baseOffset + ReadInt32(offsetIndex, entry * OffsetIndex.EntryBytes);
     }
 
     /// <summary>An offset before which every record is older than a timestamp. A malformed index gives the base offset.</summary>
-    public static long FindOffset(byte[] timeIndex, long baseOffset, long nextOffset, long timestampMs) =>
-        TimeIndex.TryParse(baseOffset, timeIndex, nextOffset)?.Lookup(timestampMs - 1)?.Offset ?? baseOffset;
+    public static long FindOffset(byte[] timeIndex, long baseOffset, long nextOffset, long timestampMs)
+    {
+        // The file has no checksum. The entry before the nearest one is early enough even if either of the two is damaged.
+        TimeIndex? index = TimeIndex.TryParse(baseOffset, UsedPart(timeIndex, TimeIndex.EntryBytes), nextOffset);
+        return index?.Lookup(timestampMs - 1) is { } nearest ? index.Lookup(nearest.TimestampMs - 1)?.Offset ?? baseOffset : baseOffset;
+    }
+
+    /// <summary>The largest timestamp of a full segment, which is in the last entry; -1 without entries.</summary>
+    public static long FindLargestTimestamp(byte[] timeIndex) => UsedPart(timeIndex, TimeIndex.EntryBytes) is { IsEmpty: false } used
+        ? BinaryPrimitives.ReadInt64BigEndian(used[^TimeIndex.EntryBytes..]) : -1;
 
     /// <summary>
     /// Adds the aborted transactions that a reader of [from, to) needs. True if later segments cannot have more of them; null if the index
@@ -36,6 +46,13 @@ public static class RemoteIndexes
         index?.Truncate(segment.ValidEnd);
         return index?.Collect(from, to, found);
     }
+
+    private static ReadOnlySpan<byte> UsedPart(byte[] index, int entryBytes) =>
+        index.AsSpan(0, CountEntries(index, entryBytes) * entryBytes);
+
+    // Apache Kafka allocates its indexes in advance, and after a crash it may copy one with the unused zeros at its end.
+    private static int CountEntries(byte[] index, int entryBytes) =>
+        Math.Min(index.Length / entryBytes, (index.AsSpan().LastIndexOfAnyExcept((byte)0) + entryBytes) / entryBytes);
 
     private static int ReadInt32(byte[] bytes, int position) => BinaryPrimitives.ReadInt32BigEndian(bytes.AsSpan(position));
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -29,6 +30,23 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     public T Query<T>(TopicIdPartition id, Func<RemoteSegments, T> query)
     {
         lock (_lock) return query(_catalog.Partitions.GetValueOrDefault(id) ?? NoSegments);
+    }
+
+    /// <summary>The last segment of each partition whose copy was finished or whose deletion has begun.</summary>
+    public List<(RemoteSegmentKey Key, RemoteSegment Segment)> LastSegments()
+    {
+        List<(RemoteSegmentKey, RemoteSegment)> found = [];
+        lock (_lock)
+        {
+            foreach ((TopicIdPartition id, RemoteSegments segments) in _catalog.Partitions)
+            {
+                RemoteSegment? last = segments.All.LastOrDefault(static segment => segment.IsCopied)
+                    ?? segments.All.LastOrDefault(static segment => segment.State == RemoteSegmentState.DeleteStarted);
+                if (last is not null) found.Add((new(segments.Topic, id.TopicId, id.Partition, last.StartOffset, last.Id), last));
+            }
+        }
+
+        return found;
     }
 
     /// <summary>Finds the partitions of unknown topics whose deletion has begun, and forgets those that have no segments left.</summary>

@@ -32,6 +32,9 @@ internal sealed class RemoteMetadata(TieringContext context, LogDirectory checkp
     public MetadataFeed Require(TopicIdPartition id) =>
         Find(id) ?? throw new MetadataUnavailableException($"{RemoteLogRecords.Topic} does not exist yet.", isBrief: true);
 
+    public MetadataFeed[] All() => context.Host.Image.Topic(RemoteLogRecords.Topic) is { } topic
+        ? [.. Enumerable.Range(0, topic.Partitions.Length).Select(index => Feed(topic, index))] : [];
+
     /// <summary>The feeds of the partitions that this broker leads.</summary>
     public IEnumerable<MetadataFeed> Led() => context.Host.Image.Topic(RemoteLogRecords.Topic) is { } topic
         ? Enumerable.Range(0, topic.Partitions.Length).Where(index => topic.Partitions[index].Leader == context.Host.BrokerId)

@@ -10,7 +10,9 @@ namespace KafkaCompatBroker.Tiering.Reading;
 /// </summary>
 /// <param name="segment">The segment.</param>
 /// <param name="nextOffset">Where the previous batch ended; -1 if that is not known.</param>
-/// <param name="indexedOffset">The last offset of the first batch according to the index; -1 if there is no such entry.</param>
+/// <param name="indexedOffset">
+/// The offset of the index entry that led here, or -1. The first batch ends there; in a file of Apache Kafka 3 a later one may.
+/// </param>
 internal sealed class BatchCheck(RemoteSegment segment, long nextOffset, long indexedOffset = -1)
 {
     /// <summary>A batch begins with its base offset and its length.</summary>
@@ -19,6 +21,9 @@ internal sealed class BatchCheck(RemoteSegment segment, long nextOffset, long in
     /// <summary>Where the last accepted batch ended.</summary>
     public long NextOffset { get; private set; } = nextOffset;
 
+    /// <summary>The offset of the index entry until a batch has ended there, and then -1.</summary>
+    public long IndexedOffset { get; private set; } = indexedOffset;
+
     /// <summary>The size that a batch claims in its prefix.</summary>
     public static long SizeOf(ReadOnlySpan<byte> prefix) => PrefixBytes + (long)BinaryPrimitives.ReadInt32BigEndian(prefix[sizeof(long)..]);
 
@@ -26,14 +31,17 @@ internal sealed class BatchCheck(RemoteSegment segment, long nextOffset, long in
     /// <param name="following">The bytes after it: at least the next prefix, unless the segment ends.</param>
     public bool Accept(in RecordBatchView batch, ReadOnlySpan<byte> following)
     {
-        bool isInPlace = NextOffset < 0 ? batch.LastOffset == indexedOffset : batch.BaseOffset >= NextOffset;
+        bool isInPlace = batch.BaseOffset >= Math.Max(NextOffset, segment.StartOffset)
+            && (IndexedOffset < 0 || batch.LastOffset <= IndexedOffset);
 
         // A topic that once was compacted has gaps. A base offset that is too high looks the same, until the next batch.
         bool precedesNext = batch.BaseOffset == NextOffset || following.Length < sizeof(long)
             || BinaryPrimitives.ReadInt64BigEndian(following) > batch.LastOffset;
         int epoch = segment.EpochOf(batch.LastOffset);
         bool hasEpoch = epoch < 0 || batch.PartitionLeaderEpoch == -1 || batch.PartitionLeaderEpoch == epoch;
+        if (!isInPlace || !precedesNext || !hasEpoch || batch.LastOffset >= segment.NextOffset || !batch.IsCrcValid()) return false;
         NextOffset = batch.NextOffset;
-        return isInPlace && precedesNext && hasEpoch && batch.LastOffset < segment.NextOffset && batch.IsCrcValid();
+        if (batch.LastOffset == IndexedOffset) IndexedOffset = -1;
+        return true;
     }
 }

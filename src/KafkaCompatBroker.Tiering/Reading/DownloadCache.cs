@@ -50,9 +50,14 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     }
 
     /// <summary>Reads an index, which the caller must not change.</summary>
-    public async Task<byte[]> ReadIndexAsync(RemoteSegmentKey key, SegmentIndexKind kind, CancellationToken cancellation)
+    public Task<byte[]> ReadIndexAsync(RemoteSegmentKey key, SegmentIndexKind kind, CancellationToken cancellation) =>
+        ReadIndexAsync(key, kind, token => context.Store.ReadIndexAsync(key, kind, token), cancellation);
+
+    /// <summary>The same with another way to get an index that is not cached. That must not use the cache.</summary>
+    public async Task<byte[]> ReadIndexAsync(
+        RemoteSegmentKey key, SegmentIndexKind kind, Func<CancellationToken, Task<byte[]>> load, CancellationToken cancellation)
     {
-        Entry entry = await HoldAsync(key, () => FindIndex(key.SegmentId, kind), cancellation).ConfigureAwait(false);
+        Entry entry = await HoldAsync(key, () => FindIndex(key.SegmentId, kind, load), cancellation).ConfigureAwait(false);
         Release(entry);
         return entry.Bytes;
     }
@@ -113,8 +118,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         return new Entry(source.Key.SegmentId) { Start = position, Length = length, MemoryBytes = Buffers.SizeFor(length) };
     }
 
-    private Entry FindIndex(Uuid segment, SegmentIndexKind kind) =>
-        _entries.Find(entry => entry.Segment == segment && entry.Index == kind) ?? new Entry(segment) { Index = kind };
+    private Entry FindIndex(Uuid segment, SegmentIndexKind kind, Func<CancellationToken, Task<byte[]>> load) =>
+        _entries.Find(entry => entry.Segment == segment && entry.Index == kind) ?? new Entry(segment) { Index = kind, LoadIndex = load };
 
     private async Task<Entry> HoldAsync(RemoteSegmentKey key, Func<Entry> find, CancellationToken cancellation)
     {
@@ -195,16 +200,9 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     private async Task<byte[]> FetchAsync(RemoteSegmentKey key, Entry entry)
     {
         using AsyncGate.Pass pass = await _downloads.EnterAsync(stopping).ConfigureAwait(false);
-        if (entry.Index is { } kind)
-        {
-            return await context.CallStoreAsync(deadline => context.Store.ReadIndexAsync(key, kind, deadline.Token), stopping)
-                .ConfigureAwait(false);
-        }
-
+        if (entry.LoadIndex is { } load) return await load(stopping).ConfigureAwait(false);
         byte[] bytes = Buffers.Rent(entry.Length);
-        await context.CallStoreAsync(
-            deadline => context.Store.ReadAsync(key, entry.Start, bytes.AsMemory(0, entry.Length), deadline.Token), stopping)
-            .ConfigureAwait(false);
+        await context.Store.ReadAsync(key, entry.Start, bytes.AsMemory(0, entry.Length), stopping).ConfigureAwait(false);
         return bytes;
     }
 
@@ -274,6 +272,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         public Uuid Segment => segment;
 
         public SegmentIndexKind? Index { get; init; }
+
+        public Func<CancellationToken, Task<byte[]>>? LoadIndex { get; init; }
 
         public int Start { get; init; }
 

@@ -1,9 +1,10 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Tiering.Reading;
 
-/// <summary>Whole, verified batches of one remote segment, or an error. Dispose it when the records are not used any more.</summary>
+/// <summary>Whole, verified batches of one segment, or an error. Dispose it when the records are not used any more.</summary>
 public sealed class RemoteRead : IDisposable
 {
     private readonly BlockPool? _pool;
@@ -25,6 +26,21 @@ public sealed class RemoteRead : IDisposable
     internal long NextOffset { get; init; }
 
     internal bool HasTransactions { get; init; }
+
+    /// <summary>For local batches that follow the remote part.</summary>
+    internal static RemoteRead CopyOf(ReadOnlySpan<byte> batches, BlockPool pool)
+    {
+        byte[] buffer = pool.Rent(batches.Length);
+        batches.CopyTo(buffer);
+        long nextOffset = -1;
+        int length = 0;
+        for (; RecordBatchView.TryRead(batches[length..], out RecordBatchView batch) == RecordBatchStatus.Ok; length += batch.SizeInBytes)
+        {
+            nextOffset = batch.NextOffset;
+        }
+
+        return new RemoteRead(pool, buffer, 0, length) { NextOffset = nextOffset, HasTransactions = length > 0 };
+    }
 
     public void Dispose()
     {

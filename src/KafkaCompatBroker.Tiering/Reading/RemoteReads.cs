@@ -24,6 +24,7 @@ public sealed class RemoteReads
     private readonly RemoteMetadata _metadata;
     private readonly DownloadCache _cache;
     private readonly SegmentReader _reader;
+    private readonly AbortedSearch _aborted;
     private readonly BytePace _pace = new();
     private int _pending;
 
@@ -31,6 +32,7 @@ public sealed class RemoteReads
     {
         (_context, _metadata, _cache) = (context, metadata, cache);
         _reader = new SegmentReader(cache, context);
+        _aborted = new AbortedSearch(context, cache);
     }
 
     /// <summary>remote.fetch.max.wait.ms</summary>
@@ -38,21 +40,18 @@ public sealed class RemoteReads
 
     private long BytesPerSecondMax => _context.Host.Values.Long("remote.log.manager.fetch.max.bytes.per.second");
 
-    /// <summary>Reads at least one batch from an offset below the local start offset. After a cancellation the result is empty.</summary>
+    /// <summary>Reads batches from an offset below the local start offset. After a cancellation the result is empty.</summary>
     /// <param name="log">The replica.</param>
-    /// <param name="offset">The first offset.</param>
-    /// <param name="endOffset">The first offset that the reader may not see.</param>
-    /// <param name="bytesMax">The limit for all batches but the first.</param>
+    /// <param name="range">The offsets and the limit.</param>
     /// <param name="isCommitted">Whether the reader needs the aborted transactions.</param>
     /// <param name="cancellation">Ends the wait. Downloads continue, for the reader's next attempt.</param>
-    public async Task<RemoteRead> ReadAsync(
-        PartitionLog log, long offset, long endOffset, int bytesMax, bool isCommitted, CancellationToken cancellation)
+    public async Task<RemoteRead> ReadAsync(PartitionLog log, RemoteRange range, bool isCommitted, CancellationToken cancellation)
     {
         int truncations = log.Truncations;
         (ErrorCode error, RemoteRead? read) = await RunAsync(
-            log, () => ReadWithinQuotaAsync(log, (offset, endOffset), Math.Min(bytesMax, BytesMax), isCommitted, cancellation))
+            log, () => ReadWithinQuotaAsync(log, range with { BytesMax = Math.Min(range.BytesMax, BytesMax) }, isCommitted, cancellation))
             .ConfigureAwait(false);
-        bool isDeleted = offset < log.LogStartOffset;
+        bool isDeleted = range.Offset < log.LogStartOffset;
         if (read is not null && !isDeleted && log.Truncations == truncations) return read;
         read?.Dispose();
         return new RemoteRead(isDeleted ? ErrorCode.OffsetOutOfRange : error == ErrorCode.RequestTimedOut ? ErrorCode.None : error);
@@ -95,12 +94,12 @@ public sealed class RemoteReads
         MetadataUnavailableException => ErrorCode.ReplicaNotAvailable,
 
         // Fetches share a download, so one of them is waiting when it times out. In Kafka every fetch has expired by then, and is empty.
-        TimeoutException or ObjectStoreException { IsTimeout: true } => ErrorCode.RequestTimedOut,
+        ObjectStoreException { IsTimeout: true } => ErrorCode.RequestTimedOut,
         _ => ErrorCode.UnknownServerError,
     };
 
     private async Task<RemoteRead> ReadWithinQuotaAsync(
-        PartitionLog log, (long From, long To) offsets, int bytesMax, bool isCommitted, CancellationToken cancellation)
+        PartitionLog log, RemoteRange range, bool isCommitted, CancellationToken cancellation)
     {
         while (_pace.WaitMs(BytesPerSecondMax, _context.MonotonicMs) is > 0 and var waitMs)
         {
@@ -108,38 +107,63 @@ public sealed class RemoteReads
         }
 
         RemoteRead read;
-        for (long offset = offsets.From; ; offset = read.NextOffset)
+        for (RemoteRange rest = range; ; rest = rest with { Offset = read.NextOffset })
         {
-            RemotePart part = await FindAsync(log, offset, cancellation).ConfigureAwait(false);
-            read = await ReadAsync(log, part with { EndOffset = Math.Min(part.EndOffset, offsets.To) }, offset, bytesMax, cancellation)
-                .ConfigureAwait(false);
+            read = await ReadLocalAsync(log, rest, cancellation).ConfigureAwait(false)
+                ?? await ReadAsync(log, await FindAsync(log, rest.Offset, cancellation).ConfigureAwait(false), rest, cancellation)
+                    .ConfigureAwait(false);
 
-            // Compaction may have removed the last records of a segment.
-            if (!read.Records.IsEmpty || read.NextOffset <= offset || read.NextOffset >= log.Tier.LocalStartOffset) break;
+            // Compaction may have removed the last records of a segment, and a consumer moves on only with a batch.
+            if (!read.Records.IsEmpty || read.NextOffset <= rest.Offset || read.NextOffset >= range.EndOffset) break;
+            read.Dispose();
         }
 
         _pace.Charge(read.Records.Length, BytesPerSecondMax, _context.MonotonicMs);
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, bytes: read.Records.Length);
         if (isCommitted && read.HasTransactions)
         {
-            read.AbortedTransactions = await FindAbortedAsync(log, offsets.From, read.NextOffset, cancellation).ConfigureAwait(false);
+            read.AbortedTransactions = await FindAbortedAsync(log, range.Offset, read.NextOffset, cancellation).ConfigureAwait(false);
         }
 
         return read;
     }
 
-    private async Task<RemoteRead> ReadAsync(PartitionLog log, RemotePart part, long offset, int bytesMax, CancellationToken cancellation)
+    private async Task<RemoteRead> ReadAsync(PartitionLog log, RemotePart part, RemoteRange range, CancellationToken cancellation)
     {
         RemoteSegment? following = part.Segment.NextOffset < log.Tier.LocalStartOffset ? Find(log, part.Segment.NextOffset)?.Segment : null;
         try
         {
-            return await _reader.ReadAsync(log.KeyOf(part.Segment), part, following, offset, bytesMax, cancellation).ConfigureAwait(false);
+            range = range with { EndOffset = Math.Min(range.EndOffset, part.EndOffset) };
+            RemoteRead read = await _reader.ReadAsync(log.KeyOf(part.Segment), part.Segment, following, range, cancellation)
+                .ConfigureAwait(false);
+            if (part.Segment.Presence == Presence.Missing) part.Segment.Presence = Presence.Unknown;
+            return read;
         }
         catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
         {
+            // The next read takes another copy if there is one.
+            part.Segment.Presence = Presence.Missing;
             await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
             if (part.Segment.IsCopied) throw;
             throw new MetadataUnavailableException("The segment has expired.", isBrief: true);
+        }
+    }
+
+    // Null if the offset is only remote.
+    private async Task<RemoteRead?> ReadLocalAsync(PartitionLog log, RemoteRange range, CancellationToken cancellation)
+    {
+        if (range.Offset < log.Tier.LocalStartOffset) return null;
+        return await log.OnDiskAsync(Read, cancellation).ConfigureAwait(false);
+
+        RemoteRead? Read()
+        {
+            LogSlice slice = log.Read(range.Offset, range.BytesMax, range.EndOffset, range.NeedsBatch);
+            using (slice.Lease)
+            {
+                if (slice.Status == ReadStatus.Remote) return null;
+                if (slice.Status is not (ReadStatus.Ok or ReadStatus.OutOfRange)) throw new IOException("The local log cannot be read.");
+                return RemoteRead.CopyOf(slice.Memory.Span, _cache.Buffers);
+            }
         }
     }
 
@@ -165,32 +189,8 @@ public sealed class RemoteReads
         ReplicaExtent replica = log.Extent();
         await FindAsync(log, replica.LocalStartOffset - 1, cancellation).ConfigureAwait(false);
         List<AbortedTransaction> found = [];
-        foreach ((RemoteSegment segment, long validEnd) in _metadata.Require(log.Id())
-            .Query(log.Id(), segments => segments.WithAbortedTransactions(from, replica.LocalStartOffset, replica.Lineage)))
-        {
-            byte[] index = await ReadTransactionsAsync(log.KeyOf(segment), cancellation).ConfigureAwait(false);
-            bool? isComplete = RemoteIndexes.CollectAborted(index, (segment.StartOffset, segment.NextOffset, validEnd), from, to, found);
-            if (isComplete == true) break;
-            if (isComplete is not null) continue;
-            _cache.Discard(segment.Id);
-            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The transaction index of {log.KeyOf(segment)} is malformed.");
-        }
-
+        await _aborted.CollectAsync(log, _metadata.Require(log.Id()), replica, (from, to), found, cancellation).ConfigureAwait(false);
         return [.. found.Concat(local).DistinctBy(static aborted => aborted.LastOffset).OrderBy(static aborted => aborted.LastOffset)];
-    }
-
-    private async Task<byte[]> ReadTransactionsAsync(RemoteSegmentKey key, CancellationToken cancellation)
-    {
-        try
-        {
-            return await _cache.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
-        }
-        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
-        {
-            // Before version 4.0 Kafka did not record that a segment has no such index. The other index shows that the segment exists.
-            await _cache.ReadIndexAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
-            return [];
-        }
     }
 
     private async Task<TimestampedOffset?> SearchAsync(PartitionLog log, long timestampMs, CancellationToken cancellation)
@@ -226,7 +226,8 @@ public sealed class RemoteReads
         long offset = Math.Max(startOffset, RemoteIndexes.FindOffset(index, segment.StartOffset, segment.NextOffset, timestampMs));
         while (offset < part.EndOffset)
         {
-            using RemoteRead read = await ReadAsync(log, part, offset, SearchBytes, cancellation).ConfigureAwait(false);
+            using RemoteRead read = await ReadAsync(log, part, new(offset, part.EndOffset, SearchBytes), cancellation)
+                .ConfigureAwait(false);
             if (FirstAtOrAfter(read.Records.Span, timestampMs, startOffset) is { } found) return found;
             offset = read.Records.IsEmpty ? part.EndOffset : read.NextOffset;
         }

@@ -22,24 +22,22 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 
     private readonly Dictionary<(Uuid Segment, long Offset), Cursor> _cursors = [];
 
-    /// <summary>Reads at least one batch from an offset on, unless none ends before the end of the part.</summary>
+    /// <summary>Reads batches from an offset on, as far as they end before the end of the range.</summary>
     /// <param name="key">The objects of the segment.</param>
-    /// <param name="part">The segment, and the offset before which the batches must end.</param>
+    /// <param name="segment">The segment.</param>
     /// <param name="following">The segment after it, for reading ahead.</param>
-    /// <param name="offset">The first offset.</param>
-    /// <param name="bytesMax">The limit for all batches but the first.</param>
+    /// <param name="range">The offsets and the limit.</param>
     /// <param name="cancellation">Ends the wait, but not the downloads.</param>
     /// <exception cref="ObjectStoreException">The store failed or returned wrong bytes.</exception>
     public async Task<RemoteRead> ReadAsync(
-        RemoteSegmentKey key, RemotePart part, RemoteSegment? following, long offset, int bytesMax, CancellationToken cancellation)
+        RemoteSegmentKey key, RemoteSegment segment, RemoteSegment? following, RemoteRange range, CancellationToken cancellation)
     {
-        RemoteSegment segment = part.Segment;
-        Cursor cursor = await LocateAsync(key, segment, offset, cancellation).ConfigureAwait(false);
+        Cursor cursor = await LocateAsync(key, segment, range.Offset, cancellation).ConfigureAwait(false);
 
         // The read-ahead of such a slow reader was dropped, and would be again.
         long nowMs = context.MonotonicMs;
         if (nowMs - cursor.ReadMs >= DownloadCache.IdleMs) cursor = cursor with { RunBytes = 0, Traffic = default };
-        (long totalBytes, long wanted) = (cache.PassedBytes, (long)bytesMax + SkipBytes);
+        (long totalBytes, long wanted) = (cache.PassedBytes, (long)range.BytesMax + SkipBytes);
         var ahead = ReadAhead.For(context.Options, wanted + BatchCheck.PrefixBytes, cursor.RunBytes, cursor.Traffic.At(totalBytes));
         DownloadSource source = new(key, segment.SizeBytes, ahead.DownloadBytesMin);
         while (cursor.Position < segment.SizeBytes)
@@ -52,15 +50,22 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
                 Task reading = cache.ReadAsync(source, position, buffer.AsMemory(0, length), cancellation);
                 cache.Prefetch(source, position, length);
                 await reading.ConfigureAwait(false);
-                read = Take(key, part, (buffer, length), (offset, bytesMax), ref cursor, ref wanted);
+                read = Take(key, segment, (buffer, length), range, ref cursor, ref wanted);
             }
             finally
             {
                 if (read is null) cache.Buffers.Return(buffer);
             }
 
-            cache.Pass(segment.Id, position, cursor.Position);
-            if (read is null) continue;
+            cache.Pass(segment.Id, position, Math.Max(position, cursor.Position));
+            if (read is not { Records.IsEmpty: false })
+            {
+                // The way to the offset may be longer than one fetch waits.
+                Remember(segment, range.Offset, cursor);
+                if (read is null) continue;
+                return read;
+            }
+
             Prefetch(source, following, cursor.Position, ahead.Bytes);
             cursor = cursor with { Traffic = cursor.Traffic.After(read.Records.Length, totalBytes), ReadMs = nowMs };
             if (cursor.Position < segment.SizeBytes) Remember(segment, read.NextOffset, cursor);
@@ -68,7 +73,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
             return read;
         }
 
-        return new RemoteRead(ErrorCode.None) { NextOffset = segment.NextOffset };
+        return new RemoteRead(ErrorCode.None) { NextOffset = Math.Min(segment.NextOffset, range.EndOffset) };
     }
 
     private async Task<Cursor> LocateAsync(RemoteSegmentKey key, RemoteSegment segment, long offset, CancellationToken cancellation)
@@ -82,7 +87,8 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
         if (offset <= segment.StartOffset) return start;
         byte[] index = await cache.ReadIndexAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
         (int position, long lastOffset) = RemoteIndexes.FindPosition(index, segment.StartOffset, offset);
-        return position <= 0 || position >= segment.SizeBytes ? start : new Cursor(position, NextOffset: -1, lastOffset);
+        return position <= 0 || position >= segment.SizeBytes || lastOffset < segment.StartOffset
+            ? start : new Cursor(position, NextOffset: -1, lastOffset);
     }
 
     private void Remember(RemoteSegment segment, long offset, Cursor cursor)
@@ -105,54 +111,82 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 
     // Moves the cursor past the batches that were skipped or taken. Null if the caller has to read on, then at least `wanted` bytes.
     private RemoteRead? Take(
-        RemoteSegmentKey key, RemotePart part, (byte[] Array, int Length) buffer, (long Offset, int BytesMax) request, ref Cursor cursor,
+        RemoteSegmentKey key, RemoteSegment segment, (byte[] Array, int Length) buffer, RemoteRange range, ref Cursor cursor,
         ref long wanted)
     {
-        BatchCheck check = new(part.Segment, cursor.NextOffset, cursor.IndexedOffset);
-        (int start, int end, int left) = (0, 0, part.Segment.SizeBytes - cursor.Position);
-        (bool hasTransactions, bool isPastEnd) = (false, false);
+        BatchCheck check = new(segment, cursor.NextOffset, cursor.IndexedOffset);
+        (int start, int end, int left) = (0, 0, segment.SizeBytes - cursor.Position);
+        bool hasTransactions = false;
+        bool isWrong = false;
+        long? stoppedAt = null;
         while (end < buffer.Length)
         {
             ReadOnlySpan<byte> rest = buffer.Array.AsSpan(end, buffer.Length - end);
             if (rest.Length < BatchCheck.PrefixBytes && buffer.Length < left) break;
             long size = rest.Length < BatchCheck.PrefixBytes ? 0 : BatchCheck.SizeOf(rest);
-            if (size <= BatchCheck.PrefixBytes || size > left - end) throw Corrupt(key, cursor.Position + end);
-            if (end > start && end - start + size > request.BytesMax) break;
+            if (isWrong = size <= BatchCheck.PrefixBytes || size > left - end) break;
+            if (end > start && end - start + size > range.BytesMax) break;
+            if (!range.NeedsBatch && size > range.BytesMax && cursor.NextOffset >= range.Offset)
+            {
+                // The response would not take this batch, and it would be downloaded again for the one that does.
+                stoppedAt = range.Offset;
+                break;
+            }
+
             if (Math.Min(size + BatchCheck.PrefixBytes, left - end) > rest.Length)
             {
                 wanted = Math.Max(wanted, size);
                 break;
             }
 
-            if (RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok || !check.Accept(batch, rest[(int)size..]))
+            isWrong = RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok
+                || !check.Accept(batch, rest[(int)size..]);
+            if (isWrong) break;
+            if (batch.LastOffset >= range.EndOffset)
             {
-                throw Corrupt(key, cursor.Position + end);
+                stoppedAt = Math.Min(batch.BaseOffset, range.EndOffset);
+                break;
             }
 
-            if (isPastEnd = batch.LastOffset >= part.EndOffset) break;
             BulkWork.Advance(batch.SizeInBytes);
             end += batch.SizeInBytes;
-            cursor = cursor with { NextOffset = batch.NextOffset };
-            if (batch.LastOffset < request.Offset) start = end;
+            cursor = cursor with { NextOffset = batch.NextOffset, IndexedOffset = check.IndexedOffset };
+            if (batch.LastOffset < range.Offset) start = end;
             else hasTransactions |= batch.IsTransactional;
         }
 
+        if (cursor.IndexedOffset >= 0 && (isWrong || end == left))
+        {
+            // The index has no checksum, so it may be what is wrong.
+            cursor = new Cursor(0, segment.StartOffset);
+            return null;
+        }
+
+        if (isWrong) throw Corrupt(key, cursor.Position + end);
         cursor = cursor with { Position = cursor.Position + end, RunBytes = cursor.RunBytes + end - start };
-        return end > start || isPastEnd
-            ? new(cache.Buffers, buffer.Array, start, end - start) { NextOffset = cursor.NextOffset, HasTransactions = hasTransactions }
+        return (end > start ? cursor.NextOffset : stoppedAt) is { } next
+            ? new(cache.Buffers, buffer.Array, start, end - start) { NextOffset = next, HasTransactions = hasTransactions }
             : null;
     }
 
     private ObjectStoreException Corrupt(RemoteSegmentKey key, int position)
     {
         cache.Discard(key.SegmentId);
+        lock (_cursors)
+        {
+            foreach ((Uuid Segment, long) known in _cursors.Keys)
+            {
+                if (known.Segment == key.SegmentId) _cursors.Remove(known);
+            }
+        }
+
         return new ObjectStoreException(ObjectStoreError.Corrupt, $"The store returned wrong bytes for position {position} of {key}.");
     }
 
     /// <summary>The position of a batch.</summary>
     /// <param name="Position">The position in the segment.</param>
     /// <param name="NextOffset">Where the previous batch ended; -1 if the position comes from the index.</param>
-    /// <param name="IndexedOffset">The last offset of the batch according to the index.</param>
+    /// <param name="IndexedOffset">The offset of the index entry while no batch has confirmed it, or -1.</param>
     /// <param name="RunBytes">How much the reader has read without a jump.</param>
     /// <param name="Traffic">Its part of all reads.</param>
     /// <param name="ReadMs">When its last read began.</param>

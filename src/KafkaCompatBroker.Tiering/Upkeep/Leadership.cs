@@ -21,6 +21,11 @@ internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int e
     /// <summary>Whether the remote segments of a topic that is no longer tiered have been deleted.</summary>
     public bool HasDeletedAll { get; set; }
 
+    /// <summary>How many remote segments did not fit the epochs of the log at the last expiry.</summary>
+    public int DivergentSegments { get; set; }
+
+    public RemoteSegment? ReportedMissing { get; set; }
+
     public bool IsCurrent => replica.Role.LeaderEpoch == epoch && replica.Log == log;
 
     /// <summary>Call it after looking at the log and before acting on what was seen: only a leader's log cannot be truncated.</summary>

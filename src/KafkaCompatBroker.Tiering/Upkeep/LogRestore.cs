@@ -1,13 +1,16 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Tiering.Metadata;
+using ProducerSnapshot = KafkaCompatBroker.Storage.Checkpoints.ProducerSnapshot;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
@@ -23,10 +26,11 @@ public sealed class LogRestore
 
     private readonly TieringContext _context;
     private readonly RemoteMetadata _metadata;
+    private readonly StoreMarker _marker;
     private readonly CancellationToken _stopping;
 
-    internal LogRestore(TieringContext context, RemoteMetadata metadata, CancellationToken stopping) =>
-        (_context, _metadata, _stopping) = (context, metadata, stopping);
+    internal LogRestore(TieringContext context, RemoteMetadata metadata, StoreMarker marker, CancellationToken stopping) =>
+        (_context, _metadata, _marker, _stopping) = (context, metadata, marker, stopping);
 
     /// <summary>For a follower whose next offset the leader no longer has locally. Null after a failure, which is logged.</summary>
     public async Task<FollowerStart?> FindFollowerStartAsync(PartitionLog log, int leaderId, int leaderEpoch)
@@ -41,32 +45,58 @@ public sealed class LogRestore
         return start;
     }
 
-    /// <summary>Lets a leader with an empty log serve, after the remote segments if there are any.</summary>
-    internal async Task ResumeLeaderAsync(Leadership leader, MetadataFeed? feed, CancellationToken cancellation)
+    /// <summary>Lets a leader serve whose log may end too early: after the remote segments if they reach further.</summary>
+    internal async Task ResumeLeaderAsync(Leadership leader, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
-        RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
-            .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
-            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset)));
-        long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
-        if (last is null && deletedEnd == 0)
-        {
-            last = await new UnlistedSegments(_context, leader, feed).FindLastAsync(cancellation).ConfigureAwait(false);
-        }
+        (RemoteSegment? last, long deletedEnd) = await FindRemoteEndAsync(leader, cancellation).ConfigureAwait(false);
 
         // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
-        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, logStartOffset: 0, cancellation).ConfigureAwait(false);
+        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, log.LogStartOffset, cancellation).ConfigureAwait(false);
         int aborted = 0;
         bool hasResumed = await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
         if (hasResumed && head is not null) TieringLog.ResumedAfterRemote(_context.Logger, log.TopicPartition, head.NextOffset, aborted);
 
-        void Restore(PartitionLog empty)
+        void Restore(PartitionLog current)
         {
-            if (head is not null) empty.RestartAfter(head, _context.NowMs);
-            else if (deletedEnd > 0) empty.TruncateFullyAndStartAt(deletedEnd, _context.NowMs);
-            empty.BeginEpoch(leader.Epoch);
-            aborted = AbortOpenTransactions(empty, leader.Epoch);
+            if (head is not null) current.RestartAfter(head, _context.NowMs);
+            else if (deletedEnd > current.LogEndOffset) current.TruncateFullyAndStartAt(deletedEnd, _context.NowMs);
+            else return;
+            current.BeginEpoch(leader.Epoch);
+            aborted = AbortOpenTransactions(current, leader.Epoch);
         }
+    }
+
+    // The segment after which the log continues, and for an empty log the end of the segments that have expired.
+    private async Task<(RemoteSegment? Last, long DeletedEnd)> FindRemoteEndAsync(Leadership leader, CancellationToken cancellation)
+    {
+        PartitionLog log = leader.Log;
+        ReplicaExtent replica = log.Extent();
+        long end = replica.Lineage.LogEndOffset;
+
+        // Another replica in sync with this end has not lost anything, and producers need not wait for the metadata.
+        PartitionImage? placement = _context.Host.Image.Topic(log.TopicId)?.Partition(log.TopicPartition.Partition);
+        if (end > 0 && placement is { Isr.Length: > 1 }) return default;
+        MetadataFeed? feed = _metadata.Find(log.Id());
+        if (feed is not null) await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
+            .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
+            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset, segment.Presence != Presence.Missing)));
+        if (replica.LocalStartOffset < end)
+        {
+            // The local records are replaced, so the store must have them all.
+            bool continues = last?.NextOffset > end && last.LastEpoch >= replica.Lineage.EpochOf(end - 1)
+                && feed!.Query(log.Id(), segments => segments.HaveRecords(replica.LocalStartOffset, end, replica.Lineage));
+            return (continues ? last : null, 0);
+        }
+
+        long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
+        if (last is null && deletedEnd == 0)
+        {
+            last = await new UnlistedSegments(_context, _marker, leader, feed).FindLastAsync(cancellation).ConfigureAwait(false);
+        }
+
+        return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
     }
 
     // Their markers were in the lost part of the log, and no coordinator will send them again.
@@ -102,7 +132,8 @@ public sealed class LogRestore
         MetadataFeed feed = _metadata.Require(log.Id());
         await feed.CatchUpAsync(_stopping).ConfigureAwait(false);
         foreach (RemoteSegment segment in feed.Query(
-            log.Id(), segments => segments.Covering(target - 1).OrderBy(static next => next.NextOffset).ToArray()))
+            log.Id(), segments => segments.Covering(target - 1)
+                .OrderBy(static next => (next.Presence == Presence.Missing, next.NextOffset)).ToArray()))
         {
             if (await IsOfLeaderAsync(log, leaderId, leaderEpoch, segment).ConfigureAwait(false))
             {
@@ -144,16 +175,32 @@ public sealed class LogRestore
     private async Task<LogHead> ReadHeadAsync(PartitionLog log, RemoteSegment segment, long logStartOffset, CancellationToken cancellation)
     {
         RemoteSegmentKey key = log.KeyOf(segment);
-        byte[] epochs = await ReadAsync(SegmentIndexKind.LeaderEpochs).ConfigureAwait(false);
-        byte[] snapshot = await ReadAsync(SegmentIndexKind.ProducerSnapshot).ConfigureAwait(false);
-        return LogHead.TryParse(logStartOffset, segment.NextOffset, epochs, snapshot) is { } head
-            && segment.Epochs.ToArray()
-                .All(entry => head.Epochs.LastOrDefault(own => own.StartOffset <= entry.StartOffset).Epoch == entry.Epoch)
-            && head.Epochs[^1].Epoch == segment.LastEpoch
-                ? head
-                : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The epochs or the producer snapshot of {key} are malformed.");
+        byte[] snapshot;
+        byte[] checkpoint;
+        try
+        {
+            snapshot = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+            checkpoint = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException failure) when (failure.Error == ObjectStoreError.NotFound)
+        {
+            segment.Presence = Presence.Missing;
+            throw;
+        }
 
-        Task<byte[]> ReadAsync(SegmentIndexKind kind) =>
-            _context.CallStoreAsync(deadline => _context.Store.ReadIndexAsync(key, kind, deadline.Token), cancellation);
+        // Apache Kafka does not flush its snapshots, and copies one that a power loss has left empty.
+        if (snapshot.Length == 0) snapshot = ProducerSnapshot.ToBytes([]);
+        if (ProducerSnapshot.Parse(snapshot)?.All(producer => producer.LastOffset < segment.NextOffset) != true || segment.Epochs.IsEmpty)
+        {
+            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The epochs or the producer snapshot of {key} are malformed.");
+        }
+
+        // The checkpoint has no checksum. It only supplies the epochs before the segment, which ReplicaSync compares with the metadata.
+        EpochHistory epochs = new();
+        EpochEntry first = segment.Epochs[0];
+        epochs.Load(EpochCheckpoint.Parse(checkpoint).Where(entry => entry.StartOffset < first.StartOffset && entry.Epoch <= first.Epoch));
+        foreach (EpochEntry entry in segment.Epochs) epochs.Assign(entry.Epoch, entry.StartOffset);
+        epochs.TruncateFromEnd(segment.NextOffset);
+        return new LogHead(logStartOffset, segment.NextOffset, epochs.Entries, snapshot);
     }
 }

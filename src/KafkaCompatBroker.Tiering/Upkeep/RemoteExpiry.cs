@@ -7,14 +7,15 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>Moves the log start offset of a tiered leader, and finds the remote segments that it no longer needs.</summary>
-internal sealed class RemoteExpiry(TieringContext context)
+internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
 {
     /// <summary>Applies the retention. The new log start offset is durable when the segments to delete are returned.</summary>
     public async Task<RemoteSegment[]> ExpireAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
         await CorrectLogStartAsync(leader, feed, cancellation).ConfigureAwait(false);
-        if (log.Config is { IsDeleted: true } config)
+        LogConfig config = log.Config;
+        if (config.IsDeleted)
         {
             ReplicaExtent before = log.Extent();
             long start = feed.Query(log.Id(), segments => new RemoteRetention(config.RetentionMs, config.RetentionBytes).LogStartOffset(
@@ -25,9 +26,17 @@ internal sealed class RemoteExpiry(TieringContext context)
 
         ReplicaExtent replica = log.Extent();
         leader.ThrowIfEnded();
-        RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs);
+        RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs, config.IsDeleted ? config.RetentionMs : -1);
         RemoteSegment[] garbage = feed.Query(log.Id(), segments => rules.In(segments, replica));
         if (garbage.Length > 0) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).ConfigureAwait(false);
+        RemoteSegment[] divergent = feed.Query(log.Id(), segments => segments.All
+            .Where(segment => segment.LastEpoch < leader.Epoch && replica.DivergesFrom(segment)).Except(garbage).ToArray());
+        if (divergent.Length > leader.DivergentSegments)
+        {
+            TieringLog.SegmentsDiverge(context.Logger, divergent.Length, log.TopicPartition, divergent[0].StartOffset);
+        }
+
+        leader.DivergentSegments = divergent.Length;
         return garbage;
     }
 
@@ -36,12 +45,11 @@ internal sealed class RemoteExpiry(TieringContext context)
         PartitionLog log = leader.Log;
         ReplicaExtent replica = log.Extent();
         (long first, long deletedEnd) =
-            feed.Query(log.Id(), segments => (replica.FirstAvailableOffset(segments), segments.DeletedEndOffset));
+            feed.Query(log.Id(), segments => (replica.CorrectedStartOffset(segments), segments.DeletedEndOffset));
         if (first == replica.LogStartOffset) return;
 
         // If the metadata was lost rather than the records deleted, a higher log start offset would later delete them.
-        if (first > deletedEnd && await context.CallStoreAsync(deadline => FindUnlistedAsync(log, feed, first, deadline), cancellation)
-            .ConfigureAwait(false) is { } unlisted)
+        if (first > deletedEnd && await FindUnlistedAsync(log, feed, first, cancellation).ConfigureAwait(false) is { } unlisted)
         {
             throw new IOException(
                 $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list. "
@@ -53,12 +61,12 @@ internal sealed class RemoteExpiry(TieringContext context)
     }
 
     private async Task<RemoteSegmentKey?> FindUnlistedAsync(
-        PartitionLog log, MetadataFeed feed, long endOffset, CancellationTokenSource deadline)
+        PartitionLog log, MetadataFeed feed, long endOffset, CancellationToken cancellation)
     {
-        await foreach (StoredSegment stored in context.Store.ListAsync(log.TopicPartition.Topic, log.Id(), deadline.Token)
+        await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
+        await foreach (StoredSegment stored in context.Store.ListAsync(log.TopicPartition.Topic, log.Id(), cancellation)
             .ConfigureAwait(false))
         {
-            deadline.CancelAfter(context.Options.StoreTimeout);
             RemoteSegmentKey key = stored.Key;
             if (key.StartOffset < endOffset
                 && feed.Query(log.Id(), segments => key.StartOffset >= segments.DeletedEndOffset && segments.Find(key.SegmentId) is null))

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
@@ -11,10 +12,8 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>Copies local segments to the store, within the broker's limits of concurrency and rate. Thread-safe.</summary>
-internal sealed class SegmentCopier(TieringContext context)
+internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
 {
-    private const int VerifiedTailBytes = 4096;
-
     private readonly AsyncGate _copies = new(() => context.Host.Values.Int("remote.log.manager.copier.thread.pool.size"));
     private readonly BytePace _pace = new();
 
@@ -35,13 +34,13 @@ internal sealed class SegmentCopier(TieringContext context)
             await feed.WriteAsync(log.TopicPartition.Topic, log.Id(), [segment], RemoteSegmentState.CopyFinished, cancellation)
                 .ConfigureAwait(false);
             leader.Unfinished = null;
-            if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is not { IsCopied: true })
+            if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is not { IsCopied: true } listed)
             {
-                await context.CallStoreAsync(deadline => context.Store.DeleteAsync(log.KeyOf(segment), deadline.Token), cancellation)
-                    .ConfigureAwait(false);
+                await context.Store.DeleteAsync(log.KeyOf(segment), cancellation).ConfigureAwait(false);
                 throw new IOException($"Another leader has deleted {log.KeyOf(segment)} during its copy.");
             }
 
+            listed.Presence = Presence.Found;
             context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, bytes: segment.SizeBytes);
             TieringLog.Copied(context.Logger, segment.StartOffset, segment.NextOffset - 1, log.TopicPartition, segment.Id);
         }
@@ -55,6 +54,7 @@ internal sealed class SegmentCopier(TieringContext context)
     private async Task<RemoteSegment> UploadAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
+        await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
 
         // A retry keeps its segment id, so an outage of the store adds no records and does not read the segment again and again.
         if (leader.Unfinished?.Local != local)
@@ -72,22 +72,22 @@ internal sealed class SegmentCopier(TieringContext context)
             await feed.WriteAsync([record], cancellation).ConfigureAwait(false);
         }
 
-        await context.CallStoreAsync(
-            async deadline =>
-            {
-                LocalContent content = new(this, leader, files, deadline);
-                SegmentContents contents = new(
-                    content, files.OffsetIndex, files.TimeIndex, files.ProducerSnapshot, files.LeaderEpochs, files.TransactionIndex);
-                await context.Store.CopyAsync(record, contents, deadline.Token).ConfigureAwait(false);
-                await VerifyTailAsync(log.KeyOf(segment), content, deadline.Token).ConfigureAwait(false);
-            },
-            cancellation).ConfigureAwait(false);
-        return segment;
+        SegmentContents contents = new(
+            new LocalContent(this, leader, files), files.OffsetIndex, files.TimeIndex, files.ProducerSnapshot, files.LeaderEpochs,
+            files.TransactionIndex);
+
+        // The upload may be waiting for a local disk that hangs.
+        await context.Store.CopyAsync(record, contents, cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+
+        // A store may confirm what it has received and then keep less. That must be noticed while the local segment still exists.
+        return await context.IsStoredAsync(log.KeyOf(segment), segment, cancellation).ConfigureAwait(false)
+            ? segment
+            : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store does not return all of the {log.KeyOf(segment)}.");
     }
 
     private RemoteSegment Describe(PartitionLog log, LocalSegment local, CopyableSegment files) => new()
     {
-        Id = context.Host.NewSegmentId(),
+        Id = SegmentId.WithChecksum(context.Host.NewSegmentId(), Crc32C.Compute(files.TransactionIndex)),
         StartOffset = local.BaseOffset,
         NextOffset = local.NextOffset,
         MaxTimestampMs = files.MaxTimestampMs,
@@ -99,42 +99,22 @@ internal sealed class SegmentCopier(TieringContext context)
             ? epochs : throw new IOException($"leader-epoch-checkpoint has no epoch for the segment at offset {local.BaseOffset}."),
     };
 
-    // A store may acknowledge an object that it has cut short. That must be noticed while the local segment still exists.
-    private async Task VerifyTailAsync(RemoteSegmentKey key, LocalContent content, CancellationToken cancellation)
-    {
-        int length = (int)Math.Min(VerifiedTailBytes, content.Length);
-        if (length == 0) return;
-        (byte[] local, byte[] remote, int position) = (new byte[length], new byte[length], (int)content.Length - length);
-        await content.ReadAsync(position, local, cancellation).ConfigureAwait(false);
-        await context.Store.ReadAsync(key, position, remote, cancellation).ConfigureAwait(false);
-        if (!local.AsSpan().SequenceEqual(remote))
-        {
-            throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store does not return the bytes that were written for {key}.");
-        }
-    }
-
-    private async Task TakeQuotaAsync(int bytes, CancellationTokenSource deadline, CancellationToken cancellation)
+    private async Task TakeQuotaAsync(int bytes, CancellationToken cancellation)
     {
         double position = _pace.Charge(bytes, BytesPerSecondMax, context.MonotonicMs);
-        long waitMs;
-        do
+        while (_pace.WaitMs(BytesPerSecondMax, context.MonotonicMs, position) is > 0 and var waitMs)
         {
-            // Each piece and each wait is progress, so a large or throttled segment does not time out.
-            waitMs = _pace.WaitMs(BytesPerSecondMax, context.MonotonicMs, position);
-            deadline.CancelAfter(context.Options.StoreTimeout + TimeSpan.FromMilliseconds(waitMs));
             await context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
         }
-        while (waitMs > 0);
     }
 
-    private sealed class LocalContent(SegmentCopier copier, Leadership leader, CopyableSegment files, CancellationTokenSource deadline)
-        : IObjectContent
+    private sealed class LocalContent(SegmentCopier copier, Leadership leader, CopyableSegment files) : IObjectContent
     {
         public long Length => files.SizeBytes;
 
         public async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
         {
-            await copier.TakeQuotaAsync(destination.Length, deadline, cancellation).ConfigureAwait(false);
+            await copier.TakeQuotaAsync(destination.Length, cancellation).ConfigureAwait(false);
             try
             {
                 // Not cancellable, because the store may reuse the destination as soon as this returns.

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>Deletes remote segments. Every step may be repeated, by this broker or another. Thread-safe.</summary>
-internal sealed class SegmentDeleter(TieringContext context)
+internal sealed class SegmentDeleter(TieringContext context, StoreMarker marker)
 {
     public const string Work = "delete remote segments";
 
@@ -31,6 +31,8 @@ internal sealed class SegmentDeleter(TieringContext context)
         using AsyncGate.Pass pass = await _deletions.EnterAsync(cancellation).ConfigureAwait(false);
         foreach (RemoteSegment[] some in segments.Chunk(RecordsPerBatch))
         {
+            // In the wrong store every deletion would succeed, and the objects would stay in the right one for ever.
+            await marker.RequireAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
             foreach (RemoteSegment segment in some)
             {
                 await DeleteAsync(new RemoteSegmentKey(topic, id.TopicId, id.Partition, segment.StartOffset, segment.Id), cancellation)
@@ -48,7 +50,7 @@ internal sealed class SegmentDeleter(TieringContext context)
         context.Counts.Add(key.Topic, RemoteOperation.Delete, requests: 1);
         try
         {
-            await context.CallStoreAsync(deadline => context.Store.DeleteAsync(key, deadline.Token), cancellation).ConfigureAwait(false);
+            await context.Store.DeleteAsync(key, cancellation).ConfigureAwait(false);
         }
         catch (Exception cause) when (cause is not OperationCanceledException)
         {

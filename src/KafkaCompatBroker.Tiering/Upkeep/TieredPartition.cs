@@ -18,6 +18,8 @@ internal sealed class TieredPartition
     private readonly RecurringWork _copying;
     private readonly RecurringWork _expiring;
     private (PartitionLog? Log, ReplicaRole Role, bool IsTiered, bool IsCopyDisabled) _seen;
+    private int _seenTruncations;
+    private bool _inheritsCompaction;
     private volatile Leadership? _leader;
 
     public TieredPartition(UpkeepServices services, IHostedReplica replica)
@@ -42,6 +44,12 @@ internal sealed class TieredPartition
             _expiring.Request();
         }
 
+        // A follower that was restored may lack epochs of its remote part.
+        if (_seenTruncations != log.Truncations) _copying.Request();
+        _seenTruncations = log.Truncations;
+        bool inheritsCompaction = role.IsLeader && config?.InheritsCompaction == true;
+        if (inheritsCompaction && !_inheritsCompaction) TieringLog.CompactionIgnored(_services.Context.Logger, Name);
+        _inheritsCompaction = inheritsCompaction;
         _copying.StartIfDue();
         _expiring.StartIfDue();
     }
@@ -69,7 +77,10 @@ internal sealed class TieredPartition
                 isLeader && (segment.State == RemoteSegmentState.DeleteStarted || segment.NextOffset <= log.LogStartOffset))
                 .Select(static segment => segment.SizeBytes)))) ?? default;
         SegmentTotal lag = SegmentTotal.Of(uncopied.Select(static segment => segment.SizeBytes));
-        return new TieredPartitionReport(Name, isLeader, remote, lag, deleting, _copying.LastError ?? _expiring.LastError);
+        return new TieredPartitionReport(Name, isLeader, remote, lag, deleting, _copying.LastError ?? _expiring.LastError)
+        {
+            DivergentSegments = _leader?.DivergentSegments ?? 0,
+        };
     }
 
     private static long NextToCopy(PartitionLog log) => Math.Max(log.Tier.CopiedEndOffset, log.Tier.LocalStartOffset);
@@ -91,23 +102,43 @@ internal sealed class TieredPartition
     {
         (Leadership? leader, PartitionLog log) = (_leader, _replica.Log);
         if (log.Config.Tiering is null || log.IsOffline) return;
-        MetadataFeed? feed = _services.Metadata.Find(log.Id());
-        if (feed is not null) await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
         if (leader is not null && _replica.Role.AwaitsRemoteEnd)
         {
-            await _services.Restore.ResumeLeaderAsync(leader, feed, cancellation).ConfigureAwait(false);
+            await _services.Restore.ResumeLeaderAsync(leader, cancellation).ConfigureAwait(false);
         }
 
+        MetadataFeed? feed = _services.Metadata.Find(log.Id());
         if (feed is null && leader is null) return;
         if (feed is null) await _services.Metadata.CreateTopicAsync().WaitAsync(cancellation).ConfigureAwait(false);
         feed ??= _services.Metadata.Require(log.Id());
-        await PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
+        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).ConfigureAwait(false);
+        if (await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false) is { } missing)
+        {
+            await ReportMissingAsync(leader, log, missing, cancellation).ConfigureAwait(false);
+        }
+
         while (leader is not null && await FindDueAsync(log, cancellation).ConfigureAwait(false) is { } due)
         {
             await _services.Copier.CopyAsync(leader, feed, due, cancellation).ConfigureAwait(false);
-            await PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
+            await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
             if (log.Tier.CopiedEndOffset < due.NextOffset) return;
         }
+    }
+
+    private async Task ReportMissingAsync(Leadership? leader, PartitionLog log, RemoteSegment missing, CancellationToken cancellation)
+    {
+        await _services.Marker.RequireAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
+        string store = _services.Context.Store.Location;
+        if (leader is null || log.Config.Tiering is not { IsCopyDisabled: false })
+        {
+            throw new IOException(
+                $"{store} lacks the {log.KeyOf(missing)}, which broker {missing.BrokerId} has copied, so the local segments stay. All "
+                + "brokers must have the same store. If the objects are lost, let this broker lead the partition: it copies them again.");
+        }
+
+        if (leader.ReportedMissing != missing) TieringLog.CopyMissing(_services.Context.Logger, store, log.KeyOf(missing));
+        leader.ReportedMissing = missing;
     }
 
     private async Task<LocalSegment?> FindDueAsync(PartitionLog log, CancellationToken cancellation)
@@ -122,24 +153,13 @@ internal sealed class TieredPartition
         return new CopyPlan(config.CopyLagMs, config.CopyLagBytes).IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
     }
 
-    private static async Task PublishCopiedEndAsync(PartitionLog log, MetadataFeed feed, CancellationToken cancellation)
-    {
-        int truncations = log.Truncations;
-        ReplicaExtent replica = log.Extent();
-        long end = feed.Query(log.Id(), replica.CopiedEndOffset);
-        if (end == log.Tier.CopiedEndOffset) return;
-
-        // On a single node, a power loss must not take the record of a copy whose local segment is gone.
-        await feed.FlushAsync(cancellation).ConfigureAwait(false);
-        await log.OnDiskAsync(() => log.Tier.NoteCopied(end, truncations), cancellation).ConfigureAwait(false);
-    }
-
     private async Task ExpireAsync(CancellationToken cancellation)
     {
         if (_leader is not { HasDeletedAll: false } leader || _replica.Role.AwaitsRemoteEnd) return;
         PartitionLog log = leader.Log;
         if (_services.Metadata.Find(log.Id()) is not { } feed) return;
         await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).ConfigureAwait(false);
         LogConfig config = log.Config;
         bool deletesAll = config is { Tiering: null, DeletesRemoteOnDisable: true };
         RemoteSegment[] garbage = config.Tiering is not null

@@ -10,14 +10,14 @@ namespace KafkaCompatBroker.Tiering.Upkeep;
 /// Searches the store for a leader whose log is empty and whose metadata lists no copied segment. Usually the partition has never had a
 /// record. But one lost disk can take both the log and the metadata, and the log must not use the offsets of its remote records again.
 /// </summary>
-internal sealed class UnlistedSegments(TieringContext context, Leadership leader, MetadataFeed? feed)
+internal sealed class UnlistedSegments(TieringContext context, StoreMarker marker, Leadership leader, MetadataFeed? feed)
 {
     // How long producers of a partition that is probably just empty wait for a store that does not respond.
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private PartitionLog Log => leader.Log;
 
-    /// <summary>The segment after which the log continues; null if it starts at offset 0.</summary>
+    /// <summary>The segment after which the log continues; null if there is none.</summary>
     public async Task<RemoteSegment?> FindLastAsync(CancellationToken cancellation)
     {
         // If another replica is in sync with the empty log, no disk was lost.
@@ -29,12 +29,14 @@ internal sealed class UnlistedSegments(TieringContext context, Leadership leader
         List<StoredSegment> unlisted;
         try
         {
-            unlisted = await context.CallStoreAsync(ListAsync, ResponseTimeout, cancellation).ConfigureAwait(false);
+            await RequireResponseAsync(cancellation).ConfigureAwait(false);
+            if (isLossLikely) await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
+            unlisted = await ListAsync(cancellation).ConfigureAwait(false);
         }
         catch (Exception cause) when (FailureReports.IsExpected(cause))
         {
             if (isLossLikely) throw new IOException($"The log is new and offline until the store can be searched. {cause.Message}", cause);
-            TieringLog.StartedUnchecked(context.Logger, Log.TopicPartition, cause.Message);
+            TieringLog.StartedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
             return null;
         }
 
@@ -45,21 +47,34 @@ internal sealed class UnlistedSegments(TieringContext context, Leadership leader
         foreach (StoredSegment stored in
             new[] { unlisted.MaxBy(static segment => segment.Key.StartOffset), unlisted.MaxBy(static segment => segment.ModifiedMs) })
         {
-            candidates.Add(RemoteSegment.Of(await context
-                .CallStoreAsync(deadline => context.Store.DescribeAsync(stored, deadline.Token), cancellation).ConfigureAwait(false)));
+            candidates.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).ConfigureAwait(false)));
         }
 
         return candidates.Where(segment => segment.LastEpoch < leader.Epoch)
             .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset));
     }
 
-    private async Task<List<StoredSegment>> ListAsync(CancellationTokenSource deadline)
+    // The listing itself may take long, because it may be long.
+    private async Task RequireResponseAsync(CancellationToken cancellation)
+    {
+        using CancellationTokenSource deadline = new(ResponseTimeout, context.Time);
+        using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
+        try
+        {
+            await context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new TimeoutException($"{context.Store.Location} did not respond within {ResponseTimeout.TotalSeconds} s.");
+        }
+    }
+
+    private async Task<List<StoredSegment>> ListAsync(CancellationToken cancellation)
     {
         List<StoredSegment> unlisted = [];
-        await foreach (StoredSegment stored in context.Store.ListAsync(Log.TopicPartition.Topic, Log.Id(), deadline.Token)
+        await foreach (StoredSegment stored in context.Store.ListAsync(Log.TopicPartition.Topic, Log.Id(), cancellation)
             .ConfigureAwait(false))
         {
-            deadline.CancelAfter(context.Options.StoreTimeout);
             if (stored.IsComplete && feed?.Query(Log.Id(), segments => segments.Find(stored.Key.SegmentId)) is null) unlisted.Add(stored);
         }
 

@@ -16,7 +16,7 @@ public enum GarbagePolicy
 /// Searches the store for segments of topics that the cluster does not have. The active broker with the lowest id does it. By default they
 /// are only reported, because another cluster may use the same store. Runs must not overlap.
 /// </summary>
-internal sealed partial class UnownedObjects(TieringContext context)
+internal sealed partial class UnownedObjects(TieringContext context, StoreMarker marker)
 {
     // A broker that restarts every day must still search, but not while it starts.
     private const long FirstSearchMsMax = 10 * 60 * 1000;
@@ -37,25 +37,20 @@ internal sealed partial class UnownedObjects(TieringContext context)
     public async Task RunAsync(CancellationToken cancellation)
     {
         if (context.Options.Garbage == GarbagePolicy.Off || context.MonotonicMs < _dueMs) return;
-        Dictionary<Uuid, UnknownTopic> unknown =
-            IsResponsible ? await context.CallStoreAsync(SearchAsync, cancellation).ConfigureAwait(false) : [];
+        Dictionary<Uuid, UnknownTopic> unknown = IsResponsible ? await SearchAsync(cancellation).ConfigureAwait(false) : [];
 
         // A topic with a recent object is in use: by another cluster, or by this one if the image is behind.
         long oldMs = context.NowMs - context.Options.GarbageIntervalMs;
-        UnknownTopic[] unowned =
-            [.. unknown.Values.Where(topic => topic.ModifiedMs <= oldMs && context.Host.Image.Topic(topic.Id) is null)];
-        foreach (UnknownTopic topic in unowned.Where(static topic => topic.Deletable.Count > 0))
+        List<UnknownTopic> unowned = [];
+        foreach (UnknownTopic topic in unknown.Values.Where(topic => topic.ModifiedMs <= oldMs))
         {
-            foreach (StoredSegment segment in topic.Deletable)
-            {
-                await context.CallStoreAsync(deadline => context.Store.DeleteAsync(segment.Key, deadline.Token), cancellation)
-                    .ConfigureAwait(false);
-                topic.Bytes -= segment.SizeBytes;
-            }
-
-            Deleted(context.Logger, topic.Deletable.Count, topic.Name, topic.Id);
+            if (context.Host.Image.Topic(topic.Id) is not null) continue;
+            bool? hasThisPrefix = await context.Store.HasThisPrefixAsync(topic.Sample, cancellation).ConfigureAwait(false);
+            if (hasThisPrefix != true) topic.Deletable.Clear();
+            if (hasThisPrefix != false) unowned.Add(topic);
         }
 
+        await DeleteAsync(unowned.FindAll(static topic => topic.Deletable.Count > 0), cancellation).ConfigureAwait(false);
         _foundBefore = [.. unowned.Select(static topic => topic.Id)];
         _dueMs = context.MonotonicMs + context.Options.GarbageIntervalMs;
         Volatile.Write(ref _bytes, unowned.Sum(static topic => topic.Bytes));
@@ -72,16 +67,52 @@ internal sealed partial class UnownedObjects(TieringContext context)
     [LoggerMessage(2951, LogLevel.Information, "Deleted {Count} remote segments of the unknown topic {Topic} ({TopicId})")]
     private static partial void Deleted(ILogger logger, int count, string topic, Uuid topicId);
 
-    private async Task<Dictionary<Uuid, UnknownTopic>> SearchAsync(CancellationTokenSource deadline)
+    [LoggerMessage(2952, LogLevel.Warning, "tier.garbage=delete deletes nothing in {Store}: {Reason}")]
+    private static partial void NotDeleted(ILogger logger, string store, string reason);
+
+    private async Task DeleteAsync(List<UnknownTopic> topics, CancellationToken cancellation)
+    {
+        if (topics.Count == 0) return;
+        if (await FindObstacleAsync(cancellation).ConfigureAwait(false) is { } reason)
+        {
+            NotDeleted(context.Logger, context.Store.Location, reason);
+            return;
+        }
+
+        foreach (UnknownTopic topic in topics)
+        {
+            // The manifests show the prefix, so complete segments go last.
+            foreach (StoredSegment segment in topic.Deletable.OrderBy(static segment => segment.IsComplete))
+            {
+                await context.Store.DeleteAsync(segment.Key, cancellation).ConfigureAwait(false);
+                topic.Bytes -= segment.SizeBytes;
+            }
+
+            Deleted(context.Logger, topic.Deletable.Count, topic.Name, topic.Id);
+        }
+    }
+
+    private async Task<string?> FindObstacleAsync(CancellationToken cancellation)
+    {
+        if (await context.Store.Markers.FindOtherAsync(context.Host.ClusterId, cancellation).ConfigureAwait(false) is { } other)
+        {
+            return $"another cluster uses the same prefix. If that cluster no longer exists, delete its marker {other}";
+        }
+
+        return await marker.TryConfirmAsync(mayBeNew: false, cancellation).ConfigureAwait(false)
+            ? null : "this cluster has copied nothing to it, so it may be another's";
+    }
+
+    private async Task<Dictionary<Uuid, UnknownTopic>> SearchAsync(CancellationToken cancellation)
     {
         Dictionary<Uuid, UnknownTopic> unknown = [];
         int deletions = context.Options.Garbage == GarbagePolicy.Delete ? DeletionsPerSearchMax : 0;
-        await foreach (StoredSegment segment in context.Store.ListAsync(deadline.Token).ConfigureAwait(false))
+        await foreach (StoredSegment segment in context.Store.ListAsync(cancellation).ConfigureAwait(false))
         {
-            deadline.CancelAfter(context.Options.StoreTimeout);
             Uuid id = segment.Key.TopicId;
             if (context.Host.Image.Topic(id) is not null) continue;
             if (!unknown.TryGetValue(id, out UnknownTopic? topic)) unknown[id] = topic = new UnknownTopic(segment.Key.Topic, id);
+            if (!topic.Sample.IsComplete) topic.Sample = segment;
             topic.Bytes += segment.SizeBytes;
             topic.ModifiedMs = Math.Max(topic.ModifiedMs, segment.ModifiedMs);
             if (_foundBefore.Contains(id) && deletions-- > 0) topic.Deletable.Add(segment);
@@ -95,6 +126,9 @@ internal sealed partial class UnownedObjects(TieringContext context)
         public long Bytes { get; set; }
 
         public long ModifiedMs { get; set; }
+
+        /// <summary>A complete segment if there is one.</summary>
+        public StoredSegment Sample { get; set; }
 
         public List<StoredSegment> Deletable { get; } = [];
     }

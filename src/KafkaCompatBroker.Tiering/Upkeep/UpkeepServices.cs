@@ -3,11 +3,13 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>What the background work of all partitions shares.</summary>
-internal sealed record UpkeepServices(TieringContext Context, RemoteMetadata Metadata, LogRestore Restore)
+internal sealed record UpkeepServices(TieringContext Context, RemoteMetadata Metadata, StoreMarker Marker, LogRestore Restore)
 {
-    public SegmentCopier Copier { get; } = new(Context);
+    public SegmentCopier Copier { get; } = new(Context, Marker);
 
-    public SegmentDeleter Deleter { get; } = new(Context);
+    public SegmentDeleter Deleter { get; } = new(Context, Marker);
 
-    public RemoteExpiry Expiry { get; } = new(Context);
+    public RemoteExpiry Expiry { get; } = new(Context, Marker);
+
+    public ReplicaSync Sync { get; } = new(Context);
 }

@@ -97,7 +97,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         context.Out.WriteLine($"{first.Topic}-{first.Partition}: {count} segments from offset {first.StartOffset}");
         return count;
 
-        // If the log was lost too and began anew, its leader would delete the segments of the former log as soon as they are listed.
+        // If the log was lost too and began anew, the segments of the former log would be taken for its own.
         bool Fits(RemoteLogSegmentMetadataRecord segment)
         {
             if (segment.EndOffset < endOffset && segment.SegmentLeaderEpochs.Any(epoch => epoch.LeaderEpoch >= firstEpoch)) return true;

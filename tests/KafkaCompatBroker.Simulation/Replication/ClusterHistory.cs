@@ -22,6 +22,7 @@ internal sealed class ClusterHistory
         Random = new SimulatedRandom(seed);
         Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer);
         if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
+        foreach (string key in isTiered ? SecondCluster.Objects : []) Objects[key] = [1];
         Network = new ClusterNetwork(this, Random.Fork());
         Quorum = new ControllerQuorum(this);
         Machines = [.. Enumerable.Range(0, Swarm.Brokers).Select(id => new BrokerMachine(this, id))];
@@ -110,7 +111,8 @@ internal sealed class ClusterHistory
         BalancerOperator? balancer = Swarm.HasBalancer ? new(this) : null;
         balancer?.Spawn(balancer.RunAsync);
         if (Swarm.FlipsBits) new BitFlips(this).Begin();
-        if (Swarm.LosesLogs && Random.Chance(Swarm.Settings.Rolls ? 300 : 800)) new LostLogs(this).Begin();
+        if (Swarm.LosesLogs && Swarm.Settings.IsTiered) new LostHints(this).Begin();
+        else if (Swarm.LosesLogs && Random.Chance(Swarm.Settings.Rolls ? 300 : 800)) new LostLogs(this).Begin();
         else if (Swarm.LosesLogs) new DamagedFiles(this).Begin();
         await _director.SleepAsync(faultyMs);
         IsFaulty = false;
@@ -144,6 +146,7 @@ internal sealed class ClusterHistory
         // Followers need a fetch to learn of the last expiry.
         await _director.SleepAsync(ClusterNetwork.TimeoutMs);
         await UntilAsync(() => Unfinished(_clients) ?? Replicas.FindUnconverged() ?? checks.FindUnsettled());
+        checks.CheckDeletions();
         await checks.CheckReplicasAsync();
     }
 

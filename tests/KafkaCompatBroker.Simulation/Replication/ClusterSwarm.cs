@@ -73,7 +73,6 @@ internal sealed record ClusterSwarm
         LosesPower = LosesPower && !Settings.ElectsUnclean,
         IdlePartitions = 0,
         FlipsBits = false,
-        LosesLogs = false,
     };
 
     public static ClusterSwarm Draw(SimulatedRandom random, bool hasBalancer)

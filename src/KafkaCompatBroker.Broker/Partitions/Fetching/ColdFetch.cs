@@ -98,17 +98,17 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
             ReadBudget budget = ReadBudget.After(usedBytes, reads[index].Requested, parameters);
             if (!budget.Allows(1)) continue;
             ColdRead remote = new(index, usedBytes);
-            Await(LoadAsync(remote, reads[index], parameters.Limit, budget.BytesMax, (_remoteReads ??= new()).Token), [remote]);
+            Await(LoadAsync(remote, reads[index], parameters.Limit, budget, (_remoteReads ??= new()).Token), [remote]);
             usedBytes += Math.Min(budget.BytesMax, RemoteReads.BytesMax);
             (count, waitMs) = (count + 1, reads[index].Partition!.Tier!.Reads.FetchWaitMsMax);
         }
 
         return waitMs;
 
-        async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, int bytesMax, CancellationToken cancellation)
+        async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
         {
             await disk.SwitchThread();
-            remote.Read = await RemoteFetch.ReadAsync(found, limit, bytesMax, cancellation).ConfigureAwait(false);
+            remote.Read = await RemoteFetch.ReadAsync(found, limit, budget, cancellation).ConfigureAwait(false);
         }
     }
 

@@ -12,12 +12,12 @@ internal static class RemoteFetch
     /// Returns the read with its records or an error. After a cancellation it has neither. Records that were read ahead are copied and
     /// checked on the calling thread, which should therefore not be one that serves sockets.
     /// </summary>
-    public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, int bytesMax, CancellationToken cancellation)
+    public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
     {
         (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
-        RemoteRead remote = await partition.Tier!.Reads
-            .ReadAsync(partition.Log, read.Requested.FetchOffset, endOffset, bytesMax, isCommitted, cancellation).ConfigureAwait(false);
+        RemoteRange range = new(read.Requested.FetchOffset, endOffset, budget.BytesMax, budget.NeedsBatch);
+        RemoteRead remote = await partition.Tier!.Reads.ReadAsync(partition.Log, range, isCommitted, cancellation).ConfigureAwait(false);
         if (remote.Error != ErrorCode.None)
         {
             read.Clear();

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Broker.Partitions.Remote;
 
-/// <summary>Ends the wait of a tiered leader whose log is empty; see <see cref="PartitionState.AwaitsRemoteEnd"/>.</summary>
+/// <summary>Ends the wait of a tiered leader whose log may end too early; see <see cref="PartitionState.AwaitsRemoteEnd"/>.</summary>
 internal sealed class RemoteEndWait(PartitionState state, PartitionWriter writer)
 {
     public ReplicaRole Role

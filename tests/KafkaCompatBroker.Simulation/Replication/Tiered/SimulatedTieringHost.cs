@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
 using KafkaCompatBroker.Tiering;
+using KafkaCompatBroker.Tiering.Upkeep;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Simulation.Replication.Tiered;
@@ -21,10 +22,13 @@ internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost,
         BlockBytes = 256,
         ReadMemoryBytes = 1_024,
         CheckpointRecords = 3,
-        StoreTimeout = TimeSpan.FromSeconds(1),
+        Garbage = GarbagePolicy.Delete,
+        GarbageIntervalMs = 500,
     };
 
     public int BrokerId => broker.Id;
+
+    public string ClusterId => "first";
 
     public MetadataImage Image => broker.Host.Image;
 
@@ -50,7 +54,7 @@ internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost,
         (TResponse?)await broker.CallAsync(broker.History.Serving(brokerId), other => other.Requests.HandleAsync(request))
         ?? throw new IOException("No response.");
 
-    public Uuid NewSegmentId() => broker.History.NextId();
+    public Uuid NewSegmentId() => new(7, (ulong)broker.History.NextNumber() << 32);
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;

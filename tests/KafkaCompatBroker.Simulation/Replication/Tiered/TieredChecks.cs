@@ -26,11 +26,40 @@ internal sealed class TieredChecks(ClusterHistory history)
 
         RemoteSegment[] segments = [.. ReadCatalog().Partitions.Values.SelectMany(static partition => partition.All)];
         bool IsOf(string key, RemoteSegment segment) => key.Contains($"-{segment.Id}.", StringComparison.Ordinal);
+        IEnumerable<string> own = history.Objects.Keys.Except(SecondCluster.Objects).Where(static key => !key.StartsWith('.'));
         return segments.Any(static segment => segment.State == RemoteSegmentState.DeleteStarted) ? "a deletion does not end"
             : segments.Any(segment => segment.IsCopied && !history.Objects.Keys.Any(key => IsOf(key, segment))) ? "a segment has no objects"
-            : history.Objects.Keys.FirstOrDefault(key => !segments.Any(segment => IsOf(key, segment))) is { } orphan
+            : own.FirstOrDefault(key => !segments.Any(segment => IsOf(key, segment))) is { } orphan
             ? $"{orphan} has no owner"
             : null;
+    }
+
+    /// <summary>Whether a replica has deleted a local segment, so that the metadata lists a copy.</summary>
+    public static bool HasFinishedCopy(ClusterHistory history) => history.Machines.Any(machine => history.Partitions.Any(name =>
+        name.Topic == ClusterHistory.Topic && machine.LastLog(name) is { } log && log.Tier.LocalStartOffset > log.LogStartOffset));
+
+    /// <summary>A segment whose copy was finished is gone only if the log start offset has passed it, or others have its records.</summary>
+    public void CheckDeletions()
+    {
+        List<(TopicIdPartition Id, RemoteSegment Segment)> finished = [];
+        RemoteCatalog catalog = ReadCatalog(finished);
+        foreach ((_, PartitionLog log) in Replicas())
+        {
+            if (log.LogStartOffset > 0 && !history.Swarm.DeletesRecords)
+            {
+                throw new InvariantViolation("DeletedForReason", $"{log.TopicPartition} starts at {log.LogStartOffset}");
+            }
+
+            TopicIdPartition own = new(log.TopicId, log.TopicPartition.Partition);
+            foreach ((_, RemoteSegment gone) in finished.Where(entry => entry.Id == own && !entry.Segment.IsCopied))
+            {
+                for (long offset = Math.Max(gone.StartOffset, log.LogStartOffset); offset < gone.NextOffset; offset++)
+                {
+                    if (catalog.Partitions[own].Covering(offset).Any(other => other.EpochOf(offset) == gone.EpochOf(offset))) continue;
+                    throw new InvariantViolation("DeletedForReason", $"offset {offset} of {log.TopicPartition} in {gone.Id}");
+                }
+            }
+        }
     }
 
     /// <summary>Every replica reads its whole log from the bucket, and knows the producers that wrote it.</summary>
@@ -41,7 +70,7 @@ internal sealed class TieredChecks(ClusterHistory history)
             for (long offset = log.LogStartOffset; offset < log.LogEndOffset; offset = Math.Max(offset, log.LogStartOffset))
             {
                 using RemoteRead read =
-                    await broker.Host.Tier!.Reads.ReadAsync(log, offset, log.LogEndOffset, 500, isCommitted: false, default);
+                    await broker.Host.Tier!.Reads.ReadAsync(log, new(offset, log.LogEndOffset, 500), isCommitted: false, default);
                 List<BatchFacts> batches = BatchFacts.In(read.Records.Span, log.TopicPartition);
                 if (offset < log.LogStartOffset) continue;
                 if (batches is not [var first, ..] || first.Offset > offset || batches.Exists(batch => IsForeign(log, batch)))
@@ -68,7 +97,7 @@ internal sealed class TieredChecks(ClusterHistory history)
         where log is not null
         select (broker, log);
 
-    private RemoteCatalog ReadCatalog()
+    private RemoteCatalog ReadCatalog(List<(TopicIdPartition Id, RemoteSegment Segment)>? finished = null)
     {
         RemoteCatalog catalog = new();
         PartitionLog? log = history.Serving(history.Metadata.Placement(MetadataPartition).Leader)?.Find(MetadataPartition)?.Log;
@@ -78,6 +107,11 @@ internal sealed class TieredChecks(ClusterHistory history)
             RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch);
             using RecordReader records = new(batch);
             while (records.MoveNext()) catalog.Apply(RemoteLogRecords.Read(records.Current.Value.ToArray()));
+            foreach ((TopicIdPartition id, RemoteSegments segments) in catalog.Partitions)
+            {
+                finished?.AddRange([.. segments.All.Where(static next => next.IsCopied).Select(next => (id, next)).Except(finished)]);
+            }
+
             catalog.NextOffset = batch.NextOffset;
             slice.Lease.Dispose();
         }

@@ -59,7 +59,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         DeadLetterBatch builder = new(groupId, log.Replica, values.Int("max.message.bytes"));
         (PartitionLog source, bool copies) = (log.Replica.Log, log.Settings.CopiesDeadLetters);
         using RemoteRead? remote = copies && letters[0].Offset < source.Tier.LocalStartOffset && log.Replica.Tier is { } tier
-            ? await tier.Reads.ReadAsync(source, letters[0].Offset, long.MaxValue, RemoteReads.BytesMax, isCommitted: false, default)
+            ? await tier.Reads.ReadAsync(source, new(letters[0].Offset, long.MaxValue, RemoteReads.BytesMax), isCommitted: false, default)
                 .ConfigureAwait(false)
             : null;
         if (remote?.Error is not (null or ErrorCode.None or ErrorCode.OffsetOutOfRange)) return new(ErrorCode.KafkaStorageError);

@@ -103,7 +103,8 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
     {
         long first = found.Requested.FetchOffset;
         await disk.SwitchThread();
-        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, bytesMax, CancellationToken.None).ConfigureAwait(false);
+        ReadBudget budget = new(bytesMax, NeedsBatch: true);
+        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, budget, CancellationToken.None).ConfigureAwait(false);
 
         // Share consumers do not know this error, and retry the other.
         if (found.Error == ErrorCode.ReplicaNotAvailable) found.Error = ErrorCode.KafkaStorageError;

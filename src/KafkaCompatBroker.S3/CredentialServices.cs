@@ -1,0 +1,40 @@
+using Amazon;
+using Amazon.Runtime;
+using Amazon.RuntimeDependencies;
+using Amazon.SecurityToken;
+using Amazon.SSO;
+using Amazon.SSOOIDC;
+
+namespace KafkaCompatBroker.S3;
+
+/// <summary>
+/// The clients of the services that issue credentials. The SDK would load them by reflection, which a native executable does not have.
+/// </summary>
+internal static class CredentialServices
+{
+    // The SDK parses a response with blocking reads, which would wait for ever on the thread that polls the socket. Its registry belongs
+    // to the process, so these clients outlive any one store.
+    private static readonly PoolHttpClients Http = new(watchesProgress: false);
+
+    public static void Register(RegionEndpoint? region)
+    {
+        GlobalRuntimeDependencyRegistry registry = GlobalRuntimeDependencyRegistry.Instance;
+        AnonymousAWSCredentials none = new();
+        registry.RegisterSecurityTokenServiceClient(context => Sts(none, context.SecurityTokenServiceClientContextData?.Region ?? region));
+        registry.RegisterSSOClient(context =>
+            new AmazonSSOClient(none, Configure(new AmazonSSOConfig(), context.SSOClientContextData.Region)));
+        registry.RegisterSSOOIDCClient(context =>
+            new AmazonSSOOIDCClient(none, Configure(new AmazonSSOOIDCConfig(), context.SSOOIDCClientContextData.Region)));
+    }
+
+    public static AmazonSecurityTokenServiceClient Sts(AWSCredentials credentials, RegionEndpoint? region) =>
+        new(credentials, Configure(new AmazonSecurityTokenServiceConfig(), region));
+
+    private static T Configure<T>(T config, RegionEndpoint? region)
+        where T : ClientConfig
+    {
+        config.HttpClientFactory = Http;
+        if (region is not null) config.RegionEndpoint = region;
+        return config;
+    }
+}

@@ -1,0 +1,150 @@
+using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Network;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Tiering.Metadata;
+
+namespace KafkaCompatBroker.Tiering.Reading;
+
+/// <summary>
+/// Finds aborted transactions in the indexes of remote segments. An index counts if it has the checksum in its <see cref="SegmentId"/>.
+/// Any other is compared with the segment's batches once, or replaced by what they say. Thread-safe.
+/// </summary>
+internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
+{
+    /// <summary>Adds those that a reader of [from, to) needs and whose markers are below the local start offset.</summary>
+    public async Task CollectAsync(
+        PartitionLog log, MetadataFeed feed, ReplicaExtent replica, (long From, long To) offsets, List<AbortedTransaction> found,
+        CancellationToken cancellation)
+    {
+        (long from, long to) = offsets;
+        foreach (RemotePart part in feed.Query(
+            log.Id(), segments => segments.WithAbortedTransactions(from, replica.LocalStartOffset, replica.Lineage)))
+        {
+            RemoteSegment segment = part.Segment;
+            RemoteSegmentKey key = log.KeyOf(segment);
+            byte[] index = segment.Transactions.IndexChecksum == 0 ? [] : await cache
+                .ReadIndexAsync(key, SegmentIndexKind.Transaction, token => LoadAsync(log, feed, segment, token), cancellation)
+                .ConfigureAwait(false);
+            bool isComplete = RemoteIndexes
+                .CollectAborted(index, (segment.StartOffset, segment.NextOffset, part.EndOffset), from, to, found)
+                ?? throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The transaction index of {key} is malformed.");
+            if (isComplete) return;
+
+            // Before version 4.0 Kafka did not record that a segment has no index, so the search would go through all later ones.
+            if (index.Length == 0 && part.IsWhole && part.EndOffset >= to
+                && await FindFirstOpenOffsetAsync(key, segment, cancellation).ConfigureAwait(false) >= to)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task<long> FindFirstOpenOffsetAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
+    {
+        if (segment.Transactions.FirstOpenOffset is { } known) return known;
+        byte[] snapshot = await cache.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+
+        // Kafka writes snapshots without producers for old segments that have none.
+        long first = ProducerSnapshot.Parse(snapshot) is { Length: > 0 } producers
+            ? producers.Min(static producer => producer.TransactionFirstOffset >= 0 ? producer.TransactionFirstOffset : long.MaxValue) : -1;
+        segment.Transactions = segment.Transactions with { FirstOpenOffset = first };
+        return first;
+    }
+
+    private async Task<byte[]> LoadAsync(PartitionLog log, MetadataFeed feed, RemoteSegment segment, CancellationToken cancellation)
+    {
+        RemoteSegmentKey key = log.KeyOf(segment);
+        byte[] stored = await ReadStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+        uint checksum = Crc32C.Compute(stored);
+        uint? expected = segment.Transactions.IndexChecksum ?? SegmentId.ChecksumIn(segment.Id);
+        if (checksum != (expected ?? 0))
+        {
+            byte[] replayed = await ReplayAsync(log, feed, segment, stored, cancellation).ConfigureAwait(false);
+            if (!replayed.AsSpan().SequenceEqual(stored))
+            {
+                // Without a checksum a difference may be right: compaction or an overlapping segment makes entries needless.
+                if (expected is not null) TieringLog.TransactionIndexDamaged(context.Logger, key);
+                return replayed;
+            }
+        }
+
+        segment.Transactions = segment.Transactions with { IndexChecksum = checksum };
+        return stored;
+    }
+
+    private async Task<byte[]> ReadStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
+    {
+        try
+        {
+            return await context.Store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
+        {
+            if (!await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false)) throw;
+            return [];
+        }
+        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.Corrupt)
+        {
+            // No index has this length, so the batches are read.
+            return [1];
+        }
+    }
+
+    private async Task<byte[]> ReplayAsync(
+        PartitionLog log, MetadataFeed feed, RemoteSegment segment, byte[] stored, CancellationToken cancellation)
+    {
+        // Markers that the previous segment has too are in its index.
+        ReplicaExtent replica = log.Extent();
+        RemoteSegment? previous = feed.Query(log.Id(), segments => segments.Covering(segment.StartOffset - 1).Where(replica.IsWhole)
+            .MinBy(static other => (other.Presence == Presence.Missing, other.NextOffset)));
+        byte[] snapshot = previous is null ? [] : await context.Store
+            .ReadIndexAsync(log.KeyOf(previous), SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+        ProducerRecord[] producers = snapshot.Length == 0 ? [] : ProducerSnapshot.Parse(snapshot)
+            ?? throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The producer snapshot of {log.KeyOf(previous!)} is malformed.");
+        TransactionReplay replay = new(previous?.NextOffset ?? segment.StartOffset, producers, stored);
+        BatchCheck check = new(segment, segment.StartOffset);
+        RemoteSegmentKey key = log.KeyOf(segment);
+        byte[] buffer = new byte[Math.Min(context.Options.BlockBytes, segment.SizeBytes)];
+        for (int position = 0; position < segment.SizeBytes;)
+        {
+            int left = segment.SizeBytes - position;
+            Memory<byte> bytes = buffer.AsMemory(0, Math.Min(buffer.Length, left));
+            await context.Store.ReadAsync(key, position, bytes, cancellation).ConfigureAwait(false);
+            int taken = Apply(bytes.Span, isLast: bytes.Length == left, check, replay);
+            if (taken < 0 || (taken == 0 && bytes.Length == left))
+            {
+                throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store returned wrong bytes after byte {position} of {key}.");
+            }
+
+            if (taken == 0) buffer = new byte[Math.Min(2L * buffer.Length, left)];
+            position += taken;
+        }
+
+        return replay.ToBytes();
+    }
+
+    // Returns the size of the batches that are whole and followed by the prefix of the next; -1 if one is wrong.
+    private static int Apply(ReadOnlySpan<byte> bytes, bool isLast, BatchCheck check, TransactionReplay replay)
+    {
+        int taken = 0;
+        RecordBatchStatus status;
+        while ((status = RecordBatchView.TryRead(bytes[taken..], out RecordBatchView batch)) == RecordBatchStatus.Ok)
+        {
+            ReadOnlySpan<byte> following = bytes[(taken + batch.SizeInBytes)..];
+            if (!isLast && following.Length < BatchCheck.PrefixBytes) break;
+            if (!check.Accept(batch, following)) return -1;
+            replay.Apply(batch);
+            BulkWork.Advance(batch.SizeInBytes);
+            taken += batch.SizeInBytes;
+        }
+
+        return status == RecordBatchStatus.Corrupt ? -1 : taken;
+    }
+}
