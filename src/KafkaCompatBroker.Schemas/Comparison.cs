@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Schemas;
 
 /// <summary>One comparison of a reader's schema with a writer's: which of them is the new version, and how much work is left.</summary>
-internal sealed class Comparison(bool isReaderNew, CompatibilityPolicy policy)
+internal sealed class Comparison(bool isReaderNew, CompatibilityPolicy policy, WorkBudget budget)
 {
     /// <summary>Named types can form a chain that is longer than the nesting of the text. This bound protects the stack.</summary>
     private const int DepthMax = 3 * SchemaLimits.Depth;
@@ -21,6 +21,7 @@ internal sealed class Comparison(bool isReaderNew, CompatibilityPolicy policy)
     /// <exception cref="TooComplexException">The comparison has exceeded its limits.</exception>
     public void Count(int steps, int depth = 0)
     {
+        budget.Charge(steps);
         if ((_steps += steps) > SchemaLimits.Steps || depth > DepthMax) throw new TooComplexException();
     }
 }

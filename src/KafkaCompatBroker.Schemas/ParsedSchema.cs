@@ -23,7 +23,8 @@ public abstract class ParsedSchema
 
     /// <summary>Compares this schema, as the new version, with an older one. An empty result means that they are compatible.</summary>
     public IReadOnlyList<Incompatibility> CompareWith(
-        ParsedSchema older, CompatibilityDirection direction, CompatibilityPolicy policy = CompatibilityPolicy.Strict)
+        ParsedSchema older, CompatibilityDirection direction, CompatibilityPolicy policy = CompatibilityPolicy.Strict,
+        WorkBudget? budget = null)
     {
         if (older.Type != Type)
         {
@@ -31,10 +32,14 @@ public abstract class ParsedSchema
         }
 
         List<Incompatibility> found = [];
+        budget ??= new();
         try
         {
-            if (direction.HasFlag(CompatibilityDirection.Backward)) found.AddRange(Read(older, new(isReaderNew: true, policy)));
-            if (direction.HasFlag(CompatibilityDirection.Forward)) found.AddRange(older.Read(this, new(isReaderNew: false, policy)));
+            if (direction.HasFlag(CompatibilityDirection.Backward)) found.AddRange(Read(older, new(isReaderNew: true, policy, budget)));
+            if (direction.HasFlag(CompatibilityDirection.Forward))
+            {
+                found.AddRange(older.Read(this, new(isReaderNew: false, policy, budget)));
+            }
         }
         catch (TooComplexException)
         {
@@ -46,14 +51,22 @@ public abstract class ParsedSchema
 
     /// <summary>Converts the bytes after the schema id to JSON on one line. For Protobuf they begin with the message indexes.</summary>
     /// <exception cref="InvalidPayloadException">The bytes do not match, or the JSON would exceed <paramref name="lengthMax"/>.</exception>
-    public abstract string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength);
+    public string Decode(
+        ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength, WorkBudget? budget = null) =>
+        ToJson(payload, style, lengthMax, budget ?? new());
 
     /// <summary>Converts JSON to the bytes that follow the schema id.</summary>
     /// <param name="json">The record.</param>
     /// <param name="style">How the record is written.</param>
     /// <param name="messageName">One of <see cref="MessageNames"/>; null for the first.</param>
+    /// <param name="budget">Ends the work early.</param>
     /// <exception cref="InvalidPayloadException">The JSON is malformed or does not match.</exception>
-    public abstract byte[] Encode(string json, JsonStyle style, string? messageName = null);
+    public byte[] Encode(string json, JsonStyle style, string? messageName = null, WorkBudget? budget = null) =>
+        FromJson(json, style, messageName, budget ?? new());
+
+    private protected abstract string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget);
+
+    private protected abstract byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget);
 
     /// <summary>Finds what keeps this schema from reading the records of <paramref name="writer"/>, which has the same type.</summary>
     private protected abstract IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison);

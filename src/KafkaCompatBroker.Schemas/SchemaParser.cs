@@ -14,8 +14,10 @@ public static class SchemaParser
     /// <param name="source">The schema.</param>
     /// <param name="find">Returns a referenced schema, or null if there is none. It is also called for indirect references.</param>
     /// <param name="origin">How strictly the schema is checked. Referenced schemas always count as stored.</param>
+    /// <param name="budget">Ends the work early.</param>
     /// <exception cref="InvalidSchemaException">The schema is invalid or too large, or a reference is missing.</exception>
-    public static ParsedSchema Parse(SchemaSource source, Func<SchemaReference, SchemaSource?> find, SchemaOrigin origin)
+    public static ParsedSchema Parse(
+        SchemaSource source, Func<SchemaReference, SchemaSource?> find, SchemaOrigin origin, WorkBudget? budget = null)
     {
         if (origin == SchemaOrigin.New && source.Text.Length > SchemaLimits.TextLength)
         {
@@ -23,6 +25,7 @@ public static class SchemaParser
         }
 
         IReadOnlyList<NamedText> references = ReferenceWalk.Collect(source, find);
+        budget?.Charge((source.Text.Length + references.Sum(static reference => (long)reference.Text.Length)) / 8);
         ParsedSchema schema = source.Type switch
         {
             SchemaTypes.Avro => new AvroSchema(source.Text, references, origin),

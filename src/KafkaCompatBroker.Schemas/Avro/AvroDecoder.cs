@@ -15,12 +15,12 @@ internal sealed class AvroDecoder
     private readonly JsonOutput _output;
     private readonly bool _isReadable;
 
-    private AvroDecoder(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax) =>
-        (_input, _output, _isReadable) = (new ByteInput(payload, _path), new JsonOutput(lengthMax), style == JsonStyle.Readable);
+    private AvroDecoder(ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output) =>
+        (_input, _output, _isReadable) = (new ByteInput(payload, _path), output, style == JsonStyle.Readable);
 
-    public static string Decode(AvroType root, ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax)
+    public static string Decode(AvroType root, ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output)
     {
-        AvroDecoder decoder = new(payload, style, lengthMax);
+        AvroDecoder decoder = new(payload, style, output);
 
         // Confluent's serializers write a schema of plain bytes without the length.
         if (root.Kind == AvroKind.Bytes) decoder.Bytes(root, payload.Length);

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Schemas.Values;
+
 namespace KafkaCompatBroker.Schemas.Avro;
 
 internal sealed class AvroSchema : ParsedSchema
@@ -21,10 +23,11 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override string? Name => _root.Name?.Full;
 
-    public override string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength) =>
-        AvroDecoder.Decode(_root, payload, style, lengthMax);
+    private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget) =>
+        AvroDecoder.Decode(_root, payload, style, new JsonOutput(lengthMax, budget));
 
-    public override byte[] Encode(string json, JsonStyle style, string? messageName = null) => AvroEncoder.Encode(_root, json, style);
+    private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget) =>
+        AvroEncoder.Encode(_root, json, style);
 
     private protected override IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison) =>
         new AvroResolution(comparison).Check(_root, ((AvroSchema)writer)._root);

@@ -27,10 +27,10 @@ internal sealed class JsonSchema : ParsedSchema
 
     public override string? Name => _json.StringOf("title");
 
-    public override string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength) =>
-        new JsonOutput(lengthMax).Tree(JsonTree.ParsePayload(payload.Span)).ToString();
+    private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget) =>
+        new JsonOutput(lengthMax, budget).Tree(JsonTree.ParsePayload(payload.Span)).ToString();
 
-    public override byte[] Encode(string json, JsonStyle style, string? messageName = null)
+    private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget)
     {
         JsonTree value = JsonTree.ParsePayload(json);
         long stepsLeft = SchemaLimits.Steps + 4L * json.Length;
@@ -39,6 +39,7 @@ internal sealed class JsonSchema : ParsedSchema
 
         void Count(int steps, int depth)
         {
+            budget.Charge(steps);
             if ((stepsLeft -= steps) >= 0 && depth <= ValidationDepthMax) return;
             throw new InvalidPayloadException("The schema has too many alternatives or levels to validate this value.");
         }

@@ -49,7 +49,7 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override IReadOnlyList<string> MessageNames { get; }
 
-    public override string Decode(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax = SchemaLimits.DecodedLength)
+    private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget)
     {
         ByteInput input = new(payload, new ValuePath());
         long count = input.ZigZag();
@@ -63,13 +63,13 @@ internal sealed class ProtobufSchema : ParsedSchema
             name = ProtoPool.Join(name, message.Name);
         }
 
-        return new ProtoDecoder(_pool, style, lengthMax).Decode(_pool.FindMessage(name)!, input.Rest);
+        return new ProtoDecoder(_pool, style, lengthMax, budget).Decode(_pool.FindMessage(name)!, input.Rest);
 
         static DescriptorProto Pick(IList<DescriptorProto> messages, long index) => index >= 0 && index < messages.Count
             ? messages[(int)index] : throw new InvalidPayloadException("The message indexes of the record name no message of the schema.");
     }
 
-    public override byte[] Encode(string json, JsonStyle style, string? messageName = null)
+    private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget)
     {
         ProtoMessage type = _messages.Find(message => message.FullName == (messageName ?? Name)) ?? throw new InvalidPayloadException(
             $"The schema has no message '{Excerpt.Of(messageName ?? "")}'. Its messages are: {Excerpt.OfList(MessageNames)}.");

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Schemas.Values;
 /// Writes JSON on one line, with the escapes and numbers of the Java library that registries use: canonical texts are compared byte by
 /// byte. Utf8JsonWriter escapes more characters, emoji for example.
 /// </summary>
-internal sealed class JsonOutput(int lengthMax = int.MaxValue)
+internal sealed class JsonOutput(int lengthMax = int.MaxValue, WorkBudget? budget = null)
 {
     private readonly StringBuilder _text = new();
     private bool _needsComma;
@@ -37,6 +37,7 @@ internal sealed class JsonOutput(int lengthMax = int.MaxValue)
     /// <exception cref="InvalidPayloadException">The text becomes longer than the limit.</exception>
     public JsonOutput Literal(ReadOnlySpan<char> literal)
     {
+        budget?.Charge();
         CheckRoom(literal.Length);
         if (_needsComma) _text.Append(',');
         _text.Append(literal);

@@ -4,10 +4,10 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Protobuf.Codec;
 
 /// <summary>Converts a message to Protobuf's JSON mapping, with default values. Unknown fields are skipped.</summary>
-internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMax)
+internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMax, WorkBudget budget)
 {
     private readonly ValuePath _path = new();
-    private readonly JsonOutput _output = new(lengthMax);
+    private readonly JsonOutput _output = new(lengthMax, budget);
 
     public string Decode(ProtoMessage type, ReadOnlyMemory<byte> bytes)
     {
