@@ -100,7 +100,7 @@ public sealed record BrokerConfig
 
         if (BrokerConfigRules.CheckStatic(given) is { Count: > 0 } problems) throw new BrokerConfigException(problems[0]);
 
-        ConfigResolver resolver = new(given);
+        ConfigResolver resolver = new(given) { RegistryTopic = registry.Topic };
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
         string? conflict = SecurityPluginClasses.Find(given) ?? BrokerConfigRules.CheckTogether(values)
             ?? BrokerConfigRules.CheckCordons(values);

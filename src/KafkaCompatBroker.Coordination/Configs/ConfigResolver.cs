@@ -19,6 +19,9 @@ public sealed class ConfigResolver
     /// <summary>The properties file, with its values trimmed.</summary>
     public IReadOnlyDictionary<string, string> StaticConfigs => _static;
 
+    /// <summary>kafkastore.topic, which is not among <see cref="StaticConfigs"/> because no tool of Apache Kafka knows it.</summary>
+    public string? RegistryTopic { get; init; }
+
     /// <summary>Every property of a broker with its value, source and synonyms.</summary>
     public IReadOnlyList<EffectiveConfig> DescribeBroker(DynamicBrokerConfigs dynamic)
     {

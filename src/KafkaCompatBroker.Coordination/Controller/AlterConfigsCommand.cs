@@ -266,16 +266,17 @@ internal static class AlterConfigsCommand
         if (context.Rules.IsEmpty) return null;
         return resource.Type switch
         {
-            ConfigResourceType.Topic => context.Rules.CheckConfigs(
-                resource.Name, context.Principal, context.Resolver.TopicValues(before, context.Dynamic),
-                context.Resolver.TopicValues(after, context.Dynamic)),
-            ConfigResourceType.Broker => context.Rules.CheckDefaults(context.Image, context.Principal, Defaults(before), Defaults(after)),
+            ConfigResourceType.Topic => context.DynamicOfBrokers.Select(CheckTopic).OfType<string>().FirstOrDefault(),
+            ConfigResourceType.Broker => context.Rules.CheckDefaults(context.Image, context.Principal, With(before), With(after)),
             _ => null,
         };
 
-        ConfigValues Defaults(ImmutableSortedDictionary<string, string> configs) => context.Resolver.TopicValues(
-            ImmutableSortedDictionary<string, string>.Empty, resource.Name.Length > 0
-                ? context.Dynamic with { OfBroker = configs } : DynamicBrokerConfigs.None with { OfCluster = configs });
+        string? CheckTopic(DynamicBrokerConfigs dynamic) => context.Rules.CheckConfigs(
+            resource.Name, context.Principal, context.Resolver.TopicValues(before, dynamic), context.Resolver.TopicValues(after, dynamic));
+
+        Func<IReadOnlyDictionary<string, string>, ConfigValues> With(ImmutableSortedDictionary<string, string> defaults) =>
+            own => context.Resolver.TopicValues(own, resource.Name.Length > 0
+                ? context.Dynamic with { OfBroker = defaults } : DynamicBrokerConfigs.None with { OfCluster = defaults });
     }
 
     private static ConfigRecord Record(ConfigResource resource, string name, string? value) =>

@@ -24,6 +24,10 @@ internal sealed record ControllerContext(
     /// <summary>Dynamic broker properties that topics inherit on this node.</summary>
     public DynamicBrokerConfigs Dynamic => Image.DynamicConfigsOf(Settings.NodeId);
 
+    /// <summary>The dynamic defaults that a replica may inherit. All brokers without any of their own count as one.</summary>
+    public IEnumerable<DynamicBrokerConfigs> DynamicOfBrokers => Image.Brokers.Keys.Select(Image.DynamicConfigsOf)
+        .DistinctBy(static dynamic => dynamic.OfBroker.Count == 0 ? null : dynamic.OfBroker).DefaultIfEmpty(Dynamic);
+
     /// <summary>min.insync.replicas of a topic, not above its replication factor.</summary>
     public int MinInSyncReplicas(string topic, int replicationFactor) =>
         MinInSyncReplicas(Image.ConfigsOf(ConfigResource.Topic(topic)), replicationFactor);

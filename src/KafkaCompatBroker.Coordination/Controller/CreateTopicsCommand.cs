@@ -71,7 +71,7 @@ internal static class CreateTopicsCommand
         if (badPlacement is not null) return Failed(topic, badPlacement);
         string? violation = context.Rules.CheckCreate(
             topic.Name, context.Principal, partitions.Count, partitions[0].Replicas.Length,
-            () => context.Resolver.TopicValues(configs, context.Dynamic));
+            ValuesOnBrokers(context, configs));
         if (CommandError.OfRule(violation) is { } forbidden) return Failed(topic, forbidden);
         if (quota?.TryTake(partitions.Count) == false) return Failed(topic, CommandError.QuotaExceeded);
         records.Add(new TopicRecord { Name = topic.Name, TopicId = id });
@@ -95,6 +95,10 @@ internal static class CreateTopicsCommand
             Configs = context.Resolver.CreatedTopicConfigs(configs, context.Dynamic).ToArray(Describe),
         };
     }
+
+    // Lazy, because a cluster without rules needs none of them.
+    private static IEnumerable<ConfigValues> ValuesOnBrokers(ControllerContext context, Dictionary<string, string> configs) =>
+        context.DynamicOfBrokers.Select(dynamic => context.Resolver.TopicValues(configs, dynamic));
 
     private static CommandError? CheckName(ControllerContext context, string name)
     {

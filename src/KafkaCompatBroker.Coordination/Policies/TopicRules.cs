@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Configs.Rules;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordination.Policies;
@@ -13,13 +14,17 @@ namespace KafkaCompatBroker.Coordination.Policies;
 public sealed class TopicRules
 {
     private const string MessagePrefix = "Rule '";
+    private const string Tiering = "remote.storage.enable";
+    private const string LocalPrefix = "local.";
 
     private readonly TopicRule[] _rules;
     private readonly object? _source;
+    private readonly string? _registryTopic;
 
-    private TopicRules(TopicRule[] rules, List<string> warnings, object? source) => (_rules, Warnings, _source) = (rules, warnings, source);
+    private TopicRules(TopicRule[] rules, List<string> warnings, object? source, string? registryTopic) =>
+        (_rules, Warnings, _source, _registryTopic) = (rules, warnings, source, registryTopic);
 
-    public static TopicRules None { get; } = new([], [], null);
+    public static TopicRules None { get; } = new([], [], null, null);
 
     public bool IsEmpty => _rules.Length == 0;
 
@@ -46,6 +51,11 @@ public sealed class TopicRules
             {
                 rules.Add(settings.Aggregate(
                     new TopicRule(settings.Key), static (partial, setting) => partial.With(setting.Key, setting.Value.Trim())));
+                warnings.AddRange(
+                    from setting in settings
+                    let mistake = TopicRule.FindPatternMistake(setting.Key, setting.Value)
+                    where mistake is not null
+                    select $"{setting.Key}={setting.Value} may match nothing: {mistake}.");
             }
             catch (FormatException problem)
             {
@@ -53,7 +63,7 @@ public sealed class TopicRules
             }
         }
 
-        return new([.. rules], warnings, dynamic);
+        return new([.. rules], warnings, dynamic, properties.RegistryTopic);
     }
 
     public string? CheckDeleteRecords(string topic, string? principal) =>
@@ -67,44 +77,67 @@ public sealed class TopicRules
     internal string? CheckPartitions(string topic, string? principal, int count) =>
         Check(topic, principal, name => name == Requirement.Partitions ? Print(count) : null);
 
-    internal string? CheckCreate(string topic, string? principal, int partitions, int factor, Func<ConfigValues> configs)
+    internal string? CheckCreate(string topic, string? principal, int partitions, int factor, IEnumerable<ConfigValues> onEachBroker)
     {
-        if (IsEmpty) return null;
+        if (IsEmpty || IsOwn(topic)) return null;
         if (RulesFor(topic, principal).FirstOrDefault(rule => rule.AllowedNames?.Pattern.Matches(topic) == false) is { } naming)
         {
             return $"{MessagePrefix}{naming.Name}' requires a name that matches {naming.AllowedNames!.Value.Text}, but it is '{topic}'.";
         }
 
-        ConfigValues values = configs();
         return CheckPartitions(topic, principal, partitions) ?? CheckReplicationFactor(topic, principal, factor)
-            ?? Check(topic, principal, name => ValueOf(values, name));
+            ?? onEachBroker.Select(values => Check(topic, principal, name => ValueOf(values, name))).OfType<string>().FirstOrDefault();
     }
 
     /// <summary>Checks only the values that change, so that a topic that already breaks a rule can be changed in other ways.</summary>
     internal string? CheckConfigs(string topic, string? principal, ConfigValues before, ConfigValues after) =>
-        Check(topic, principal, name => ChangedValue(before, after, name));
+        Check(topic, principal, name => ChangedValue(before, after, name))
+        ?? (before.Boolean(Tiering) && !after.Boolean(Tiering) ? CheckRemoteDeletion(topic, principal) : null);
+
+    /// <summary>Finds a topic that breaks a rule on one broker only, through that broker's file or its own dynamic defaults.</summary>
+    public string? CheckBroker(MetadataImage image, ConfigResolver properties, int brokerId)
+    {
+        if (IsEmpty) return null;
+        ConfigResolver withoutFile = new(new Dictionary<string, string>());
+        DynamicBrokerConfigs dynamic = image.DynamicConfigsOf(brokerId);
+        DynamicBrokerConfigs ofCluster = DynamicBrokerConfigs.None with { OfCluster = dynamic.OfCluster };
+        return CheckDefaults(image, null, own => withoutFile.TopicValues(own, ofCluster), own => properties.TopicValues(own, dynamic));
+    }
 
     /// <summary>Checks new broker defaults against the topics that inherit them.</summary>
-    internal string? CheckDefaults(MetadataImage image, string? principal, ConfigValues before, ConfigValues after)
+    /// <param name="before">Gives the values of a topic that has some properties of its own.</param>
+    /// <param name="after">The same with the new defaults.</param>
+    internal string? CheckDefaults(
+        MetadataImage image, string? principal, Func<IReadOnlyDictionary<string, string>, ConfigValues> before,
+        Func<IReadOnlyDictionary<string, string>, ConfigValues> after)
     {
-        if (!_rules.SelectMany(static rule => rule.Requirements)
-            .Any(requirement => ChangedValue(before, after, requirement.Property) is { } value && !requirement.Holds(value)))
-        {
-            return null;
-        }
-
-        return image.TopicsByName.Keys.Order(StringComparer.Ordinal)
-            .Select(topic => Check(topic, principal, name =>
-                image.ConfigsOf(ConfigResource.Topic(topic)).ContainsKey(name) ? null : ChangedValue(before, after, name)))
-            .FirstOrDefault(static violation => violation is not null);
+        Dictionary<string, string> none = [];
+        (ConfigValues oldDefaults, ConfigValues newDefaults) = (before(none), after(none));
+        string[] harmful =
+        [
+            .. from requirement in _rules.SelectMany(static rule => rule.Requirements)
+               from name in (string[])[requirement.Property, TotalOf(requirement.Property)]
+               let value = newDefaults.Printed(name)
+               where value != oldDefaults.Printed(name) && (value == "-2" || !requirement.Holds(value))
+               select name,
+        ];
+        if (harmful.Length == 0) return null;
+        return (from topic in image.TopicsByName.Keys.Order(StringComparer.Ordinal)
+                let own = image.ConfigsOf(ConfigResource.Topic(topic))
+                where !Array.TrueForAll(harmful, own.ContainsKey) && RulesFor(topic, principal).Any()
+                select own.IsEmpty
+                    ? CheckConfigs(topic, principal, oldDefaults, newDefaults) : CheckConfigs(topic, principal, before(own), after(own)))
+            .OfType<string>().FirstOrDefault();
     }
 
     private static string Print(int number) => number.ToString(CultureInfo.InvariantCulture);
 
-    // A local retention of -2 means the same as the whole retention.
+    private static string TotalOf(string name) =>
+        name.StartsWith(LocalPrefix, StringComparison.Ordinal) ? name[LocalPrefix.Length..] : name;
+
+    // A replica applies the whole retention if the local one is -2, and if the topic is not tiered.
     private static string? ValueOf(ConfigValues values, string name) =>
-        name.StartsWith("local.retention.", StringComparison.Ordinal) && values.Printed(name) == "-2"
-            ? values.Printed(name["local.".Length..]) : values.Printed(name);
+        values.Printed(values.Printed(name) == "-2" || !values.Boolean(Tiering) ? TotalOf(name) : name);
 
     private static string? ChangedValue(ConfigValues before, ConfigValues after, string name) =>
         ValueOf(after, name) is var value && value != ValueOf(before, name) ? value : null;
@@ -112,6 +145,7 @@ public sealed class TopicRules
     /// <param name="valueOf">The value that a property would have; null for one that is not to be checked.</param>
     private string? Check(string topic, string? principal, Func<string, string?> valueOf)
     {
+        if (IsOwn(topic)) return null;
         foreach (TopicRule rule in RulesFor(topic, principal))
         {
             foreach (Requirement requirement in rule.Requirements)
@@ -124,6 +158,16 @@ public sealed class TopicRules
 
         return null;
     }
+
+    // Local retention may have removed any record, so the remote one counts as its only copy.
+    private string? CheckRemoteDeletion(string topic, string? principal) =>
+        RulesFor(topic, principal).FirstOrDefault(static rule => rule.ProtectsRecords) is { } protecting
+            ? $"{MessagePrefix}{protecting.Name}' protects the records of topic '{topic}', and {Tiering}=false would delete the remote "
+                + "ones. Set remote.log.copy.disable=true instead."
+            : null;
+
+    // Nodes create these topics with names and settings that they depend on. A rule may still protect them from deletion.
+    private bool IsOwn(string topic) => topic == RemoteLogRecords.Topic || topic == _registryTopic;
 
     private string? CheckOperation(string topic, string? principal, string operation, string description) =>
         RulesFor(topic, principal).FirstOrDefault(rule => rule.RefusedOperations.Contains(operation)) is { } refusing

@@ -45,6 +45,7 @@ public sealed class TopicRulesTests
     {
         Assert.Null(Create("test.a", partitions: 50, factor: 1, []));
         Assert.Null(Create(TopicName.GroupMetadata, partitions: 50, factor: 1, []));
+        Assert.Null(Create(RemoteLogRecords.Topic, partitions: 50, factor: 1, []));
         Assert.Null(_cluster.Controller.DecideFor("User:admin", () => Create("prod.a", partitions: 50, factor: 1, [])));
         Assert.NotNull(Create("prod.b", partitions: 50, factor: 1, []));
         Assert.Contains("'all'", _cluster.Controller.DecideFor("User:admin", () => Create("Other", partitions: 1, factor: 2, [])));
@@ -105,6 +106,10 @@ public sealed class TopicRulesTests
 
     [Theory]
     [InlineData("policy.a.name", "(")]
+    [InlineData("policy.a.topics", "\"prod.*\"")]
+    [InlineData("policy.a.topics", "orders,payments")]
+    [InlineData("policy.a.name", "orders payments")]
+    [InlineData("policy.a.topics", "*.orders")]
     [InlineData("policy.a.requires", "partitions<=1")]
     [InlineData("policy.name", "a")]
     [InlineData("policy.a.require", "partitions")]
@@ -128,6 +133,69 @@ public sealed class TopicRulesTests
         TopicRules rules = TopicRules.None.Update(new(new Dictionary<string, string>()), _cluster.Image);
         Assert.Contains("'bad' is invalid", Assert.Single(rules.Warnings));
         Assert.NotNull(rules.CheckDeleteRecords("prod.orders", "User:ann"));
+    }
+
+    [Theory]
+    [InlineData("refuse", "delete-records", ErrorCode.PolicyViolation)]
+    [InlineData("require", "retention.ms>=1000", ErrorCode.PolicyViolation)]
+    [InlineData("require", "retention.bytes=-1", ErrorCode.PolicyViolation)]
+    [InlineData("require", "retention.ms<=700000000", ErrorCode.None)]
+    public void Tiering_stays_on_where_a_rule_protects_the_records(string property, string value, ErrorCode expected)
+    {
+        ControllerFixture cluster = new(
+            brokers: 1, properties: [("remote.log.storage.system.enable", "true"), ($"policy.a.{property}", value)]);
+        CreateTopicsRequest.CreatableTopicConfig[] configs =
+            [new() { Name = "remote.storage.enable", Value = "true" }, new() { Name = "remote.log.delete.on.disable", Value = "true" }];
+        cluster.Run(cluster.Controller.CreateTopics(
+            new() { Topics = [new() { Name = "t", NumPartitions = 1, ReplicationFactor = 1, Configs = configs }] }));
+        Assert.Equal(expected, cluster.Alter(ConfigResource.Topic("t"), "remote.storage.enable", Set, "false").ErrorCode);
+        Assert.Equal(expected, cluster.Alter(ConfigResource.Topic("t"), "remote.storage.enable", Delete, null).ErrorCode);
+    }
+
+    [Fact]
+    public void The_default_of_any_one_broker_counts_wherever_a_replica_would_inherit_it()
+    {
+        Assert.Null(Create("prod.single", partitions: 1, factor: 2, []));
+        int spare = Enumerable.Range(1, 3).Except(_cluster.Image.Topic("prod.single")!.Partitions[0].Replicas).Single();
+        Assert.Equal(ErrorCode.None, Alter("prod.orders", "retention.ms", Set, "1000"));
+        _cluster.Commit([new ConfigRecord { ResourceType = 4, ResourceName = $"{spare}", Name = "log.retention.ms", Value = "-1" }]);
+
+        Assert.Equal(ErrorCode.PolicyViolation, Alter("prod.orders", "retention.ms", Delete, null));
+        Assert.Contains("retention.ms=-1", Create("prod.new", partitions: 1, factor: 2, []));
+        var moved = _cluster.Run(_cluster.Controller.AlterPartitionReassignments(
+            new() { Topics = [new() { Name = "prod.single", Partitions = [new() { Replicas = [1, 2, 3] }] }] }));
+        Assert.Equal(ErrorCode.PolicyViolation, moved.Responses[0].Partitions[0].ErrorCode);
+    }
+
+    [Fact]
+    public void A_broker_finds_the_topic_that_its_own_file_makes_break_a_rule()
+    {
+        ConfigResolver file = new(new Dictionary<string, string> { ["log.retention.hours"] = "1000" });
+        TopicRules rules = TopicRules.None.Update(file, _cluster.Image);
+        Assert.Contains("'prod.orders' would have retention.ms=3600000000", rules.CheckBroker(_cluster.Image, file, 2));
+        Assert.Equal(ErrorCode.None, Alter("prod.orders", "retention.ms", Set, "1000"));
+        Assert.Null(rules.CheckBroker(_cluster.Image, file, 2));
+    }
+
+    [Fact]
+    public void Local_retention_is_the_whole_retention_of_a_topic_that_is_not_tiered()
+    {
+        SetRule("policy.local.require", "local.retention.ms>=5000");
+        Assert.Contains("ms=10.", Create("test.a", partitions: 1, factor: 1, [("local.retention.ms", "9000"), ("retention.ms", "10")]));
+        Assert.Null(Create("test.a", partitions: 1, factor: 1, [("local.retention.ms", "-2")]));
+        Assert.Equal(ErrorCode.None, Alter("prod.orders", "retention.ms", Set, "6000"));
+        Assert.Contains("'test.a'", _cluster.Alter(ConfigResource.AllBrokers, "log.retention.ms", Set, "10").ErrorMessage);
+    }
+
+    [Theory]
+    [InlineData("prod-*", true)]
+    [InlineData(@"prod\.*", true)]
+    [InlineData(@"prod\..*|\w*[a-z, ]*x{1,3}", false)]
+    public void A_pattern_that_looks_like_a_glob_is_reported(string pattern, bool isReported)
+    {
+        SetRule("policy.a.topics", pattern);
+        TopicRules rules = TopicRules.None.Update(new(new Dictionary<string, string>()), _cluster.Image);
+        Assert.Equal(isReported, rules.Warnings.Any(static warning => warning.Contains("may match nothing", StringComparison.Ordinal)));
     }
 
     private void SetRule(string name, string value) =>

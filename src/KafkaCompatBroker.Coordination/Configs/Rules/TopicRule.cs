@@ -18,6 +18,15 @@ internal sealed record TopicRule(string Name)
 
     public string[] ExemptPrincipals { get; private init; } = [];
 
+    /// <summary>Whether the rule refuses the deletion of records, or sets a lower bound on their retention.</summary>
+    public bool ProtectsRecords => RefusedOperations.Contains(DeleteRecords)
+        || Array.Exists(Requirements, static each => each.Property is "retention.ms" or "retention.bytes" && !each.Holds("0"));
+
+    /// <summary>Why a valid regular expression was probably meant as something else; null if it was not, or is no pattern.</summary>
+    public static string? FindPatternMistake(string property, string text) =>
+        FindImpossiblePattern(property, text) ?? (IsPattern(property) && PatternMistakes.LooksLikeGlob(text)
+            ? "it is a regular expression, in which * repeats the character before it; write .* for any text" : null);
+
     /// <summary>The rule's name in a property that begins with <see cref="Prefix"/>; empty if it has none.</summary>
     public static string NameIn(string property) => property[Prefix.Length..Math.Max(Prefix.Length, property.LastIndexOf('.'))];
 
@@ -40,6 +49,12 @@ internal sealed record TopicRule(string Name)
     public bool AppliesTo(string topic, string? principal) =>
         !Array.Exists(ExemptPrincipals, exempt => principal is not null && (exempt == principal || exempt == "User:*"))
         && Topics?.Matches(topic) != false;
+
+    private static bool IsPattern(string property) => property[(property.LastIndexOf('.') + 1)..] is "topics" or "name";
+
+    private static string? FindImpossiblePattern(string property, string text) =>
+        IsPattern(property) && PatternMistakes.HasQuotesOrSeparators(text.Trim())
+            ? "no topic name has quotes, commas, semicolons or blanks; write one regular expression, with | between alternatives" : null;
 
     private static string[] Split(string text, params char[] separators) =>
         text.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
@@ -65,7 +80,7 @@ internal sealed record TopicRule(string Name)
             try
             {
                 _ = new TopicRule(NameIn(definition.Name)).With(definition.Name, text);
-                return null;
+                return FindImpossiblePattern(definition.Name, text) is { } mistake ? definition.Invalid(text, mistake) : null;
             }
             catch (FormatException problem)
             {
