@@ -104,7 +104,7 @@ public static class ConfigProviders
 
         try
         {
-            return JavaProperties.ReadFile(path).GetValueOrDefault(key);
+            return ParseSecrets(StrictText.Decode(File.ReadAllBytes(path))).GetValueOrDefault(key);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException)
         {
@@ -121,13 +121,27 @@ public static class ConfigProviders
 
         try
         {
-            return File.ReadAllText(Path.Combine(path, key));
+            return StrictText.Decode(File.ReadAllBytes(Path.Combine(path, key)));
         }
-        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException)
         {
             throw new BrokerConfigException($"Could not read file {Path.Combine(path, key)} for property {key}: {cause.Message}");
         }
     };
+
+    // The parser's own message repeats the value, and this one may be sent to a client.
+    private static Dictionary<string, string> ParseSecrets(string text)
+    {
+        try
+        {
+            return JavaProperties.Parse(text);
+        }
+        catch (FormatException)
+        {
+            int start = Regex.Match(text, @"^(?![ \t]*[#!])([^\\\n]|\\.)*?\\u(?![0-9A-Fa-f]{4})", RegexOptions.Multiline).Index;
+            throw new FormatException($"in line {text.AsSpan(0, start).Count('\n') + 1}, \\u is not followed by four hexadecimal digits");
+        }
+    }
 
     private static string[]? AllowedPaths(string? text)
     {

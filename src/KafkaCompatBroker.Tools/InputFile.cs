@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Tools;
 
 /// <summary>Text files that a command line names.</summary>
@@ -9,7 +11,11 @@ internal static class InputFile
     {
         try
         {
-            return File.ReadAllText(file);
+            return StrictText.Decode(File.ReadAllBytes(file));
+        }
+        catch (FormatException problem)
+        {
+            throw new IOException($"Unable to read file {file}: {problem.Message}", problem);
         }
         catch (Exception problem) when (problem is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
         {

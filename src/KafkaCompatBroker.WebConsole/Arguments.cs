@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole;
 
@@ -20,6 +21,9 @@ internal sealed class Arguments(JsonObject given)
         foreach ((string name, string value) in request.Query) given[name] = value;
         return new(given);
     }
+
+    /// <summary>The text in an argument that was given in Base64.</summary>
+    public static string TextOf(string name, byte[] bytes) => Read(name, () => StrictText.Decode(bytes));
 
     public string Text(string name) => TextOrNull(name) is { Length: > 0 } text ? text : throw Missing(name);
 

@@ -58,6 +58,25 @@ public sealed class ConfigProvidersTests : IDisposable
         Assert.Contains(
             value, Assert.Throws<BrokerConfigException>(() => Resolve("x", (name, value))).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("${file:{dir}/secrets:b}", "a=1\nb=hidden\\user", "in line 2, \\u is not")]
+    [InlineData("${file:{dir}/secrets:b}", "a=1\n\nb=hidden\u00fc", "line 3 is not UTF-8")]
+    [InlineData("${directory:{dir}:secrets}", "hidden\u00fc", "line 1 is not UTF-8")]
+    public void A_malformed_file_is_refused_by_its_line_and_without_its_contents(string variable, string latin1, string reason)
+    {
+        File.WriteAllText(InScratch("{dir}/secrets"), latin1, System.Text.Encoding.Latin1);
+        string message = Assert.Throws<BrokerConfigException>(() => Resolve(InScratch(variable))).Message;
+        Assert.Contains(reason, message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_file_is_read_as_UTF_8()
+    {
+        File.WriteAllText(InScratch("{dir}/secrets"), "a=Müller");
+        Assert.Equal("Müller", Resolve(InScratch("${file:{dir}/secrets:a}")));
+    }
+
     private string InScratch(string text) => text.Replace("{dir}", _scratch.Path, StringComparison.Ordinal);
 
     private static string Resolve(string text, params (string Name, string Value)[] more)

@@ -62,8 +62,14 @@ internal sealed class LineParser
     {
         _line++;
 
-        // Lines are text: invalid UTF-8 becomes replacement characters, as in Apache Kafka's reader.
-        if (!Utf8.IsValid(line.Span)) line = Encoding.UTF8.GetBytes(Text(line));
+        if (!Utf8.IsValid(line.Span))
+        {
+            if (_schemas is not null) throw new ToolFailure($"Line {_line} is not UTF-8. Convert the input, for example with iconv.");
+
+            // Without a schema, invalid UTF-8 becomes replacement characters, as in Apache Kafka's reader.
+            line = Encoding.UTF8.GetBytes(Text(line));
+        }
+
         ReadOnlyMemory<byte> rest = line;
         ReadOnlyMemory<byte>? headers = _hasHeaders ? Cut(ref rest, _headersDelimiter, "headers delimiter", line) : null;
         ReadOnlyMemory<byte>? key = _hasKeys ? Cut(ref rest, _keySeparator, "key separator", line) : null;

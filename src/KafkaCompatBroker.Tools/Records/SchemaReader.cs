@@ -82,7 +82,7 @@ internal sealed class SchemaReader
             return (Wait(_registry.GetSchemaAsync(id).AsTask()), new(id));
         }
 
-        string? text = _settings[$"{part}.schema"] ?? (_settings[$"{part}.schema.file"] is { } file ? File.ReadAllText(file) : null);
+        string? text = _settings[$"{part}.schema"] ?? (_settings[$"{part}.schema.file"] is { } file ? InputFile.ReadText(file) : null);
         SchemaSource? source = text is null ? null : new(_type, text, RegistryJson.ParseReferences(_settings[$"{part}.refs"] ?? "[]"));
         ParsedSchema? given = source is null ? null : Wait(_registry.ParseAsync(source));
         bool registers = _settings.Flag("auto.register.schemas") ?? _settings.Flag("auto.register") ?? given is not null;

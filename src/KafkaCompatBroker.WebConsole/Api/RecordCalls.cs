@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -144,7 +143,7 @@ internal static class RecordCalls
         byte[]? given = call.Given.BytesOrNull(field);
         if (given is null || call.Given.TextOrNull($"{field}Subject") is not { Length: > 0 } subject) return given;
         string? message = call.Given.TextOrNull($"{field}Message") is { Length: > 0 } name ? name : null;
-        return await call.DemandRegistry().EncodeAsync(subject, Encoding.UTF8.GetString(given), message, call.Cancellation)
+        return await call.DemandRegistry().EncodeAsync(subject, Arguments.TextOf(field, given), message, call.Cancellation)
             .ConfigureAwait(false);
     }
 

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.WebConsole.Subjects;
@@ -44,7 +43,7 @@ internal static class SubjectCalls
         JsonObject body = new()
         {
             ["schemaType"] = call.Given.Text("schemaType"),
-            ["schema"] = Encoding.UTF8.GetString(call.Given.BytesOrNull("schema") ?? []),
+            ["schema"] = Arguments.TextOf("schema", call.Given.BytesOrNull("schema") ?? []),
             ["references"] = call.Given.Items("references").ToJson(static reference => new JsonObject
             {
                 ["name"] = reference.Text("name"),
