@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;
@@ -19,6 +20,11 @@ public sealed record RegistryConfig
     private const string TopicProperty = "kafkastore.topic";
     private const string ReplicationProperty = "kafkastore.topic.replication.factor";
     private const string TimeoutProperty = "kafkastore.timeout.ms";
+    private const int ReplicationFactorDefault = 3;
+
+    /// <summary>What the topic needs. An acknowledged id must survive a power cut, or it would be given again.</summary>
+    public static IReadOnlyList<(string Name, string Value)> TopicConfigs { get; } =
+        [("cleanup.policy", "compact"), ("flush.messages", "1")];
 
     public static IReadOnlyList<string> Levels { get; } =
         ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
@@ -55,6 +61,18 @@ public sealed record RegistryConfig
 
     /// <summary>One of <see cref="Levels"/>; null if the text is none, in any case.</summary>
     public static string? ParseLevel(string text) => Levels.FirstOrDefault(level => level.Equals(text, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The topic as it is created in a cluster with some number of brokers.</summary>
+    public CreateTopicsRequest.CreatableTopic DescribeTopic(int brokers)
+    {
+        short replicas = ReplicationFactor ?? (short)Math.Clamp(brokers, 1, ReplicationFactorDefault);
+        CreateTopicsRequest.CreatableTopicConfig[] configs =
+        [
+            .. TopicConfigs.Select(static pair => new CreateTopicsRequest.CreatableTopicConfig { Name = pair.Name, Value = pair.Value }),
+            new() { Name = "min.insync.replicas", Value = replicas > 2 ? "2" : "1" },
+        ];
+        return new() { Name = Topic, NumPartitions = 1, ReplicationFactor = replicas, Configs = configs };
+    }
 
     /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">One of them is invalid.</exception>

@@ -199,7 +199,10 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerShell? shell = controllerRole?.Shell;
         ActiveController controller = FindController(shell, endpoints, brokers, controllers);
         _controller = controller;
-        TopicCreation creation = new(controller, cluster, brokers, _time, _logger);
+        TopicCreation creation = new(controller, cluster, brokers, _time, _logger)
+        {
+            Registry = _config.Registry.Listeners.Count > 0 ? _config.Registry : null,
+        };
         AdministrationHandlers administration = new(
             cluster, controller, creation, new LoggerConfigs(NodeId, _loggerLevels), _observation.Clients, _time);
         administration.AddToBroker(brokers);

@@ -69,7 +69,7 @@ public sealed class TopicTests
     {
         await using TestBroker broker = await TestBroker.StartAsync(Properties());
         using RegistryCaller registry = new(broker);
-        await broker.CreateTopicAsync("_schemas");
+        await broker.CreateTopicAsync("_schemas", 1, ("cleanup.policy", "delete"));
         (int status, string body) = await registry.SendAsync("POST /subjects/s/versions", new { schema = "\"int\"" });
         Assert.Equal(500, status);
         Assert.Contains("--add-config cleanup.policy=compact", body, StringComparison.Ordinal);

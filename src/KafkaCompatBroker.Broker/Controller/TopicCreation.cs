@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -30,6 +31,9 @@ public sealed class TopicCreation(
     private readonly Dictionary<string, Task> _inFlight = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _refusals = new(StringComparer.Ordinal);
     private readonly RepeatedFailures _failures = new(time);
+
+    /// <summary>Null when this broker has no Schema Registry. A client may be the first to name its topic.</summary>
+    public RegistryConfig? Registry { get; init; }
 
     /// <summary>Starts creating the topics that are not already being created, and waits briefly for them; clients retry.</summary>
     /// <param name="names">The topics.</param>
@@ -144,6 +148,7 @@ public sealed class TopicCreation(
             ("compression.type", "producer"), ("cleanup.policy", "delete"), ("retention.ms", "-1"),
             ("segment.bytes", values.Printed("share.coordinator.state.topic.segment.bytes")!),
             ("min.insync.replicas", values.Printed("share.coordinator.state.topic.min.isr")!)),
+        _ when name == Registry?.Topic => Registry.DescribeTopic(cluster.Image.Brokers.Count),
         _ => new CreateTopicsRequest.CreatableTopic
         {
             Name = name,

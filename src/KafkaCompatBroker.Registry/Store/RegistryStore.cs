@@ -60,7 +60,7 @@ internal sealed class RegistryStore : IDisposable
             Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(either.Token), either.Token);
             if (await ReadStaleIfLateAsync(reading, decide, either.Token).ConfigureAwait(false) is { } stale) return stale;
             Snapshot snapshot = await reading.WaitAsync(either.Token).ConfigureAwait(false);
-            Outcome outcome = await DecideAsync(snapshot, decide, either.Token).ConfigureAwait(false);
+            Outcome outcome = await DecideAsync(snapshot.State, decide, either.Token).ConfigureAwait(false);
             return outcome.Records.Count == 0 ? outcome.Response
                 : await WriteAsync(snapshot.State, outcome, decide, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
         }
@@ -106,40 +106,24 @@ internal sealed class RegistryStore : IDisposable
         }
     }
 
-    private Task<string> WriteAsync(RegistryState decidedOn, Outcome outcome, Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    private async Task<string> WriteAsync(
+        RegistryState decidedOn, Outcome outcome, Func<Catalog, Outcome> decide, CancellationToken cancellation)
     {
-        return InTurnAsync(_writing, () => RetryAsync(AttemptAsync, cancellation), cancellation);
+        TopicWriter writer = new(_topic, _reader, _others, DecideAgainAsync);
+        Outcome written = await InTurnAsync(_writing, () => RetryAsync(() => writer.AttemptAsync(cancellation), cancellation), cancellation)
+            .ConfigureAwait(false);
+        return written.Response;
 
-        async Task<string> AttemptAsync()
+        async Task<Outcome> DecideAgainAsync(RegistryState state)
         {
-            await _others.DemandNoneAsync().ConfigureAwait(false);
-            Snapshot snapshot = await _reader.CatchUpAsync(cancellation).ConfigureAwait(false);
-            if (!ReferenceEquals(snapshot.State, decidedOn))
-            {
-                (outcome, decidedOn) = (await DecideAsync(snapshot, decide, cancellation).ConfigureAwait(false), snapshot.State);
-            }
-
-            if (outcome.Records.Count == 0) return outcome.Response;
-            if (snapshot.Leader is not { } leader)
-            {
-                await _topic.CreateAsync().ConfigureAwait(false);
-                throw new IOException($"Topic {_node.Config.Registry.Topic} is being created.");
-            }
-
-            if (!await _topic.TryAppendAsync(leader, snapshot.EndOffset, outcome.Records).ConfigureAwait(false))
-            {
-                throw new IOException("Another change is not committed yet, or came first.");
-            }
-
-            // So that look-ups by id see the change at once. It is committed even if this read fails.
-            Task reading = _reader.CatchUpAsync(cancellation);
-            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return outcome.Response;
+            if (!ReferenceEquals(state, decidedOn)) outcome = await DecideAsync(state, decide, cancellation).ConfigureAwait(false);
+            decidedOn = state;
+            return outcome;
         }
     }
 
-    private Task<Outcome> DecideAsync(Snapshot snapshot, Func<Catalog, Outcome> decide, CancellationToken cancellation) =>
-        InTurnAsync(_deciding, () => Task.FromResult(decide(CatalogOf(snapshot.State, cancellation))), cancellation);
+    private Task<Outcome> DecideAsync(RegistryState state, Func<Catalog, Outcome> decide, CancellationToken cancellation) =>
+        InTurnAsync(_deciding, () => Task.FromResult(decide(CatalogOf(state, cancellation))), cancellation);
 
     private Catalog CatalogOf(RegistryState state, CancellationToken cancellation) =>
         new(state, _parsed, _node.Config.Registry.DefaultLevel, cancellation);

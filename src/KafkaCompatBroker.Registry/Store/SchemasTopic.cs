@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -15,7 +16,8 @@ namespace KafkaCompatBroker.Registry.Store;
 /// <param name="Id">The broker.</param>
 /// <param name="Epoch">The leader epoch.</param>
 /// <param name="TombstoneMs">The topic's delete.retention.ms.</param>
-internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long TombstoneMs);
+/// <param name="IsCompacted">False while the topic only inherits a policy that deletes records.</param>
+internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long TombstoneMs, bool IsCompacted);
 
 /// <summary>
 /// The Kafka requests for the schemas topic. Nothing is retried here. A failure that may pass throws an exception for which
@@ -24,9 +26,11 @@ internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long Tombsto
 internal sealed class SchemasTopic(RegistryNode node) : IDisposable
 {
     private const int TimeoutMs = 5_000;
+
+    // When it is over, the writer watches the topic for its batch, which frees the connection.
+    private const int AppendTimeoutMs = 500;
     private const int FetchBytes = 4 * 1024 * 1024;
     private const int ExpandedBytesMax = 64 * 1024 * 1024;
-    private const short ReplicationFactorDefault = 3;
     private const short AllReplicas = -1;
 
     // Longer than the timeout in the requests, so that the broker's own error arrives.
@@ -43,20 +47,13 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     {
         MetadataImage image = node.Image();
         if (image.Topic(Name) is not { } topic) return null;
-        ConfigValues values =
-            node.Config.Resolver.TopicValues(image.ConfigsOf(ConfigResource.Topic(Name)), image.DynamicConfigsOf(node.Config.NodeId));
-        if (values.List("cleanup.policy") is not ["compact"])
-        {
-            throw Failure($"Topic {Name} would lose schemas, because its cleanup.policy is not compact. Run: kafka-configs.sh "
-                + $"--bootstrap-server HOST:PORT --alter --topic {Name} --add-config cleanup.policy=compact");
-        }
-
-        if (topic.Partitions is not [var partition])
-        {
-            throw Failure($"Topic {Name} has {topic.Partitions.Length} partitions, but must have 1.");
-        }
+        var own = image.ConfigsOf(ConfigResource.Topic(Name));
+        ConfigValues values = node.Config.Resolver.TopicValues(own, image.DynamicConfigsOf(node.Config.NodeId));
+        bool isCompacted = values.List("cleanup.policy") is ["compact"];
+        if (!isCompacted && own.ContainsKey("cleanup.policy")) throw NotCompacted();
+        PartitionImage partition = topic.Partitions[0];
         return partition.Leader == PartitionImage.NoLeader ? throw new IOException($"Topic {Name} has no leader.")
-            : new(topic.Id, partition.Leader, partition.LeaderEpoch, values.Long("delete.retention.ms"));
+            : new(topic.Id, partition.Leader, partition.LeaderEpoch, values.Long("delete.retention.ms"), isCompacted);
     }
 
     /// <summary>
@@ -75,18 +72,48 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(_writing, isDryRun: false).ConfigureAwait(false);
         if (result.ErrorCode == ErrorCode.TopicAlreadyExists) return;
         ThrowIfError(result.ErrorCode, result.ErrorMessage);
-        RegistryLog.TopicCreated(node.Logger, Name, ReplicationFactor());
+        RegistryLog.TopicCreated(node.Logger, Name, Describe().ReplicationFactor);
     }
 
-    /// <summary>The first offset, or the high watermark. A new leader refuses until its high watermark has caught up (KIP-207).</summary>
-    public async Task<long> FindOffsetAsync(TopicLeader leader, long timestamp)
+    /// <summary>Gives the settings of the registry to an empty topic that a client has created without any.</summary>
+    public async Task AdoptAsync()
     {
-        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = leader.Epoch }.Request([new(Name, 0)], timestamp);
-        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).ConfigureAwait(false);
-        ListedOffset listed = OffsetListing.Results(response).Single();
-        ThrowIfError(listed.Error);
-        return listed.Offset;
+        var own = node.Image().ConfigsOf(ConfigResource.Topic(Name));
+        IncrementalAlterConfigsRequest.AlterableConfig[] configs =
+        [
+            .. from config in RegistryConfig.TopicConfigs
+               where !own.ContainsKey(config.Name)
+               select new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value },
+        ];
+        IncrementalAlterConfigsRequest request =
+            new() { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = Name, Configs = configs }] };
+        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            _writing, node.Config.NodeId, request).ConfigureAwait(false);
+        ErrorCode error = response.Responses[0].ErrorCode;
+        if (error != ErrorCode.None && !error.IsRetriable()) throw NotCompacted();
+        ThrowIfError(error);
     }
+
+    /// <summary>Only the first partition is used. Ids in another one would be given again.</summary>
+    public async Task DemandOtherPartitionsEmptyAsync()
+    {
+        foreach ((int index, PartitionImage partition) in (node.Image().Topic(Name)?.Partitions ?? []).Index().Skip(1))
+        {
+            if (partition.Leader == PartitionImage.NoLeader) throw new IOException($"Partition {index} of topic {Name} has no leader.");
+            if (await FindOffsetAsync(index, partition.Leader, partition.LeaderEpoch, OffsetListing.Latest).ConfigureAwait(false) > 0)
+            {
+                throw Failure($"Partition {index} of topic {Name} has records, but all must be in partition 0. Copy them to a topic with "
+                    + "one partition, and name that in kafkastore.topic.");
+            }
+        }
+    }
+
+    public RegistryException NotCompacted() => Failure(
+        $"Topic {Name} would lose schemas, because its cleanup.policy is not compact. Run: kafka-configs.sh "
+        + $"--bootstrap-server HOST:PORT --alter --topic {Name} --add-config cleanup.policy=compact");
+
+    /// <summary>The first offset, or the high watermark. A new leader refuses until its high watermark has caught up (KIP-207).</summary>
+    public Task<long> FindOffsetAsync(TopicLeader leader, long timestamp) => FindOffsetAsync(0, leader.Id, leader.Epoch, timestamp);
 
     /// <summary>Fetches once from an offset on. Returns the offset at which to continue; the same one if no record follows.</summary>
     public async Task<long> FetchAsync(TopicLeader leader, long offset, Action<long, StoreRecord> apply)
@@ -119,7 +146,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         ProduceRequest request = new()
         {
             Acks = AllReplicas,
-            TimeoutMs = TimeoutMs,
+            TimeoutMs = AppendTimeoutMs,
             TopicData = [new() { Name = Name, TopicId = leader.TopicId, PartitionData = [new() { Records = batch }] }],
         };
         ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(_writing, leader.Id, request).ConfigureAwait(false);
@@ -146,6 +173,15 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         _writing.Dispose();
     }
 
+    private async Task<long> FindOffsetAsync(int partition, int leader, int epoch, long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = epoch }.Request([new(Name, partition)], timestamp);
+        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader, request).ConfigureAwait(false);
+        ListedOffset listed = OffsetListing.Results(response).Single();
+        ThrowIfError(listed.Error);
+        return listed.Offset;
+    }
+
     // A damaged batch is never skipped: its ids would be given again.
     private void Read(RecordBatchView batch, long from, Action<long, StoreRecord> apply)
     {
@@ -168,21 +204,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
 
     private async Task<CreateTopicsResponse.CreatableTopicResult> SendCreateAsync(PeerConnections brokers, bool isDryRun)
     {
-        short replicas = ReplicationFactor();
-        CreateTopicsRequest.CreatableTopicConfig[] configs =
-        [
-            new() { Name = "cleanup.policy", Value = "compact" },
-
-            // An acknowledged id must survive a power cut, or it would be given again.
-            new() { Name = "flush.messages", Value = "1" },
-            new() { Name = "min.insync.replicas", Value = replicas > 2 ? "2" : "1" },
-        ];
-        CreateTopicsRequest request = new()
-        {
-            TimeoutMs = TimeoutMs,
-            ValidateOnly = isDryRun,
-            Topics = [new() { Name = Name, NumPartitions = 1, ReplicationFactor = replicas, Configs = configs }],
-        };
+        CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, ValidateOnly = isDryRun, Topics = [Describe()] };
         var response =
             await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(brokers, node.Config.NodeId, request).ConfigureAwait(false);
         CreateTopicsResponse.CreatableTopicResult result = response.Topics[0];
@@ -190,8 +212,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         return result;
     }
 
-    private short ReplicationFactor() =>
-        node.Config.Registry.ReplicationFactor ?? (short)Math.Clamp(node.Image().Brokers.Count, 1, ReplicationFactorDefault);
+    private CreateTopicsRequest.CreatableTopic Describe() => node.Config.Registry.DescribeTopic(node.Image().Brokers.Count);
 
     private static async Task<TResponse> CallAsync<TRequest, TResponse>(PeerConnections brokers, int broker, TRequest request)
         where TRequest : IRequest<TRequest>

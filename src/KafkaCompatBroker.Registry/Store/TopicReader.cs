@@ -51,6 +51,8 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
         }
 
         long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
+        if (!leader.IsCompacted && end > 0) throw topic.NotCompacted();
+        if (_latest?.Leader != leader) await topic.DemandOtherPartitionsEmptyAsync().ConfigureAwait(false);
         (RegistryState state, long offset) = _latest is { } known && CanContinue(known, leader, end)
             ? (known.State, known.EndOffset)
             : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false));
