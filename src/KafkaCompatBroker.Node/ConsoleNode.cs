@@ -3,8 +3,8 @@ using System.Net;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Authentication;
+using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
@@ -15,6 +15,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole;
+using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -24,12 +25,14 @@ internal sealed class ConsoleNode(
     NodeContext node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
     Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
 {
-    public const string HttpListenerName = "HTTP";
+    public const string HttpListenerName = HttpService.HttpListener;
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
 
     private readonly Lazy<PeerListener> _interBroker = new(
         () => new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections()), LazyThreadSafetyMode.PublicationOnly);
+
+    private HttpAuthenticator? _authenticator;
 
     public BrokerConfig Config => node.Config;
 
@@ -45,6 +48,8 @@ internal sealed class ConsoleNode(
     public bool IsRunning => node.Observation.State == NodeState.Running;
 
     public AclAuthorizer? Authorizer => authorizer.Rules;
+
+    public HttpAuthenticator Authenticator => LazyInitializer.EnsureInitialized(ref _authenticator, () => new(this));
 
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => endpoints();
 
@@ -89,8 +94,8 @@ internal sealed class ConsoleNode(
         };
     }
 
-    public void AuditAuthentication(string purpose, Principal? user, IPAddress host) => node.Audit?.OnAuthentication(
-        new IPEndPoint(host, 0), HttpListenerName, clientId: null, purpose, user, user is null ? "the credentials are not accepted" : null);
+    public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
+        node.Audit?.OnAuthentication(new IPEndPoint(host, 0), service.Listener, clientId: null, service.Name, user, failure);
 
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 

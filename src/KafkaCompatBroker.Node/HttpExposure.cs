@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,21 @@ internal static partial class HttpExposure
         }
     }
 
+    /// <param name="node">The node, with its listeners bound.</param>
+    /// <param name="endpoint">A listener of the Schema Registry.</param>
+    /// <param name="isOpen">Whether it needs no authentication.</param>
+    /// <param name="takesCertificates">Whether it asks clients for certificates.</param>
+    public static void WarnOfRegistry(IConsoleNode node, IPEndPoint endpoint, bool isOpen, bool takesCertificates)
+    {
+        bool isReachable = !IPAddress.IsLoopback(endpoint.Address);
+        if (isOpen && isReachable) RegistryExposed(node.Logger, endpoint, RegistryConfig.ListenersProperty);
+        foreach (ListenerIdentity listener in HttpAuthenticator.SaslListenersOf(node))
+        {
+            if (isReachable && listener.Sasl!.AcceptsUnsignedTokens) UnsignedTokens(node.Logger, listener.Name, endpoint);
+            if (!takesCertificates && listener.Tls is { RequiresCertificates: true }) UsersRefused(node.Logger, listener.Name, endpoint);
+        }
+    }
+
     private static string Reachable(IEnumerable<IPEndPoint> endpoints) =>
         string.Join(", ", endpoints.Where(static endpoint => !IPAddress.IsLoopback(endpoint.Address)));
 
@@ -36,4 +52,22 @@ internal static partial class HttpExposure
         "Anybody who reaches {Endpoints} can read the names of topics, groups and users in /metrics and /jolokia, whatever the ACLs say. "
         + "Set {Property}=true to require authentication, or false to accept this")]
     private static partial void NamesExposed(ILogger logger, string endpoints, string property);
+
+    [LoggerMessage(
+        663, LogLevel.Warning,
+        "Anybody who reaches {Endpoint} can use the Schema Registry without logging in. Bind {Property} to 127.0.0.1, or require the "
+        + "users of a listener with SASL")]
+    private static partial void RegistryExposed(ILogger logger, IPEndPoint endpoint, string property);
+
+    [LoggerMessage(
+        664, LogLevel.Warning,
+        "Listener {Listener} accepts unsigned tokens, so whoever reaches it can be any user of the Schema Registry at {Endpoint}, too. "
+        + "Set sasl.server.callback.handler.class to validate tokens")]
+    private static partial void UnsignedTokens(ILogger logger, string listener, IPEndPoint endpoint);
+
+    [LoggerMessage(
+        665, LogLevel.Warning,
+        "Listener {Listener} requires client certificates, so the Schema Registry at {Endpoint} refuses its passwords and tokens. Use "
+        + "https with listener.name.schemaregistry.ssl.client.auth=requested")]
+    private static partial void UsersRefused(ILogger logger, string listener, IPEndPoint endpoint);
 }

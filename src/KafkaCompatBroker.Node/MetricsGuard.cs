@@ -6,32 +6,19 @@ using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>
-/// Requires authentication for metrics: Basic or Bearer credentials that a SASL listener of this node accepts, or a client certificate. The
-/// user needs Describe on the cluster, because metrics name all topics and groups.
-/// </summary>
-internal sealed partial class MetricsGuard
+/// <summary>Requires an authenticated user with Describe on the cluster for metrics, because they name all topics and groups.</summary>
+internal sealed class MetricsGuard
 {
-    // A check of a SCRAM password takes some milliseconds, and a scraper sends it every few seconds.
-    private const double ProcessorShare = 0.1;
-
     private readonly IConsoleNode _node;
-    private readonly Func<IEnumerable<SaslListener>> _listeners;
-    private readonly RequestQueue _attempts;
 
-    /// <param name="node">Supplies the ACLs.</param>
-    /// <param name="listeners">Supplies the current SASL listeners, whose users may authenticate.</param>
     /// <exception cref="BrokerConfigException">No client could authenticate.</exception>
-    public MetricsGuard(IConsoleNode node, Func<IEnumerable<SaslListener>> listeners)
+    public MetricsGuard(IConsoleNode node)
     {
         _node = node;
-        _listeners = listeners;
-        _attempts = new(concurrency: 1, ProcessorShare, node.Time);
-        NodeProtection.RequireWayToAuthenticate(listeners(), node.Https);
+        NodeProtection.RequireWayToAuthenticate(HttpAuthenticator.SaslListenersOf(node).Select(static open => open.Sasl!), node.Https);
     }
 
     private static HttpResponse Unauthorized => HttpResponse.Of(401, "Metrics need the password, token or certificate of a Kafka user.\n")
@@ -39,32 +26,21 @@ internal sealed partial class MetricsGuard
     { Headers = ["WWW-Authenticate: Basic realm=\"Kafka\", charset=\"UTF-8\""] };
 
     /// <inheritdoc cref="HttpGuard"/>
-    public Task<HttpResponse?> CheckAsync(HttpRequest request, CancellationToken cancellation) =>
-        request.ClientCertificate is null && request.Header("Authorization") is null
-            ? Task.FromResult<HttpResponse?>(Unauthorized)
-            : _attempts.RunAsync(request, (queued, _) => AuthenticateAsync(queued), cancellation);
-
-    private async Task<HttpResponse?> AuthenticateAsync(HttpRequest request)
+    public async Task<HttpResponse?> CheckAsync(HttpRequest request, CancellationToken cancellation)
     {
-        Principal? user = Identify(request);
-        _node.AuditAuthentication("metrics", user, request.RemoteAddress);
-        if (user is not null)
+        try
         {
-            return IsAuthorized(user, request.RemoteAddress) ? null : HttpResponse.Of(403, "Metrics need Describe on the cluster.\n");
+            Principal? user = await _node.Authenticator
+                .AuthenticateAsync(HttpService.Metrics, request, _node.Https?.Tls, allowsAnonymous: false, cancellation)
+                .ConfigureAwait(false);
+            if (user is null) return Unauthorized;
+            if (IsAuthorized(user, request.RemoteAddress)) return null;
+            return HttpResponse.Of(403, "Metrics need Describe on the cluster.\n");
         }
-
-        AuthenticationFailed(_node.Logger, request.RemoteAddress);
-
-        // The delay holds the queue's only slot and cannot be cancelled, so it slows down all password guessing.
-        TimeSpan delay = _listeners().Select(static sasl => sasl.FailureDelay).DefaultIfEmpty().Max();
-        await Task.Delay(delay, _node.Time).ConfigureAwait(false);
-        return Unauthorized;
-    }
-
-    private Principal? Identify(HttpRequest request)
-    {
-        if (request.Header("Authorization") is not { } header) return _node.Https?.Tls?.PrincipalOf(request.ClientCertificate);
-        return Credentials.Authenticate(_listeners(), header) is { } identity ? new(Principal.UserType, identity.Name) : null;
+        catch (RefusedCallException cause)
+        {
+            return HttpResponse.Of((int)cause.Status, $"{cause.Message}\n");
+        }
     }
 
     // While the node starts, its ACLs may be those of an old snapshot.
@@ -72,7 +48,4 @@ internal sealed partial class MetricsGuard
         || (_node.IsRunning && rules.Decide(
             _node.Image.AclIndex, user.Text, ClientAddress.Of(host), AclOperation.Describe, AclResourceType.Cluster, AclNames.Cluster)
             .IsAllowed);
-
-    [LoggerMessage(662, LogLevel.Warning, "Failed authentication with /{Host} for metrics")]
-    private static partial void AuthenticationFailed(ILogger logger, IPAddress host);
 }

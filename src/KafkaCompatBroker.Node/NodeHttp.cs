@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Logging;
@@ -16,7 +15,6 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
         + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
 
-    private readonly ConcurrentDictionary<string, ListenerIdentity> _listeners = new();
     private MetricsGuard? _guard;
     private HttpServer? _server;
 
@@ -33,14 +31,9 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     public ListenerService Join(ListenerService kafka)
     {
         ListenerIdentity listener = kafka.Identity;
-        bool isOfBroker = listener.Kind == ApiListeners.Broker;
 
         // Also without HTTP: the Schema Registry has its own listeners, and decides by these whether clients must authenticate.
-        if (isOfBroker) node.Add(listener);
-        if (!IsEnabled) return kafka;
-
-        // The users of a controller listener are nodes, so they count only if the node has no broker listener.
-        if (isOfBroker || !node.Config.IsBroker) _listeners[listener.Name] = listener;
+        if (listener.Kind == ApiListeners.Broker || !node.Config.IsBroker) node.Add(listener);
         return IsShared(listener) ? kafka with { Handler = new SharedPort(kafka.Handler, this) } : kafka;
     }
 
@@ -49,7 +42,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     {
         if (Config.MetricsRequireAuthentication != true) return routes;
 
-        MetricsGuard guard = _guard ??= new(node, () => OpenListeners().Select(static open => open.Listener.Sasl).OfType<SaslListener>());
+        MetricsGuard guard = _guard ??= new(node);
         return routes.Select(route => route with { Guard = guard.CheckAsync });
     }
 
@@ -59,17 +52,13 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
         HttpRoute index = new("GET", "/", static _ => HttpResponse.Of(200, Index));
         _server = new([.. routes, index], node.Time, node.Logger);
         if (Config.Port is { } port) Listen(port, _server);
-        IEnumerable<IPEndPoint> shared = OpenListeners().Where(open => IsShared(open.Listener)).Select(static open => open.Endpoint);
+        IEnumerable<IPEndPoint> shared =
+            node.Listeners.Where(IsShared).Select(listener => node.Endpoints.GetValueOrDefault(listener.Name)).OfType<IPEndPoint>();
         HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint), ListenForScrapes(routes));
     }
 
     private bool IsShared(ListenerIdentity listener) =>
         Config.Console.IsOnKafkaListeners && listener is { Kind: ApiListeners.Broker, Sasl: null, Tls: null };
-
-    private IEnumerable<(ListenerIdentity Listener, IPEndPoint Endpoint)> OpenListeners() =>
-        from bound in node.Endpoints
-        where _listeners.ContainsKey(bound.Key)
-        select (_listeners[bound.Key], bound.Value);
 
     private void Listen(int port, HttpServer server)
     {

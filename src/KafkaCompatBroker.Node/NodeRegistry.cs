@@ -66,6 +66,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
 
             _listeners[^1].Start();
             Listening(node.Logger, hasTls ? "https" : "http", _listeners[^1].LocalEndPoint);
+            HttpExposure.WarnOfRegistry(node, _listeners[^1].LocalEndPoint, !access.IsRequired, tls is { RequestsCertificates: true });
         }
     }
 

@@ -33,8 +33,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
 
     public HttpRoute[] CreateRoutes() => Config.Mode == ConsoleMode.Off ? [] :
     [
-        // One log-in at a time, so that the delay after a wrong password slows all guessing.
-        new("POST", ApiTemplate, new RequestQueue(1, 0.1, node.Time), RespondAsync) { When = IsLogIn },
+        new("POST", ApiTemplate, new RequestQueue(4, 0.1, node.Time), RespondAsync) { When = IsLogIn },
         new("GET POST", ApiTemplate, new RequestQueue(64, null, node.Time), RespondAsync) { When = IsTrusted },
         new("GET POST", ApiTemplate, new RequestQueue(8, 0.25, node.Time), RespondAsync),
         new("GET", "/", Redirect) { When = IsFromBrowser },
@@ -81,11 +80,11 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
         ConsoleListener access = _sessions.FindListener();
         bool mayChange = Config.Mode == ConsoleMode.Full
             || (Config.Mode == ConsoleMode.Auto && (access.AuthenticatesUsers || RequestOrigin.IsThisMachine(request)));
-        Caller caller = new(KeyOf(request), request.RemoteAddress, RequestOrigin.IsProxied(request), request.ClientCertificate);
+        Caller caller = new(KeyOf(request), request);
         switch (name)
         {
             case "login" when request.Method == "POST":
-                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller).ConfigureAwait(false));
+                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller, cancellation).ConfigureAwait(false));
             case "logout" when request.Method == "POST":
                 if (access.NeedsLogIn) _sessions.End(caller.Key);
                 return WithCookie(request, null);

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -36,6 +37,7 @@ internal interface IConsoleNode
     IReadOnlyDictionary<string, IPEndPoint> Endpoints { get; }
 
     /// <summary>Every listener for clients that was opened since the start, also those that were closed again.</summary>
+    /// <remarks>The users of a controller listener are nodes, so those count only on a node that is no broker.</remarks>
     IEnumerable<ListenerIdentity> Listeners { get; }
 
     /// <summary>The HTTP listener if it has TLS, else null.</summary>
@@ -47,8 +49,10 @@ internal interface IConsoleNode
     /// <summary>Offsets of this node's replicas that wait for a repair or are lost. May wait for a disk.</summary>
     IEnumerable<DamagedRecords> FindDamage();
 
-    /// <summary>Reports an authentication over HTTP to the audit log. The user is null when it failed.</summary>
-    void AuditAuthentication(string purpose, Principal? user, IPAddress host);
+    HttpAuthenticator Authenticator { get; }
+
+    /// <summary>Reports an authentication over HTTP to the audit log. After a failure, the user is only the one that was claimed.</summary>
+    void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure);
 
     /// <summary>The remote size of a tiered partition; null if it is not known, as on a controller.</summary>
     Task<long?> FindRemoteBytesAsync(TopicIdPartition partition);

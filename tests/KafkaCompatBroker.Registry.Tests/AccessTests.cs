@@ -53,16 +53,22 @@ public sealed class AccessTests
         using RegistryCaller app = new(broker, HandlerWith(own), "https"), stranger = new(broker, HandlerWith(), "https");
         await Eventually.UntilAsync(async () => await app.CallAsync("POST /subjects/s/versions", Schema) == """{"id":1}""");
         await stranger.ExpectAsync("401 401", "GET /schemas/ids/1");
+    }
 
-        static SocketsHttpHandler HandlerWith(params X509Certificate2[] shown) => new()
-        {
-            UseProxy = false,
-            SslOptions = new SslClientAuthenticationOptions
-            {
-                ClientCertificates = new(shown),
-                RemoteCertificateValidationCallback = static (_, server, _, _) => server?.Subject == "CN=localhost",
-            },
-        };
+    [Fact]
+    public async Task The_password_of_a_listener_that_requires_certificates_counts_only_with_one()
+    {
+        using TestCertificates certificates = new();
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            ("schema.registry.listeners", "https://127.0.0.1:0"), ("ssl.keystore.location", certificates.IssueStore("CN=localhost")),
+            ("ssl.keystore.type", "PKCS12"), ("ssl.keystore.password", TestCertificates.Password), ("ssl.truststore.type", "PEM"),
+            ("ssl.truststore.location", certificates.Authority), ("listener.name.schemaregistry.ssl.client.auth", "requested"),
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_SSL"),
+            ("listener.name.clients.ssl.client.auth", "required"));
+        using X509Certificate2 own = certificates.Issue("CN=app");
+        using RegistryCaller app = new(broker, HandlerWith(own), "https"), stranger = new(broker, HandlerWith(), "https");
+        await app.As("root").ExpectAsync("[]", "GET /subjects");
+        await stranger.As("root").ExpectAsync("401 401", "GET /subjects");
     }
 
     [Fact]
@@ -92,4 +98,14 @@ public sealed class AccessTests
         });
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
     }
+
+    private static SocketsHttpHandler HandlerWith(params X509Certificate2[] shown) => new()
+    {
+        UseProxy = false,
+        SslOptions = new SslClientAuthenticationOptions
+        {
+            ClientCertificates = new(shown),
+            RemoteCertificateValidationCallback = static (_, server, _, _) => server?.Subject == "CN=localhost",
+        },
+    };
 }

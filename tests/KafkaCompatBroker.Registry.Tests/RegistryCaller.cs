@@ -27,6 +27,13 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
         $$"""{"type":"record","name":"{{name}}","fields":[{{string.Join(',', fields.Select(static field =>
             $$"""{"name":"{{field.TrimEnd('?')}}","type":"int"{{(field.EndsWith('?') ? ",\"default\":0" : "")}}}"""))}}]}""";
 
+    /// <summary>Sends a password with all further requests.</summary>
+    public RegistryCaller As(string user, string password = "secret")
+    {
+        Http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{password}")));
+        return this;
+    }
+
     /// <summary>Sends "METHOD /path". Returns the body of a success, and else the status and the error code.</summary>
     public async Task<string> CallAsync(string request, object? body = null)
     {

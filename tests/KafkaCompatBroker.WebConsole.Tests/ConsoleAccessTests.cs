@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Tests.Security;
+using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Messages;
@@ -183,6 +184,19 @@ public sealed class ConsoleAccessTests
     }
 
     [Fact]
+    public async Task A_session_ends_when_its_user_is_removed_from_the_listener()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Browser.Endpoint);
+        using Browser ann = new(broker), bob = new(broker);
+        Assert.Equal((200, 200), (await ann.LogInAsync("ann"), await bob.LogInAsync("bob")));
+        using TestClient admin = await broker.ConnectAsync();
+        string users = SecuredBroker.Users.Replace("user_ann", "user_other", StringComparison.Ordinal);
+        await admin.SetAsync(ConfigResourceType.Broker, "1", "listener.name.clients.plain.sasl.jaas.config", users);
+        await UntilAsync(async () => await ann.StatusAsync("topics") == 401);
+        Assert.Equal(200, await bob.StatusAsync("topics"));
+    }
+
+    [Fact]
     public async Task A_token_authenticates_its_subject()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(
@@ -191,7 +205,11 @@ public sealed class ConsoleAccessTests
                 "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\";"));
         using Browser browser = new(broker);
         Assert.Equal(401, await browser.StatusAsync("login", new { token = "nonsense" }));
-        await browser.CallAsync("login", new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9 })}." });
+        var unsigned = new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9 })}." };
+        using Browser remote = new(broker);
+        remote.Http.DefaultRequestHeaders.Add("X-Forwarded-For", "192.0.2.1");
+        Assert.Equal(401, await remote.StatusAsync("login", unsigned));
+        await browser.CallAsync("login", unsigned);
         Assert.Equal("ann", $"{(await browser.CallAsync("session"))["user"]}");
 
         static string Part(object json) => System.Buffers.Text.Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(json));

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
@@ -65,6 +66,17 @@ public sealed class ExposureTests
         Assert.Equal(expected, string.Join(' ', subjects));
     }
 
+    [Theory]
+    [InlineData("192.0.2.1", true, 1)]
+    [InlineData("192.0.2.1", false, 0)]
+    [InlineData("127.0.0.1", true, 0)]
+    public void The_start_warns_of_an_open_registry_beyond_loopback(string address, bool isOpen, int warnings)
+    {
+        using LineLog log = new();
+        HttpExposure.WarnOfRegistry(new UnboundNode(null!, false, log), new(IPAddress.Parse(address), 8081), isOpen, false);
+        Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Schema Registry without logging in")));
+    }
+
     /// <summary>A node with one plain listener that opens no socket, so the test need not listen beyond loopback.</summary>
     private sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILogger Logger) : IConsoleNode
     {
@@ -79,7 +91,10 @@ public sealed class ExposureTests
 
         public string ClusterId => "";
 
-        public void AuditAuthentication(string purpose, Principal? user, IPAddress host) => throw new NotSupportedException();
+        public HttpAuthenticator Authenticator => throw new NotSupportedException();
+
+        public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
+            throw new NotSupportedException();
 
         public MetadataImage Image => MetadataImage.Empty;
 

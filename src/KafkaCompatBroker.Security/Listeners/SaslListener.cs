@@ -55,6 +55,12 @@ public sealed class SaslListener
     /// <summary>Completes when the issuer's keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => _issuer.Current?.Opened ?? Task.CompletedTask;
 
+    /// <summary>Whether anybody can make a token that names any user.</summary>
+    public bool AcceptsUnsignedTokens => Mechanisms.Contains(SaslMechanisms.OAuth) && !TokenIssuer.RequiresSignatures(_properties);
+
+    /// <summary>Is unequal to an earlier value if the users, or the rules for tokens, may have changed since.</summary>
+    public (object Settings, object Scram) Users => (_settings.Current, _image().ScramCredentials);
+
     /// <summary>The names of all properties that SASL depends on contain one of these.</summary>
     internal static string[] NameParts { get; } = ["sasl.", "connections.max.reauth.", "authentication.delay.", "delegation.token."];
 

@@ -85,6 +85,15 @@ public sealed class TlsListener
         }
     }
 
+    /// <summary>Whether this listener would accept a certificate that a client has shown to another one.</summary>
+    public bool Trusts(X509Certificate2 certificate)
+    {
+        X509Certificate2Collection? trusted = Stores.Now().Trusted;
+        using X509Chain chain = new() { ChainPolicy = PeerTrust.PolicyOf(trusted) };
+        chain.Build(certificate);
+        return PeerTrust.ProblemOf(certificate, chain, trusted) is null;
+    }
+
     private static Settings ReadSettings(ListenerProperties properties, bool withSasl)
     {
         string clientAuth = ((withSasl ? properties.Own(ClientAuth) : properties.Text(ClientAuth)) ?? None).Trim().ToLowerInvariant();

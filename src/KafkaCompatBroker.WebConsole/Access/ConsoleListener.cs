@@ -41,8 +41,6 @@ internal sealed class ConsoleListener
 
     public bool TakesTokens => Offers(Listener, static name => name == SaslMechanisms.OAuth);
 
-    public TimeSpan FailureDelay => Listener.Sasl?.FailureDelay ?? TimeSpan.Zero;
-
     /// <summary>
     /// The listener that the operator has named, else one with SASL. An open listener is chosen only when nothing is secured: beside
     /// secured listeners it is meant for brokers and protected by the network.
@@ -70,10 +68,8 @@ internal sealed class ConsoleListener
                 $"{ConsoleConfig.ListenerProperty}: this broker has no listener {named} for clients without a certificate or a ticket.");
         }
 
-        // Closed listeners count, too: one that is just being moved must not open the console for a moment.
-        bool isSecured = node.Authorizer is not null
-            || node.Listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { RequestsCertificates: true });
-        ListenerIdentity? chosen = isSecured ? usable.Find(static listener => listener.Sasl is not null) : usable.LastOrDefault();
+        ListenerIdentity? chosen =
+            HttpAuthenticator.IsSecured(node) ? usable.Find(static listener => listener.Sasl is not null) : usable.LastOrDefault();
         return chosen ?? throw RefusedCallException.Forbidden(
             "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or set "
             + $"{ConsoleConfig.ListenerProperty}: to HTTP for certificates of browsers, or to a listener that every user may use.");
@@ -91,12 +87,9 @@ internal sealed class ConsoleListener
             throw RefusedCallException.Forbidden("The cluster has ACLs and this broker has no authorizer: set authorizer.class.name.");
         }
 
-        return caller.Certificate is { } shown && Listener.Tls!.PrincipalOf(shown) is { } named ? named
-            : throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
+        return _node.Authenticator.Identify(HttpService.Console, caller.Request, Listener.Tls)
+            ?? throw RefusedCallException.Forbidden("This console knows its users by their certificates: import yours into the browser.");
     }
-
-    /// <summary>Null when the listener refuses the client.</summary>
-    public SaslIdentity? Identify(ISaslClient client) => Credentials.Authenticate(Listener.Sasl, client);
 
     /// <param name="logIn">How the user logs in; null where nobody does.</param>
     public ClusterLink Connect(Func<ISaslClient>? logIn) => new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn)));

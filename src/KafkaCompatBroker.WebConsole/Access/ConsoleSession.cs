@@ -1,6 +1,5 @@
 using System.Net;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
@@ -14,28 +13,22 @@ internal sealed class ConsoleSession : IDisposable
     public const long LifetimeMs = 8 * 60 * 60 * 1000;
 
     private readonly IConsoleNode _node;
-    private readonly ConsoleListener _access;
-    private readonly Func<ISaslClient>? _logIn;
     private readonly long _endsAtMs;
-    private volatile object? _checkedUsers;
+    private volatile Login? _login;
 
     /// <param name="node">The node that serves the console.</param>
     /// <param name="access">The listener that its connections use.</param>
     /// <param name="principal">Its user.</param>
     /// <param name="host">The client host that brokers are to authorize; null for the address of this node.</param>
-    /// <param name="logIn">Holds the password, which every new connection needs; null where nobody logs in.</param>
-    /// <param name="endsAtMs">When the credentials expire.</param>
-    public ConsoleSession(
-        IConsoleNode node, ConsoleListener access, Principal principal, IPAddress? host, Func<ISaslClient>? logIn = null,
-        long? endsAtMs = null)
+    /// <param name="login">Holds the password, which every new connection needs; null where nobody logs in.</param>
+    public ConsoleSession(IConsoleNode node, ConsoleListener access, Principal principal, IPAddress? host, Login? login = null)
     {
         _node = node;
-        _access = access;
-        _logIn = logIn;
+        _login = login;
         UsedAtMs = node.NowMs;
-        _endsAtMs = logIn is null ? long.MaxValue : Math.Min(UsedAtMs + LifetimeMs, endsAtMs ?? long.MaxValue);
+        _endsAtMs = login is null ? long.MaxValue : UsedAtMs + LifetimeMs;
         (Principal, Host) = (principal, host);
-        Link = host is null ? access.Connect(logIn) : access.Introduce(principal, host);
+        Link = host is null ? access.Connect(login?.NewClient) : access.Introduce(principal, host);
         Cache = new OverviewCache(Link, node);
     }
 
@@ -52,13 +45,13 @@ internal sealed class ConsoleSession : IDisposable
 
     public long UsedAtMs { get; set; }
 
-    /// <summary>Whether it has expired, or its user was deleted or has a new password.</summary>
+    /// <summary>Whether it has expired, or the listener no longer accepts its credentials.</summary>
     public bool HasEnded()
     {
         if (_node.NowMs >= _endsAtMs) return true;
-        object users = _node.Image.ScramCredentials;
-        if (_logIn is not null && users != _checkedUsers && _access.Identify(_logIn()) is null) return true;
-        _checkedUsers = users;
+        if (_login is not { } login) return false;
+        if (login.Renew(_node.NowMs) is not { } renewed) return true;
+        _login = renewed;
         return false;
     }
 

@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
@@ -79,34 +78,25 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         return session;
     }
 
-    /// <summary>Gives the key of a new session. The delay after a failure cannot be cancelled, or guessing could skip it.</summary>
-    public async Task<string> LogInAsync(Arguments given, Caller caller)
+    /// <summary>Gives the key of a new session.</summary>
+    public async Task<string> LogInAsync(Arguments given, Caller caller, CancellationToken cancellation)
     {
         ConsoleListener access = FindListener();
-        Func<ISaslClient>[] ways = given.TextOrNull("token") is { Length: > 0 } token
+        Credentials credentials = given.TextOrNull("token") is { Length: > 0 } token
             ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
-        foreach (Func<ISaslClient> way in ways)
+        Login login = await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, cancellation)
+            .ConfigureAwait(false)
+            ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
+        string key = RandomNumberGenerator.GetHexString(KeyLength);
+        lock (_lock)
         {
-            if (access.Identify(way()) is not { } identity) continue;
-            Principal user = new(Principal.UserType, identity.Name);
-            ConsoleSession session = new(node, access, user, HostOf(user, caller, access), way, identity.EndsAtMs);
-            string key = RandomNumberGenerator.GetHexString(KeyLength);
-            lock (_lock)
-            {
-                // The node may have stopped meanwhile, or changed its listeners.
-                if (FindListener() != access) break;
-                Add(key, session);
-            }
-
-            ConsoleLog.ConsoleLogIn(node.Logger, session.Principal.Text, caller.Address);
-            node.AuditAuthentication("console", session.Principal, caller.Address);
-            return key;
+            // The node may have stopped meanwhile, too.
+            if (FindListener() != access) throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
+            Add(key, new(node, access, login.Principal, HostOf(login.Principal, caller, access), login));
         }
 
-        ConsoleLog.ConsoleLogInFailed(node.Logger, caller.Address);
-        node.AuditAuthentication("console", user: null, caller.Address);
-        await Task.Delay(access.FailureDelay, node.Time).ConfigureAwait(false);
-        throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
+        ConsoleLog.ConsoleLogIn(node.Logger, login.Principal.Text, caller.Address);
+        return key;
     }
 
     public void End(string? key)

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.WebConsole.Access;
+
+/// <summary>
+/// Authenticates the users of the console, the Schema Registry and the metrics. A password or token counts only if a Kafka listener of
+/// this node would accept the same client with it. Thread-safe.
+/// </summary>
+internal sealed class HttpAuthenticator(IConsoleNode node)
+{
+    // Clients send their password with every request, and checking it with SCRAM takes milliseconds.
+    private const int RememberedMax = 1_000;
+    private const long RememberedMs = 10_000;
+    private const double ProcessorShare = 0.25;
+
+    // A certificate has no log-in; it is remembered so that not every request is audited.
+    private readonly ConcurrentDictionary<string, (Login? Login, long EndsAtMs)> _remembered = new();
+
+    // One attempt at a time, so that the delay after a wrong password slows all guessing.
+    private readonly RequestQueue _attempts = new(concurrency: 1, ProcessorShare, node.Time);
+
+    /// <summary>Closed listeners count, too: one that is being moved must not open anything for a moment.</summary>
+    public static bool IsSecured(IConsoleNode node) => node.Authorizer is not null
+        || node.Listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { RequestsCertificates: true });
+
+    public static List<ListenerIdentity> SaslListenersOf(IConsoleNode node) =>
+        [.. node.Listeners.Where(listener => listener.Sasl is not null && node.Endpoints.ContainsKey(listener.Name))];
+
+    /// <summary>The user that a request names by its Authorization header or its certificate; null if it is refused.</summary>
+    /// <param name="tls">Of the listener that has received the request.</param>
+    /// <param name="allowsAnonymous">Whether a request may have neither.</param>
+    /// <exception cref="RefusedCallException">Too many attempts are waiting.</exception>
+    public async Task<Principal?> AuthenticateAsync(
+        HttpService service, HttpRequest request, TlsListener? tls, bool allowsAnonymous, CancellationToken cancellation)
+    {
+        if (request.Header("Authorization") is not { } header || SaslListenersOf(node) is not [_, ..] listeners)
+        {
+            return Identify(service, request, tls) ?? (allowsAnonymous ? Principal.Anonymous : null);
+        }
+
+        string key = KeyOf(service, request, header);
+        Login? login = Recall(key, listeners)
+            ?? await LogInAsync(service, request, Credentials.OfHeader(header), listeners, key, cancellation).ConfigureAwait(false);
+        return login?.Principal;
+    }
+
+    /// <summary>Checks the credentials of a log-in form with one listener; null if it refuses them.</summary>
+    /// <exception cref="RefusedCallException">Too many attempts are waiting.</exception>
+    public Task<Login?> LogInAsync(
+        HttpService service, HttpRequest request, Credentials credentials, ListenerIdentity listener, CancellationToken cancellation) =>
+        LogInAsync(service, request, credentials, listener.Sasl is null ? [] : [listener], key: null, cancellation);
+
+    /// <summary>The user that the request's certificate names; null if there is none.</summary>
+    public Principal? Identify(HttpService service, HttpRequest request, TlsListener? tls)
+    {
+        if (request.ClientCertificate is not { } certificate || tls is null) return null;
+        Principal? user = tls.PrincipalOf(certificate);
+        string key = KeyOf(service, request, header: null);
+        if (_remembered.TryGetValue(key, out var known) && node.NowMs < known.EndsAtMs) return user;
+        Remember(key, login: null);
+        node.AuditAuthentication(service, request.RemoteAddress, user, user is null ? "no mapping rule names the certificate" : null);
+        return user;
+    }
+
+    // It has all that a decision depends on.
+    private static string KeyOf(HttpService service, HttpRequest request, string? header) =>
+        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(
+            $"{service.Name} {request.RemoteAddress} {RequestOrigin.IsThisMachine(request)} "
+            + $"{request.ClientCertificate?.GetCertHashString(HashAlgorithmName.SHA256)} {header}")));
+
+    private async Task<Login?> LogInAsync(
+        HttpService service, HttpRequest request, Credentials credentials, List<ListenerIdentity> listeners, string? key,
+        CancellationToken cancellation)
+    {
+        if (credentials.IsToken)
+        {
+            // Before the turn, so that a slow issuer delays nobody else.
+            byte[] message = credentials.Clients[0]().First();
+            await Task.WhenAll(listeners.Select(listener => listener.Sasl!.PrepareFor(SaslMechanisms.OAuth, message)))
+                .WaitAsync(cancellation).ConfigureAwait(false);
+        }
+
+        Login? login = null;
+        return await _attempts.RunAsync(request, AttemptAsync, cancellation).ConfigureAwait(false) is null
+            ? login : throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Too many authentications are waiting. Try again.");
+
+        async Task<HttpResponse?> AttemptAsync(HttpRequest queued, CancellationToken _)
+        {
+            // Another request may have sent the same credentials while this one waited.
+            if (key is not null && (login = Recall(key, listeners)) is not null) return null;
+            login = listeners.Where(listener => MeetsOtherDemands(queued, credentials, listener))
+                .SelectMany(listener => credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.NowMs)))
+                .OfType<Login>().FirstOrDefault();
+            if (login is null)
+            {
+                await FailAsync(service, queued.RemoteAddress, credentials, listeners).ConfigureAwait(false);
+                return null;
+            }
+
+            if (key is not null) Remember(key, login);
+            node.AuditAuthentication(service, queued.RemoteAddress, login.Principal, failure: null);
+            return null;
+        }
+    }
+
+    private bool MeetsOtherDemands(HttpRequest request, Credentials credentials, ListenerIdentity listener)
+    {
+        if (listener.Tls is { RequiresCertificates: true } tls && (request.ClientCertificate is not { } shown || !tls.Trusts(shown)))
+        {
+            return false;
+        }
+
+        // An unsigned token proves nothing, so the address of the listener is all that protects it.
+        return !credentials.IsToken || !listener.Sasl!.AcceptsUnsignedTokens || RequestOrigin.IsThisMachine(request)
+            || (node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? bound) && !IPAddress.IsLoopback(bound.Address));
+    }
+
+    // The delay holds the only turn and cannot be cancelled, or guessing could skip it.
+    private Task FailAsync(HttpService service, IPAddress host, Credentials credentials, List<ListenerIdentity> listeners)
+    {
+        ConsoleLog.AuthenticationFailed(node.Logger, host, service.Place);
+        Principal? claimed = credentials.ClaimedUser is { } name ? new(Principal.UserType, name) : null;
+        node.AuditAuthentication(service, host, claimed, "the credentials are not accepted");
+        return Task.Delay(listeners.Select(static listener => listener.Sasl!.FailureDelay).DefaultIfEmpty().Max(), node.Time);
+    }
+
+    private Login? Recall(string key, List<ListenerIdentity> listeners) =>
+        _remembered.TryGetValue(key, out var known) && node.NowMs < known.EndsAtMs && known.Login is { } login
+        && login.IsCurrent(node.NowMs) && listeners.Exists(listener => listener.Sasl == login.Sasl) ? login : null;
+
+    private void Remember(string key, Login? login)
+    {
+        if (_remembered.Count >= RememberedMax) _remembered.Clear();
+        _remembered[key] = (login, node.NowMs + RememberedMs);
+    }
+}

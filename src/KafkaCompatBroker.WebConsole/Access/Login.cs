@@ -1,0 +1,54 @@
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.Sasl;
+
+namespace KafkaCompatBroker.WebConsole.Access;
+
+/// <summary>Credentials that the SASL mechanism of a Kafka listener has accepted, inside this process.</summary>
+/// <param name="Sasl">Of that listener.</param>
+/// <param name="NewClient">Holds the password or token.</param>
+/// <param name="Users">Those of the listener at the time.</param>
+/// <param name="EndsAtMs">When the credentials expire, or the listener demands a new authentication.</param>
+internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslClient> NewClient, (object, object) Users, long EndsAtMs)
+{
+    /// <summary>Runs the whole exchange. Null when the listener refuses the client or lacks its mechanism.</summary>
+    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs)
+    {
+        (object, object) users = sasl.Users;
+        ISaslClient client = newClient();
+        if (Exchange(sasl, client) is not { } identity) return null;
+        long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
+        long endsAtMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue;
+        Principal user = new(Principal.UserType, identity.Name);
+        return new(user, sasl, newClient, users, Math.Min(endsAtMs, identity.EndsAtMs ?? long.MaxValue));
+    }
+
+    /// <summary>Whether it holds without another exchange.</summary>
+    public bool IsCurrent(long nowMs) => nowMs < EndsAtMs && Users.Equals(Sasl.Users);
+
+    /// <summary>This log-in if it is current, else a new one with the same credentials; null if the listener now refuses them.</summary>
+    public Login? Renew(long nowMs) => IsCurrent(nowMs) ? this
+        : Try(Sasl, NewClient, nowMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
+
+    private static SaslIdentity? Exchange(SaslListener sasl, ISaslClient client)
+    {
+        if (sasl.Begin(client.Mechanism) is not { } exchange) return null;
+        try
+        {
+            for (byte[]? message = client.First(); message is not null && message.Length <= sasl.MessageBytesMax;)
+            {
+                // A first log-in has waited for the keys of the issuer. For a renewal this keeps them from growing old.
+                _ = sasl.PrepareFor(client.Mechanism, message);
+                SaslStep step = exchange.Evaluate(message);
+                if (step.Identity is not null || step.ErrorMessage is not null) return step.Identity;
+                message = client.Next(step.Response);
+            }
+        }
+        catch (FormatException)
+        {
+            // The client throws this when a server's message contains a refusal.
+        }
+
+        return null;
+    }
+}
