@@ -7,8 +7,10 @@ using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
@@ -96,6 +98,13 @@ internal sealed class ConsoleNode(
 
     public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
         node.Audit?.OnAuthentication(new IPEndPoint(host, 0), service.Listener, clientId: null, service.Name, user, failure);
+
+    public void Audit(HttpService service, HttpRequest request, Principal user, AuditedAction action, AuditOutcome outcome)
+    {
+        // Any client can send this header, so it never replaces the address.
+        if (request.Header("X-Forwarded-For") is { } named) action = action with { Details = [.. action.Details, ("forwardedFor", named)] };
+        node.Audit?.OnHttpRequest(user, request.RemoteAddress, service.Listener, action, outcome);
+    }
 
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 

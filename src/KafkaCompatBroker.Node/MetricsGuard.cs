@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Security;
@@ -35,6 +36,7 @@ internal sealed class MetricsGuard
                 .ConfigureAwait(false);
             if (user is null) return Unauthorized;
             if (IsAuthorized(user, request.RemoteAddress)) return null;
+            _node.Audit(HttpService.Metrics, request, user, new("read-metrics", $"cluster:{AclNames.Cluster}"), AuditOutcome.Denied);
             return HttpResponse.Of(403, "Metrics need Describe on the cluster.\n");
         }
         catch (RefusedCallException cause)

@@ -2,6 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
@@ -9,8 +11,10 @@ using KafkaCompatBroker.Registry;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Cluster;
+using KafkaCompatBroker.WebConsole.Subjects;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -18,7 +22,7 @@ namespace KafkaCompatBroker.Node;
 /// <summary>
 /// Composes the Schema Registry of a broker, and serves it on listeners of its own. Until the first request it is only those.
 /// </summary>
-internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer network, NodeProtection protection) : IRegistryTransport
+internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer network, NodeProtection protection) : IOwnRegistry
 {
     // Requests mostly wait for the topic, and many producers may start at once. The registry limits its own work.
     private const int RequestsAtOnce = 256;
@@ -31,17 +35,19 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
     /// <summary>The bound address of the first listener; null before the start.</summary>
     public IPEndPoint? Endpoint => _listeners.FirstOrDefault()?.LocalEndPoint;
 
-    public NodeService CreateService() => NodeService.Of("schema registry", Start, Stop);
+    public IRegistryTransport Unrestricted => new OwnTransport(this, new(
+        new(null, MetadataImage.Empty, node.Config.Registry.Topic, Principal.Anonymous.Text, ClientAddress.Of(IPAddress.Loopback)),
+        static (_, _) => { }));
 
-    /// <summary>Serves a request of the console, which has authorized its user.</summary>
-    public async Task<RegistryResponse> SendAsync(string method, string pathAndQuery, byte[]? body, CancellationToken cancellation)
+    public NodeService CreateService()
     {
-        HttpRequest request = new(method, pathAndQuery, new Dictionary<string, string>(), IPAddress.Loopback) { Body = body };
-        HttpResponse response = await (_registry ?? Open()).RespondAsync(request, static _ => true, cancellation).ConfigureAwait(false);
-        return new(response.Status, response.Body.Single());
+        RegistryMetrics metrics = new(() => _registry?.Statistics);
+        return NodeService.Of("schema registry", () => Start(metrics), Stop) with { Metrics = [metrics] };
     }
 
-    private void Start()
+    public IRegistryTransport For(Principal user, HttpRequest origin) => new OwnTransport(this, UserOf(user, origin, HttpService.Console));
+
+    private void Start(RegistryMetrics metrics)
     {
         foreach ((string host, int port, bool hasTls) in node.Config.Registry.Listeners)
         {
@@ -56,7 +62,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
             };
             try
             {
-                _listeners.Add(network.Bind(options, new HttpServer([RouteOf(access)], node.Time, node.Logger)));
+                _listeners.Add(network.Bind(options, new HttpServer([RouteOf(access, metrics)], node.Time, node.Logger)));
             }
             catch (SocketException cause)
             {
@@ -70,7 +76,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         }
     }
 
-    private HttpRoute RouteOf(RegistryAccess access)
+    private HttpRoute RouteOf(RegistryAccess access, RegistryMetrics metrics)
     {
         RequestQueue queue = new(RequestsAtOnce, null, node.Time);
         return new("GET POST PUT DELETE", "/{*path}", queue, RespondAsync) { Guard = GuardAsync };
@@ -78,21 +84,24 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         // Keeps two kinds of requests out of the queue: those that fail to authenticate, and those that cost less than a change of thread.
         async Task<HttpResponse?> GuardAsync(HttpRequest request, CancellationToken cancellation)
         {
-            (Principal? user, HttpResponse? refusal) = await access.AuthenticateAsync(request, cancellation).ConfigureAwait(false);
-            return refusal ?? _registry?.TryRespondAtOnce(request, PermissionsOf(user!, request));
+            (Principal? user, HttpResponse? response) = await access.AuthenticateAsync(request, cancellation).ConfigureAwait(false);
+            response ??= _registry?.TryRespondAtOnce(request, RightsOf(user!, request));
+            return response is null ? null : metrics.Count(response);
         }
 
         // The guard has just checked the credentials, so they are remembered.
         async Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation)
         {
             (Principal? user, HttpResponse? refusal) = await access.AuthenticateAsync(request, cancellation).ConfigureAwait(false);
-            return refusal
-                ?? await (_registry ?? Open()).RespondAsync(request, PermissionsOf(user!, request), cancellation).ConfigureAwait(false);
+            return metrics.Count(refusal ?? await (_registry ?? Open())
+                .RespondAsync(request, UserOf(user!, request, HttpService.Registry), cancellation).ConfigureAwait(false));
         }
     }
 
-    private Predicate<AclOperation> PermissionsOf(Principal user, HttpRequest request) =>
-        operation => node.IsAuthorized(user, request.RemoteAddress, operation, node.Config.Registry.Topic);
+    private SubjectRights RightsOf(Principal user, HttpRequest request) => ((IConsoleNode)node).RightsOf(user, request.RemoteAddress);
+
+    private RegistryUser UserOf(Principal user, HttpRequest request, HttpService service) =>
+        new(RightsOf(user, request), (action, outcome) => node.Audit(service, request, user, action, outcome));
 
     private SchemaRegistry Open()
     {
@@ -118,4 +127,14 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
 
     [LoggerMessage(3104, LogLevel.Information, "The Schema Registry is at {Scheme}://{Endpoint}")]
     private static partial void Listening(ILogger logger, string scheme, IPEndPoint endpoint);
+
+    private sealed class OwnTransport(NodeRegistry owner, RegistryUser user) : IRegistryTransport
+    {
+        public async Task<RegistryResponse> SendAsync(string method, string pathAndQuery, byte[]? body, CancellationToken cancellation)
+        {
+            HttpRequest request = new(method, pathAndQuery, new Dictionary<string, string>(), IPAddress.Loopback) { Body = body };
+            HttpResponse response = await (owner._registry ?? owner.Open()).RespondAsync(request, user, cancellation).ConfigureAwait(false);
+            return new(response.Status, response.Body.Single());
+        }
+    }
 }

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Audit;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Registry.Api;
@@ -18,28 +20,40 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
 
     private readonly RegistryStore _store = new(node);
 
+    /// <summary>Null until the topic has been read.</summary>
+    public RegistryStatistics? Statistics => _store.Statistics;
+
     /// <summary>Serves a request of an authenticated user. Errors become responses.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="isAuthorized">Whether the user has a permission on the schemas topic.</param>
+    /// <param name="user">Its sender.</param>
     /// <param name="cancellation">Cancelled when the client has left.</param>
-    public async Task<HttpResponse> RespondAsync(HttpRequest request, Predicate<AclOperation> isAuthorized, CancellationToken cancellation)
+    public async Task<HttpResponse> RespondAsync(HttpRequest request, RegistryUser user, CancellationToken cancellation)
     {
+        RequestAccess? access = null;
         try
         {
-            Operation operation = Operation.Of(new(request), node.ClusterId);
-            if (!isAuthorized(operation.Permission))
+            RegistryRequest parsed = Parse(request, user.Rights);
+            Operation operation = Operation.Of(parsed, node.ClusterId);
+            access = new(parsed, operation.Permission, user.Rights);
+            access.Demand();
+            StoreRequest authorized = new(catalog =>
             {
-                string needed = $"{operation.Permission} on topic {node.Config.Registry.Topic}";
-                throw new RegistryException(RegistryError.Forbidden, $"This request needs {needed}, which the user does not have.");
-            }
-
+                access.Demand(catalog);
+                return operation.Decide(catalog);
+            })
+            {
+                MayBeStale = parsed.Method is "GET" or "POST",
+                OnChange = (outcome, isCommitted) => user.Audit(
+                    access.Describe(request.Target, ("response", outcome.Response)),
+                    isCommitted ? AuditOutcome.Success : AuditOutcome.Unknown),
+            };
             string? atOnce = operation.Freshness switch
             {
-                Freshness.None => _store.ReadWithoutState(operation.Decide),
-                Freshness.Recent => _store.TryReadRecent(operation.Decide),
+                Freshness.None => _store.ReadWithoutState(authorized.Decide),
+                Freshness.Recent => _store.TryReadRecent(authorized.Decide),
                 _ => null,
             };
-            string response = atOnce ?? await _store.RunAsync(operation.Decide, cancellation).ConfigureAwait(false);
+            string response = atOnce ?? await _store.RunAsync(authorized, cancellation).ConfigureAwait(false);
             return HttpResponse.Of(200, response, TypeFor(request));
         }
         catch (InvalidSchemaException cause)
@@ -49,6 +63,11 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
         }
         catch (RegistryException cause)
         {
+            if (cause.Error == RegistryError.Forbidden && access is not null)
+            {
+                user.Audit(access.Describe(request.Target, ("reason", cause.Message)), AuditOutcome.Denied);
+            }
+
             return Refuse(request, cause);
         }
     }
@@ -57,12 +76,15 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
     /// Serves the look-up of a small schema by its id without waiting or parsing, so it may run on a network thread. Null for any other
     /// request, and if the topic has to be read first.
     /// </summary>
-    public HttpResponse? TryRespondAtOnce(HttpRequest request, Predicate<AclOperation> isAuthorized)
+    public HttpResponse? TryRespondAtOnce(HttpRequest request, SubjectRights rights)
     {
-        if (request.Method != "GET" || new RegistryRequest(request) is not { Path: ["schemas", "ids", var id] } parsed) return null;
-        SchemaResources schemas = new(parsed);
-        return isAuthorized(AclOperation.Read) && _store.TryReadRecent(catalog => schemas.DescribeIfSmall(catalog, id)) is { } response
-            ? HttpResponse.Of(200, response, TypeFor(request)) : null;
+        if (request.Method != "GET" || Parse(request, rights) is not { Path: ["schemas", "ids", var id] } parsed) return null;
+        string? response = _store.TryReadRecent(catalog =>
+        {
+            new RequestAccess(parsed, AclOperation.Read, rights).Demand(catalog);
+            return new SchemaResources(parsed).DescribeIfSmall(catalog, id);
+        });
+        return response is null ? null : HttpResponse.Of(200, response, TypeFor(request));
     }
 
     /// <summary>The response for an error. It has exactly two properties, because some clients reject others.</summary>
@@ -76,6 +98,9 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
     }
 
     public void Dispose() => _store.Dispose();
+
+    private static RegistryRequest Parse(HttpRequest request, SubjectRights rights) =>
+        new(request) { MayRead = subject => rights.Allows(AclOperation.Read, subject) };
 
     private static string TypeFor(HttpRequest request) =>
         (request.Header("Accept") is { } accepted ? Array.Find(MediaTypes, accepted.Contains) : null) ?? MediaTypes[0];

@@ -13,6 +13,8 @@ public sealed record RegisteredSchema(int Id, ParsedSchema Schema);
 /// </summary>
 public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvider time)
 {
+    public const string DefaultContext = ".";
+
     private const int CachedSchemasMax = 1000;
     private const int CachedTextLengthMax = SchemaLimits.TotalTextLength;
 
@@ -22,19 +24,27 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
     private readonly Lock _lock = new();
 
     /// <summary>The oldest entry is the first.</summary>
-    private readonly OrderedDictionary<int, Entry> _cache = [];
+    private readonly OrderedDictionary<(string Context, int Id), Entry> _cache = [];
 
     private long _cachedTextLength;
 
+    /// <summary>The context that a subject such as <c>:.team:orders</c> names; the default one if it names none.</summary>
+    public static string ContextOf(string subject) =>
+        subject.StartsWith(":.", StringComparison.Ordinal) ? subject.Split(':', 3)[1] : DefaultContext;
+
+    /// <summary>The schema of an id in the default context.</summary>
+    public ValueTask<ParsedSchema> GetSchemaAsync(int id, CancellationToken cancellation = default) =>
+        GetSchemaAsync(id, DefaultContext, cancellation);
+
     /// <summary>The schema of an id, from the cache if possible: an id never changes its meaning.</summary>
-    public async ValueTask<ParsedSchema> GetSchemaAsync(int id, CancellationToken cancellation = default)
+    public async ValueTask<ParsedSchema> GetSchemaAsync(int id, string context, CancellationToken cancellation = default)
     {
         Entry? entry;
-        lock (_lock) entry = _cache.GetValueOrDefault(id);
+        lock (_lock) entry = _cache.GetValueOrDefault((context, id));
         if (entry is null || (entry.Failure is not null && time.GetElapsedTime(entry.Timestamp) >= FailureLifetime))
         {
-            entry = await LoadAsync(id, cancellation).ConfigureAwait(false);
-            Remember(id, entry);
+            entry = await LoadAsync(id, context, cancellation).ConfigureAwait(false);
+            Remember((context, id), entry);
         }
 
         entry.Failure?.Throw();
@@ -48,12 +58,13 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
         int id = await SendForIdAsync("GET", path, null, cancellation).ConfigureAwait(false);
 
         // The id exists, so a recent failure to fetch it is out of date.
+        string context = ContextOf(subject);
         lock (_lock)
         {
-            if (_cache.GetValueOrDefault(id)?.Failure is not null) _cache.Remove(id);
+            if (_cache.GetValueOrDefault((context, id))?.Failure is not null) _cache.Remove((context, id));
         }
 
-        return new RegisteredSchema(id, await GetSchemaAsync(id, cancellation).ConfigureAwait(false));
+        return new RegisteredSchema(id, await GetSchemaAsync(id, context, cancellation).ConfigureAwait(false));
     }
 
     /// <summary>Registers a schema under a subject unless it is there, and returns its id.</summary>
@@ -70,11 +81,12 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
 
     private static string PathOf(string subject) => $"/subjects/{Uri.EscapeDataString(subject)}";
 
-    private async Task<Entry> LoadAsync(int id, CancellationToken cancellation)
+    private async Task<Entry> LoadAsync(int id, string context, CancellationToken cancellation)
     {
         try
         {
-            SchemaSource source = await FetchAsync($"/schemas/ids/{id}", cancellation).ConfigureAwait(false);
+            string query = context == DefaultContext ? "" : $"?subject={Uri.EscapeDataString($":{context}:")}";
+            SchemaSource source = await FetchAsync($"/schemas/ids/{id}{query}", context, cancellation).ConfigureAwait(false);
             return await ResolveAsync(source, cancellation).ConfigureAwait(false);
         }
         catch (Exception problem) when (problem is IOException or InvalidSchemaException)
@@ -98,7 +110,8 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
             }
 
             string path = $"{PathOf(reference.Subject)}/versions/{reference.Version}?deleted=true";
-            SchemaSource referenced = fetched[reference] = await FetchAsync(path, cancellation).ConfigureAwait(false);
+            SchemaSource referenced = await FetchAsync(path, ContextOf(reference.Subject), cancellation).ConfigureAwait(false);
+            fetched[reference] = referenced;
             length += referenced.Text.Length;
             foreach (SchemaReference next in referenced.References.Where(next => !fetched.ContainsKey(next))) pending.Enqueue(next);
         }
@@ -106,8 +119,16 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
         return new Entry(SchemaParser.Parse(source, fetched.GetValueOrDefault, SchemaOrigin.Stored), null, length, Timestamp: 0);
     }
 
-    private async Task<SchemaSource> FetchAsync(string path, CancellationToken cancellation) =>
-        RegistryJson.Read(await transport.SendAsync("GET", path, null, cancellation).ConfigureAwait(false), RegistryJson.Source);
+    private async Task<SchemaSource> FetchAsync(string path, string context, CancellationToken cancellation)
+    {
+        RegistryResponse response = await transport.SendAsync("GET", path, null, cancellation).ConfigureAwait(false);
+        SchemaSource source = RegistryJson.Read(response, RegistryJson.Source);
+        return context == DefaultContext ? source : source with { References = [.. source.References.Select(Qualified)] };
+
+        // A reference that names no context is in that of its schema.
+        SchemaReference Qualified(SchemaReference reference) => reference.Subject.StartsWith(":.", StringComparison.Ordinal)
+            ? reference : reference with { Subject = $":{context}:{reference.Subject}" };
+    }
 
     private async Task<int> SendForIdAsync(string method, string path, SchemaSource? source, CancellationToken cancellation)
     {
@@ -116,7 +137,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
         return RegistryJson.Read(response, static (JsonElement json) => Tuple.Create(json.GetProperty("id").GetInt32())).Item1;
     }
 
-    private void Remember(int id, Entry entry)
+    private void Remember((string, int) id, Entry entry)
     {
         lock (_lock)
         {

@@ -2,9 +2,9 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
-using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -16,7 +16,7 @@ namespace KafkaCompatBroker.WebConsole;
 /// The routes of the console: its files, and the API calls that the user may make. Files, log-ins and the calls of anonymous users on other
 /// machines each have a small budget of their own, so none of them delays a user who has logged in.
 /// </summary>
-internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRegistry) : IDisposable
+internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry) : IDisposable
 {
     private const string ApiTemplate = "/console/api/{*call}";
 
@@ -50,6 +50,9 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
 
     // By the decoded path, as the call itself is chosen: another spelling must not lead to another queue.
     private static bool IsLogIn(HttpRequest request) => request.PathParameters["call"] == "login";
+
+    private static string SubjectOf(HttpRequest request) =>
+        string.Join(' ', SubjectNames.Select(Arguments.Of(request).TextOrNull).OfType<string>());
 
     // Only chooses the queue. What the user may do is decided for each call.
     private bool IsTrusted(HttpRequest request) => Config.Mode == ConsoleMode.Full || request.ClientCertificate is not null
@@ -95,6 +98,21 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
         }
 
         ConsoleSession session = _sessions.Find(caller) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
+        try
+        {
+            return await CallInSessionAsync(name, request, session, access, mayChange, cancellation).ConfigureAwait(false);
+        }
+        catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.Forbidden)
+        {
+            AuditedAction refused = new("console-call", $"call:{name}", ("arguments", SubjectOf(request)), ("reason", cause.Message));
+            node.Audit(HttpService.Console, request, session.Principal, refused, AuditOutcome.Denied);
+            throw;
+        }
+    }
+
+    private async Task<HttpResponse> CallInSessionAsync(
+        string name, HttpRequest request, ConsoleSession session, ConsoleListener access, bool mayChange, CancellationToken cancellation)
+    {
         bool isStranger = !access.AuthenticatesUsers && !RequestOrigin.IsThisMachine(request);
         if (isStranger && ApiCalls.MessageQueries.Contains(name) && MessageAccess.IsLocalOnly(node))
         {
@@ -103,7 +121,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
                 + $"its machine. To show them to everybody, set {ConsoleConfig.ListenerProperty}={access.Listener.Name}.");
         }
 
-        RegistryLink? registry = _registry.For(session.Principal, caller.Address);
+        RegistryLink? registry = _registry.For(session.Principal, request);
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
         {
             return Json(await query(new(node, session, registry, Arguments.Of(request), cancellation)).ConfigureAwait(false));
@@ -117,11 +135,15 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
         if (!mayChange) throw RefusedCallException.Forbidden($"This console is read-only ({ConsoleConfig.ModeProperty}).");
         if (request.Method != "POST") throw new RefusedCallException(HttpStatusCode.MethodNotAllowed, "A change needs POST.");
         Arguments given = Arguments.Of(request);
-        string subject = string.Join(' ', SubjectNames.Select(given.TextOrNull).OfType<string>());
+        string subject = SubjectOf(request);
         // A change runs to its end even if the user leaves, so that it is logged.
         JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).ConfigureAwait(false);
         session.Cache.Invalidate();
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
+
+        // The lines of the Kafka requests have the address of this node; only this one has the browser's.
+        AuditedAction changed = new("console-call", $"call:{name}", ("arguments", subject));
+        node.Audit(HttpService.Console, request, session.Principal, changed, AuditOutcome.Success);
         return Json(outcome);
     }
 
@@ -136,7 +158,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IRegistryTransport? ownRe
         response["mayChange"] = mayChange;
         response["hasAuthorizer"] = node.Authorizer is not null;
         response["may"] = (await session.Link.FindAuthorizedOperationsAsync().ConfigureAwait(false)).ToJson();
-        if (_registry.For(session.Principal, caller.Address) is { } registry)
+        if (_registry.For(session.Principal, caller.Request) is { } registry)
         {
             AclOperation[] operations = [AclOperation.Read, AclOperation.Write, AclOperation.Alter];
             response["registry"] = new JsonObject { ["may"] = operations.Where(registry.May).ToJson(static allowed => $"{allowed}") };

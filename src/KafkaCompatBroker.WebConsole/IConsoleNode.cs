@@ -1,8 +1,11 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
@@ -53,6 +56,13 @@ internal interface IConsoleNode
 
     /// <summary>Reports an authentication over HTTP to the audit log. After a failure, the user is only the one that was claimed.</summary>
     void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure);
+
+    /// <summary>Reports a change or a refusal to the audit log, with the address of the request.</summary>
+    void Audit(HttpService service, HttpRequest request, Principal user, AuditedAction action, AuditOutcome outcome);
+
+    /// <summary>The rights of a user in the Schema Registry.</summary>
+    SubjectRights RightsOf(Principal user, IPAddress host) =>
+        new(Authorizer, Image, Config.Registry.Topic, user.Text, ClientAddress.Of(host));
 
     /// <summary>The remote size of a tiered partition; null if it is not known, as on a controller.</summary>
     Task<long?> FindRemoteBytesAsync(TopicIdPartition partition);

@@ -2,8 +2,10 @@ using System.Net;
 using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -94,6 +96,9 @@ public sealed class ExposureTests
         public HttpAuthenticator Authenticator => throw new NotSupportedException();
 
         public void AuditAuthentication(HttpService service, IPAddress host, Principal? user, string? failure) =>
+            throw new NotSupportedException();
+
+        public void Audit(HttpService service, HttpRequest request, Principal user, AuditedAction action, AuditOutcome outcome) =>
             throw new NotSupportedException();
 
         public MetadataImage Image => MetadataImage.Empty;

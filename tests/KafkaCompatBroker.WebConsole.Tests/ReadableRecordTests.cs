@@ -90,6 +90,40 @@ public sealed class ReadableRecordTests
         Assert.Equal((format, Json), ((string?)decoded["format"], (string?)decoded["text"]));
     }
 
+    [Fact]
+    public async Task A_record_is_decoded_in_its_context_with_the_rights_on_its_subject_and_calls_are_audited()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+            Browser.Endpoint, ("schema.registry.listeners", "http://127.0.0.1:0"), ("audit.log.file", "{directory}/audit.log"));
+        await broker.CreateTopicAsync("orders");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "_schemas/:.a:orders-value");
+        await broker.AllowAsync("User:ann", AclOperation.Read, AclResourceType.Topic, "orders");
+        using Browser root = new(broker), ann = new(broker);
+        Assert.Equal((200, 200), (await root.LogInAsync("root"), await ann.LogInAsync("ann")));
+        await RegisterAsync("other", "\"string\"");
+        await RegisterAsync(":.a:orders-value", """{"type":"enum","name":"E","symbols":["X"]}""");
+        await RegisterAsync(
+            ":.a:named", """{"type":"array","items":"E"}""", new { name = "E", subject = "orders-value", version = 1 });
+        await root.CallAsync("records/send", new { topic = "orders", value = "\"X\""u8.ToArray(), valueSubject = ":.a:orders-value" });
+        await root.CallAsync("records/send", new { topic = "orders", value = "[]"u8.ToArray(), valueSubject = ":.a:named" });
+
+        Assert.Equal(["\"X\"", "[]"], await DecodeAsync(root));
+        Assert.Equal(["\"X\"", null], await DecodeAsync(ann));
+        Assert.Equal(403, await ann.StatusAsync("topics/delete", new { topic = "orders" }));
+        await broker.Server.StopAsync();
+        string audit = await File.ReadAllTextAsync(Path.Combine(broker.Directory, "audit.log"));
+        Assert.Matches("User:root.*\"HTTP\".*register-schema.*subject::.a:named.*success", audit);
+        Assert.Matches("User:root.*\"HTTP\".*call:records/send.*success", audit);
+        Assert.Matches("User:ann.*\"HTTP\".*call:topics/delete.*denied", audit);
+
+        Task RegisterAsync(string subject, string text, params object[] references) => UntilAsync(async () => await root.StatusAsync(
+            "subjects/register", new { subject, schemaType = "AVRO", schema = Encoding.UTF8.GetBytes(text), references }) == 200);
+
+        static async Task<IEnumerable<string?>> DecodeAsync(Browser browser) =>
+            (await browser.CallAsync("records", new { topic = "orders", from = "oldest" }))["records"]!.AsArray()
+            .Select(static record => (string?)record!["decodedValue"]!["text"]);
+    }
+
     private static bool Matches(string text, string filter)
     {
         RecordBatchBuilder builder = new(new RecordBatchOptions());

@@ -25,6 +25,9 @@ public interface IAuditLog
     /// <summary>An ACL or a topic rule has refused a request, or a part of it.</summary>
     void OnRefused(RequestContext context, AuditedAction action, bool isByRule);
 
+    /// <summary>A request over HTTP has made a change, or was refused.</summary>
+    void OnHttpRequest(Principal principal, IPAddress host, string listener, AuditedAction action, AuditOutcome outcome);
+
     /// <summary>A client has authenticated, or has failed to for the given reason; the principal is then only what it claimed.</summary>
     void OnAuthentication(EndPoint remote, string listener, string? clientId, string? mechanism, Principal? principal, string? failure);
 }

@@ -105,6 +105,19 @@ internal sealed partial class AuditLog : IAuditLog
         _repeated.Add(new("refusal", ActorOf(context), action, isByRule ? "policy-violation" : "denied"));
     }
 
+    public void OnHttpRequest(Principal principal, IPAddress host, string listener, AuditedAction action, AuditOutcome outcome)
+    {
+        AuditActor actor = new(principal.Text, ClientAddress.Of(host).Text, listener, ClientId: null);
+        if (outcome == AuditOutcome.Denied)
+        {
+            if (Has(AuditEvents.Refusals)) _repeated.Add(new("refusal", actor, action, "denied"));
+        }
+        else if (Has(AuditEvents.Changes))
+        {
+            _writer.Add(new("change", actor, action, outcome == AuditOutcome.Success ? Success : "unknown"));
+        }
+    }
+
     public void OnAuthentication(
         EndPoint remote, string listener, string? clientId, string? mechanism, Principal? principal, string? failure)
     {

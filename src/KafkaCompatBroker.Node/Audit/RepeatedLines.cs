@@ -55,6 +55,11 @@ internal sealed class RepeatedLines(AuditWriter writer)
     private static AuditLine Bounded(AuditLine line) => line with
     {
         Actor = line.Actor with { ClientId = AuditLine.Shorten(line.Actor.ClientId) },
-        Action = line.Action with { Resource = AuditLine.Shorten(line.Action.Resource)! },
+        Action = line.Action with
+        {
+            Resource = AuditLine.Shorten(line.Action.Resource)!,
+            Details = Array.ConvertAll(line.Action.Details, static detail =>
+                (detail.Name, detail.Value is string text ? AuditLine.Shorten(text) : detail.Value)),
+        },
     };
 }

@@ -27,6 +27,9 @@ internal sealed class RegistryRequest
 
     public string Method => _http.Method == "HEAD" ? "GET" : _http.Method;
 
+    /// <summary>Whether the sender may see a subject.</summary>
+    public Predicate<string> MayRead { get; init; } = static _ => true;
+
     /// <summary>The decoded segments, without a leading <c>/contexts/{context}</c>.</summary>
     public string[] Path { get; }
 

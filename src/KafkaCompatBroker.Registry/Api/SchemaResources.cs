@@ -46,7 +46,7 @@ internal sealed class SchemaResources(RegistryRequest request)
         (string prefix, bool includesDeleted) = (request.SubjectPrefix, request.IncludesDeleted);
         int countOfSubject = request.Flag("latestOnly") ? 1 : int.MaxValue;
         return request.Page(
-            catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix))
+            catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix) && request.MayRead(subject))
                 .SelectMany(subject => catalog.State.VersionsOf(subject, includesDeleted).TakeLast(countOfSubject)),
             schema => DescribeVersion(catalog, schema));
     }
@@ -78,9 +78,11 @@ internal sealed class SchemaResources(RegistryRequest request)
     {
         StoredSchema found = Find(catalog, id);
         return catalog.State.IdsOf(found.Context).VersionsOf(found.Id).Where(schema => request.IncludesDeleted || !schema.IsDeleted)
+            .Where(schema => request.MayRead(schema.Subject))
             .OrderBy(static schema => schema.Subject, StringComparer.Ordinal).ThenBy(static schema => schema.Version);
     }
 
-    private static IEnumerable<StoredSchema> WithGuid(Catalog catalog, string guid) =>
-        catalog.State.AllVersions(includesDeleted: true).Where(schema => guid.Equals(schema.Guid, StringComparison.OrdinalIgnoreCase));
+    private IEnumerable<StoredSchema> WithGuid(Catalog catalog, string guid) =>
+        catalog.State.AllVersions(includesDeleted: true).Where(schema => guid.Equals(schema.Guid, StringComparison.OrdinalIgnoreCase))
+            .Where(schema => request.MayRead(schema.Subject));
 }

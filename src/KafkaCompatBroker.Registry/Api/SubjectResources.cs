@@ -14,7 +14,7 @@ internal sealed class SubjectResources(RegistryRequest request)
     {
         (string prefix, bool listsLive, bool listsDeleted) = (request.SubjectPrefix, !request.Flag("deletedOnly"), request.IncludesDeleted);
         return request.Page(
-            catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix)
+            catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix) && request.MayRead(subject)
                 && (catalog.State.VersionsOf(subject, includesDeleted: false).Any() ? listsLive : listsDeleted)),
             static subject => subject);
     }

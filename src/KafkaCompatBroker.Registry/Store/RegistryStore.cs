@@ -29,6 +29,7 @@ internal sealed class RegistryStore : IDisposable
     private readonly SemaphoreSlim _writing = new(1, 1);
     private volatile string? _lastFailure;
     private volatile bool _isDisposed;
+    private long _changes;
 
     public RegistryStore(RegistryNode node)
     {
@@ -37,6 +38,11 @@ internal sealed class RegistryStore : IDisposable
         _reader = new(_topic, node);
         _others = new(node);
     }
+
+    /// <summary>Null until the topic has been read.</summary>
+    public RegistryStatistics? Statistics => _reader.Latest is not { State: var state } latest ? null : new(
+        state.Subjects.Count, state.Subjects.Values.Sum(static versions => versions.Count),
+        (double)state.Size / RegisterSchema.RegistrySizeMax, Interlocked.Read(ref _changes), latest.BadRecords);
 
     /// <summary>
     /// The response for a state that is at most a second old; null if there is no such state, or if the response is an error.
@@ -50,19 +56,21 @@ internal sealed class RegistryStore : IDisposable
 
     /// <summary>Returns the response when the operation's records, if it has any, are committed.</summary>
     /// <exception cref="RegistryException">The operation is refused, or the topic was unavailable for too long.</exception>
-    public async Task<string> RunAsync(Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    public async Task<string> RunAsync(StoreRequest request, CancellationToken cancellation)
     {
         int timeoutMs = _node.Config.Registry.TimeoutMs;
+        long beganTicks = _node.Time.GetTimestamp();
         using CancellationTokenSource timeout = new(TimeSpan.FromMilliseconds(timeoutMs), _node.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        CancellationToken token = either.Token;
         try
         {
-            Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(either.Token), either.Token);
-            if (await ReadStaleIfLateAsync(reading, decide, either.Token).ConfigureAwait(false) is { } stale) return stale;
-            Snapshot snapshot = await reading.WaitAsync(either.Token).ConfigureAwait(false);
-            Outcome outcome = await DecideAsync(snapshot.State, decide, either.Token).ConfigureAwait(false);
+            Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(token), token);
+            if (request.MayBeStale && await ReadStaleIfLateAsync(reading, request, token).ConfigureAwait(false) is { } stale) return stale;
+            Snapshot snapshot = await reading.WaitAsync(token).ConfigureAwait(false);
+            Outcome outcome = await DecideAsync(snapshot.State, request, token).ConfigureAwait(false);
             return outcome.Records.Count == 0 ? outcome.Response
-                : await WriteAsync(snapshot.State, outcome, decide, either.Token).WaitAsync(either.Token).ConfigureAwait(false);
+                : await WriteAsync(snapshot.State, outcome, request, beganTicks, token).WaitAsync(token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -85,12 +93,12 @@ internal sealed class RegistryStore : IDisposable
     }
 
     /// <summary>An outdated state may confirm what it has. It never causes an error, which clients would take as final.</summary>
-    private async Task<string?> ReadStaleIfLateAsync(Task reading, Func<Catalog, Outcome> decide, CancellationToken cancellation)
+    private async Task<string?> ReadStaleIfLateAsync(Task reading, StoreRequest request, CancellationToken cancellation)
     {
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(StaleReadDelay.TotalMilliseconds, _node.Config.Registry.TimeoutMs / 2));
         await reading.WaitAsync(delay, _node.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reading.IsCompleted || _reader.Latest is not { } latest) return null;
-        return await InTurnAsync(_deciding, () => Task.FromResult(TryRead(latest.State, decide, cancellation)), cancellation)
+        return await InTurnAsync(_deciding, () => Task.FromResult(TryRead(latest.State, request.Decide, cancellation)), cancellation)
             .ConfigureAwait(false);
     }
 
@@ -107,23 +115,37 @@ internal sealed class RegistryStore : IDisposable
     }
 
     private async Task<string> WriteAsync(
-        RegistryState decidedOn, Outcome outcome, Func<Catalog, Outcome> decide, CancellationToken cancellation)
+        RegistryState decidedOn, Outcome outcome, StoreRequest request, long beganTicks, CancellationToken cancellation)
     {
+        // Records that were sent are followed even if the sender leaves, so that the audit log has their outcome.
+        double leftMs = _node.Config.Registry.TimeoutMs - _node.Time.GetElapsedTime(beganTicks).TotalMilliseconds;
+        using CancellationTokenSource timeout = new(TimeSpan.FromMilliseconds(Math.Max(0, leftMs)), _node.Time);
         TopicWriter writer = new(_topic, _reader, _others, DecideAgainAsync);
-        Outcome written = await InTurnAsync(_writing, () => RetryAsync(() => writer.AttemptAsync(cancellation), cancellation), cancellation)
-            .ConfigureAwait(false);
-        return written.Response;
+        Outcome? written = null;
+        await _writing.WaitAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            written = await RetryAsync(() => writer.AttemptAsync(writer.Sent is null ? cancellation : timeout.Token), timeout.Token)
+                .ConfigureAwait(false);
+            if (writer.Sent is not null) Interlocked.Increment(ref _changes);
+            return written.Response;
+        }
+        finally
+        {
+            _writing.Release();
+            if (writer.Sent is { } sent) request.OnChange?.Invoke(sent.Outcome, written is not null);
+        }
 
         async Task<Outcome> DecideAgainAsync(RegistryState state)
         {
-            if (!ReferenceEquals(state, decidedOn)) outcome = await DecideAsync(state, decide, cancellation).ConfigureAwait(false);
+            if (!ReferenceEquals(state, decidedOn)) outcome = await DecideAsync(state, request, cancellation).ConfigureAwait(false);
             decidedOn = state;
             return outcome;
         }
     }
 
-    private Task<Outcome> DecideAsync(RegistryState state, Func<Catalog, Outcome> decide, CancellationToken cancellation) =>
-        InTurnAsync(_deciding, () => Task.FromResult(decide(CatalogOf(state, cancellation))), cancellation);
+    private Task<Outcome> DecideAsync(RegistryState state, StoreRequest request, CancellationToken cancellation) =>
+        InTurnAsync(_deciding, () => Task.FromResult(request.Decide(CatalogOf(state, cancellation))), cancellation);
 
     private Catalog CatalogOf(RegistryState state, CancellationToken cancellation) =>
         new(state, _parsed, _node.Config.Registry.DefaultLevel, cancellation);

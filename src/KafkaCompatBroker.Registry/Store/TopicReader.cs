@@ -8,7 +8,8 @@ namespace KafkaCompatBroker.Registry.Store;
 /// <param name="Leader">The broker from which the records were read; null while there is no topic.</param>
 /// <param name="EndOffset">The offset of the next record.</param>
 /// <param name="ReadAtTicks">Every write that was acknowledged before this time is included.</param>
-internal sealed record Snapshot(RegistryState State, TopicLeader? Leader, long EndOffset, long ReadAtTicks);
+/// <param name="BadRecords">How many of the records had a problem.</param>
+internal sealed record Snapshot(RegistryState State, TopicLeader? Leader, long EndOffset, long ReadAtTicks, int BadRecords = 0);
 
 /// <summary>
 /// Reads the schemas topic when a request needs it, and never in the background. Requests that wait at the same time share one read.
@@ -53,9 +54,9 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
         long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
         if (!leader.IsCompacted && end > 0) throw topic.NotCompacted();
         if (_latest?.Leader != leader) await topic.DemandOtherPartitionsEmptyAsync().ConfigureAwait(false);
-        (RegistryState state, long offset) = _latest is { } known && CanContinue(known, leader, end)
-            ? (known.State, known.EndOffset)
-            : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false));
+        (RegistryState state, long offset, int badRecords) = _latest is { } known && CanContinue(known, leader, end)
+            ? (known.State, known.EndOffset, known.BadRecords)
+            : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false), 0);
         List<string> problems = [];
         int logged = 0;
         while (offset < end)
@@ -68,7 +69,7 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
         {
             RegistryLog.RedpandaKeys(node.Logger, node.Config.Registry.Topic);
         }
-        return new(state, leader, offset, nowTicks);
+        return new(state, leader, offset, nowTicks, badRecords);
 
         void Apply(long recordOffset, StoreRecord record)
         {
@@ -78,6 +79,7 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
                 RegistryLog.BadRecord(node.Logger, recordOffset, node.Config.Registry.Topic, problem);
             }
 
+            badRecords += problems.Count;
             problems.Clear();
         }
     }

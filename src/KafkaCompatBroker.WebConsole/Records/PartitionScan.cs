@@ -76,7 +76,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         long next = offset;
         while (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
-            next = Math.Max(next, Look(batch, next, transactions.GetValueOrDefault(batch.BaseOffset), out int? missing));
+            next = Math.Max(next, Look(batch, next, transactions.GetValueOrDefault(batch.BaseOffset), out SchemaUse? missing));
             if (missing is { } schema)
             {
                 // The batch is then read again, from the record that needs the schema.
@@ -97,7 +97,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
 
     private bool HasEnough => !search.IsBackward && _held.Count == heldMax;
 
-    private long Look(RecordBatchView batch, long from, string? transaction, out int? missingSchema)
+    private long Look(RecordBatchView batch, long from, string? transaction, out SchemaUse? missingSchema)
     {
         missingSchema = null;
         try

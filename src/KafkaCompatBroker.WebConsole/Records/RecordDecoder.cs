@@ -3,6 +3,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -12,13 +13,16 @@ using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
+/// <summary>A schema id in keys or in values. The two may be of different contexts.</summary>
+internal readonly record struct SchemaUse(int Id, bool IsKey);
+
 /// <summary>Makes the keys and values of one topic readable, during one step of a search. For one thread.</summary>
 internal sealed class RecordDecoder(string topic, RegistryLink? registry, CancellationToken cancellation)
 {
     // Any binary data can look like a schema id, so the requests for ids that do not exist are limited.
     private const int UnknownIdsMax = 50;
 
-    private readonly Dictionary<int, (ParsedSchema? Schema, string? Problem)> _schemas = [];
+    private readonly Dictionary<SchemaUse, (ParsedSchema? Schema, string? Problem)> _schemas = [];
     private int _unknownIds;
     private string? _problem = registry is null ? "No Schema Registry is configured." : null;
 
@@ -32,20 +36,21 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
 
     public bool IsInternalTopic => _log is not null;
 
-    /// <summary>The id of a schema that must be loaded before the record is decoded; null if there is none.</summary>
-    public int? FindMissing(RecordView record) =>
-        IsInternalTopic || _problem is not null ? null : FindMissing(record.Key) ?? FindMissing(record.Value);
+    /// <summary>A schema that must be loaded before the record is decoded; null if there is none.</summary>
+    public SchemaUse? FindMissing(RecordView record) =>
+        IsInternalTopic || _problem is not null ? null : FindMissing(record.Key, isKey: true) ?? FindMissing(record.Value, isKey: false);
 
-    public async Task LoadAsync(int id)
+    public async Task LoadAsync(SchemaUse use)
     {
         try
         {
-            _schemas[id] = (await registry!.FindAsync(id, cancellation).ConfigureAwait(false), null);
+            string subject = use.IsKey ? $"{topic}-key" : $"{topic}-value";
+            _schemas[use] = (await registry!.FindAsync(use.Id, subject, cancellation).ConfigureAwait(false), null);
         }
         catch (RefusedCallException cause)
         {
-            _schemas[id] = (null, cause.Message);
-            if (cause.Status is HttpStatusCode.ServiceUnavailable or HttpStatusCode.Forbidden) _problem = cause.Message;
+            _schemas[use] = (null, cause.Message);
+            if (cause.Status == HttpStatusCode.ServiceUnavailable || !registry!.May(AclOperation.Read)) _problem = cause.Message;
             else if (++_unknownIds == UnknownIdsMax) _problem = "Too many schema ids of this topic are unknown.";
         }
     }
@@ -60,7 +65,7 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
         if (!WireFormat.TryReadSchemaId(bytes, out int id)) return ReadableText.Guess(bytes);
 
         ReadOnlySpan<byte> payload = bytes[WireFormat.HeaderLength..];
-        (ParsedSchema? schema, string? problem) = _schemas.GetValueOrDefault(id, (null, _problem));
+        (ParsedSchema? schema, string? problem) = _schemas.GetValueOrDefault(new(id, isKey), (null, _problem));
         try
         {
             if (schema?.Decode(payload.ToArray(), JsonStyle.Readable, ReadableText.BytesMax) is { } json)
@@ -84,8 +89,8 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
             ? guessed : ReadableText.Binary with { SchemaId = id, Problem = problem };
     }
 
-    private int? FindMissing(ReadOnlySpan<byte> bytes) =>
-        WireFormat.TryReadSchemaId(bytes, out int id) && !_schemas.ContainsKey(id) ? id : null;
+    private SchemaUse? FindMissing(ReadOnlySpan<byte> bytes, bool isKey) =>
+        WireFormat.TryReadSchemaId(bytes, out int id) && !_schemas.ContainsKey(new(id, isKey)) ? new(id, isKey) : null;
 
     private static ReadableText DecodeInternal(CoordinatorLog log, RecordView record, bool isKey)
     {

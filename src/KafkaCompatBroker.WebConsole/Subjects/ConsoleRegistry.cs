@@ -1,15 +1,13 @@
-using System.Net;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.WebConsole.Access;
 
 namespace KafkaCompatBroker.WebConsole.Subjects;
 
 /// <summary>The Schema Registry that the console uses, and the schemas that it has recently parsed. Thread-safe.</summary>
 /// <param name="node">The node that serves the console.</param>
-/// <param name="own">The node's registry, without any authorization; null if that is off.</param>
-internal sealed class ConsoleRegistry(IConsoleNode node, IRegistryTransport? own) : IDisposable
+/// <param name="own">The node's registry; null if that is off.</param>
+internal sealed class ConsoleRegistry(IConsoleNode node, IOwnRegistry? own) : IDisposable
 {
     // An id can be deleted and then imported with another schema.
     private const long CachedMs = 60_000;
@@ -22,16 +20,14 @@ internal sealed class ConsoleRegistry(IConsoleNode node, IRegistryTransport? own
         ? new(url.AbsoluteUri, config.ConsoleUserInfo is { } user ? HttpRegistryTransport.Basic(user) : null, null, TimeSpan.FromSeconds(5))
         : null;
 
-    /// <summary>The registry with a user's permissions on the schemas topic; null if the console has no registry.</summary>
-    public RegistryLink? For(Principal user, IPAddress host)
+    /// <summary>The registry with a user's rights; null if the console has no registry.</summary>
+    public RegistryLink? For(Principal user, HttpRequest request)
     {
-        if ((_remote ?? own) is not { } transport) return null;
-        string topic = node.Config.Registry.Topic;
+        if ((_remote ?? own?.For(user, request)) is not { } transport) return null;
         lock (_gate)
         {
-            if (node.NowMs >= _cache.EndsAtMs) _cache = (new(transport, node.Time), node.NowMs + CachedMs);
-            return new(transport, _cache.Client!, topic, operation =>
-                (operation == AclOperation.Read || _remote is null) && node.IsAuthorized(user, host, operation, topic));
+            if (node.NowMs >= _cache.EndsAtMs) _cache = (new(_remote ?? own!.Unrestricted, node.Time), node.NowMs + CachedMs);
+            return new(transport, _cache.Client!, node.RightsOf(user, request.RemoteAddress), isRemote: _remote is not null);
         }
     }
 

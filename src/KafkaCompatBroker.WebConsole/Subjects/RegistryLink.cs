@@ -2,17 +2,28 @@ using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.WebConsole.Subjects;
 
-/// <summary>One user's requests to the Schema Registry.</summary>
-internal sealed class RegistryLink(
-    IRegistryTransport transport, SchemaRegistryClient client, string topic, Predicate<AclOperation> isAuthorized)
+/// <summary>One user's requests to the Schema Registry during one call.</summary>
+/// <param name="transport">The node's own registry authorizes each request itself.</param>
+/// <param name="client">Has all rights, so it gets only ids that <paramref name="transport"/> has shown to the user.</param>
+/// <param name="rights">The user's.</param>
+/// <param name="isRemote">The registry is another one, which does not know the user.</param>
+internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryClient client, SubjectRights rights, bool isRemote)
 {
-    public bool May(AclOperation operation) => isAuthorized(operation);
+    // Each costs a request for an id that is not under the subject of its topic.
+    private const int ContextsSearchedMax = 20;
+
+    private List<string>? _contexts;
+
+    /// <summary>Whether the user may do something to at least one subject.</summary>
+    public bool May(AclOperation operation) =>
+        isRemote ? operation == AclOperation.Read && rights.Allows(operation, SubjectRights.Registry) : rights.AllowsAny(operation);
 
     public static string PathOf(string subject) => $"/subjects/{Uri.EscapeDataString(subject)}";
 
@@ -36,17 +47,26 @@ internal sealed class RegistryLink(
         }
     }
 
+    /// <summary>The schema of an id in a record. Each context has ids of its own, so the one with the given subject is preferred.</summary>
     /// <exception cref="RefusedCallException">The schema cannot be fetched or parsed.</exception>
-    public Task<ParsedSchema> FindAsync(int id, CancellationToken cancellation) =>
-        ReadAsync(() => client.GetSchemaAsync(id, cancellation).AsTask());
+    public async Task<ParsedSchema> FindAsync(int id, string subject, CancellationToken cancellation)
+    {
+        string context = await FindContextAsync(id, subject, cancellation).ConfigureAwait(false)
+            ?? await SearchContextsAsync(id, cancellation).ConfigureAwait(false);
+        return await ParseAsync(id, context, cancellation).ConfigureAwait(false);
+    }
 
     /// <summary>Encodes JSON with the latest version of a subject, behind the id of that version.</summary>
     public async Task<byte[]> EncodeAsync(string subject, string json, string? messageName, CancellationToken cancellation)
     {
-        RegisteredSchema latest = await ReadAsync(() => client.GetVersionAsync(subject, null, cancellation)).ConfigureAwait(false);
+        (int id, string context) = await GetAsync(
+            $"{PathOf(subject)}/versions/latest",
+            static latest => ((int?)latest["id"] ?? throw new FormatException(), SchemaRegistryClient.ContextOf($"{latest["subject"]}")),
+            cancellation).ConfigureAwait(false);
+        ParsedSchema schema = await ParseAsync(id, context, cancellation).ConfigureAwait(false);
         try
         {
-            return WireFormat.Frame(latest.Id, latest.Schema.Encode(json, JsonStyle.Readable, messageName));
+            return WireFormat.Frame(id, schema.Encode(json, JsonStyle.Readable, messageName));
         }
         catch (InvalidPayloadException cause)
         {
@@ -54,12 +74,55 @@ internal sealed class RegistryLink(
         }
     }
 
-    private async Task<T> ReadAsync<T>(Func<Task<T>> read)
+    private async Task<string?> FindContextAsync(int id, string subject, CancellationToken cancellation)
     {
-        Demand(AclOperation.Read);
         try
         {
-            return await read().ConfigureAwait(false);
+            return await GetAsync(
+                $"/schemas/ids/{id}/versions?deleted=true&subject={Uri.EscapeDataString(subject)}",
+                static versions => versions.AsArray().Select(static version => SchemaRegistryClient.ContextOf($"{version?["subject"]}"))
+                    .FirstOrDefault(),
+                cancellation).ConfigureAwait(false);
+        }
+        catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string> SearchContextsAsync(int id, CancellationToken cancellation)
+    {
+        try
+        {
+            _contexts ??= await GetAsync("/contexts", static all => all.AsArray().Select(static name => $"{name}").ToList(), cancellation)
+                .ConfigureAwait(false);
+        }
+        catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
+        {
+            _contexts = [];
+        }
+
+        List<string> found = [];
+        foreach (string context in _contexts.Except([SchemaRegistryClient.DefaultContext]).Take(ContextsSearchedMax))
+        {
+            if (await FindContextAsync(id, $":{context}:", cancellation).ConfigureAwait(false) is { } having) found.Add(having);
+        }
+
+        return found switch
+        {
+            [var only] => only,
+
+            // Not every product can list the versions of an id.
+            [] => isRemote ? SchemaRegistryClient.DefaultContext : throw Refusal(404, $"Schema {id} not found"),
+            _ => throw Refusal(404, $"The contexts {string.Join(", ", found)} each have a schema {id}, under other subjects."),
+        };
+    }
+
+    private async Task<ParsedSchema> ParseAsync(int id, string context, CancellationToken cancellation)
+    {
+        try
+        {
+            return await client.GetSchemaAsync(id, context, cancellation).ConfigureAwait(false);
         }
         catch (InvalidSchemaException cause)
         {
@@ -73,13 +136,19 @@ internal sealed class RegistryLink(
 
     private void Demand(AclOperation permission)
     {
-        if (May(permission)) return;
-        string registryNeeded = permission == AclOperation.Read ? "" : ", and this broker's own registry";
-        throw RefusedCallException.Forbidden($"This needs {permission} on topic {topic}{registryNeeded}.");
+        if (!isRemote || May(permission)) return;
+        throw RefusedCallException.Forbidden(permission == AclOperation.Read
+            ? rights.Explain(permission, SubjectRights.Registry) : "The console changes only this broker's own registry.");
     }
 
     // A 401 of the registry is not passed on, because it would end the user's session in the console.
     private static RefusedCallException Refusal(int status, string message) => new(
-        status switch { 404 => HttpStatusCode.NotFound, 409 or 422 => HttpStatusCode.BadRequest, _ => HttpStatusCode.ServiceUnavailable },
+        status switch
+        {
+            403 => HttpStatusCode.Forbidden,
+            404 => HttpStatusCode.NotFound,
+            409 or 422 => HttpStatusCode.BadRequest,
+            _ => HttpStatusCode.ServiceUnavailable,
+        },
         message);
 }
