@@ -65,6 +65,22 @@ public sealed class TopicTests
     }
 
     [Fact]
+    public async Task A_record_that_redefines_an_id_is_not_obeyed_and_the_record_that_it_replaced_is_written_again()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await registry.RegisterAsync("s", "\"int\"");
+        (string Key, string? Value) original = Assert.Single(await registry.FetchAsync());
+        const string Redefining = """{"id":1,"schema":"\"string\""}""";
+        await registry.ProduceAsync(Key.Replace("\"s\"", "\"t\"", StringComparison.Ordinal), Redefining);
+        await registry.ProduceAsync(Key, Redefining);
+
+        await registry.ExpectAsync("\"int\"", "GET /subjects/s/versions/1/schema");
+        await registry.ExpectAsync("\"int\"", "GET /schemas/ids/1/schema");
+        await Eventually.UntilAsync(async () => (await registry.FetchAsync())[^1] == original);
+    }
+
+    [Fact]
     public async Task A_topic_that_is_not_compacted_is_refused_with_the_command_that_repairs_it()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Properties());

@@ -26,6 +26,12 @@ internal sealed record RegistryState
 
     public bool HasRedpandaKeys { get; private init; }
 
+    /// <summary>Versions whose latest record tried to redefine their id. Compaction would keep only that record.</summary>
+    public ImmutableHashSet<RecordKey> Overwritten { get; private init; } = [];
+
+    /// <summary>Confluent's registry writes CLEAR_SUBJECT before an import, which may then reuse the ids of soft deleted schemas.</summary>
+    private bool HasClearedSubjects { get; init; }
+
     /// <summary>The JSON values of the CONFIG and MODE records.</summary>
     private ImmutableDictionary<RecordKey, string> Settings { get; init; } = [];
 
@@ -72,6 +78,7 @@ internal sealed record RegistryState
             JsonObject keyJson = JsonText.ParseObject(record.Key);
             RecordKey key = RecordKey.Read(keyJson);
             RegistryState state = keyJson.ContainsKey("seq") ? this with { HasRedpandaKeys = true } : this;
+            if (key.Type == RecordKey.ClearSubject) state = state with { HasClearedSubjects = true };
             return key.Type switch
             {
                 RecordKey.Schema or RecordKey.Config or RecordKey.Mode when record.Value is null => state.Forget(key, record.Key),
@@ -115,16 +122,19 @@ internal sealed record RegistryState
     {
         RegistryState state = Remove(Find(schema.Subject, schema.Version));
         SchemaIds ids = state.IdsOf(schema.Context);
-        StoredSchema? sameId = ids.Find(schema.Id);
+        StoredSchema? sameId = IdsOf(schema.Context).Find(schema.Id);
         if (schema.Content.Equals(sameId?.Content))
         {
             // The text is held once, however many subjects have it.
             schema = schema with { Content = sameId.Content };
         }
-        else if (sameId is { IsDeleted: false })
+        else if (sameId is not null && !(sameId.IsDeleted && HasClearedSubjects))
         {
-            problems.Add($"Id {schema.Id} is given to different schemas, in subjects {sameId.Subject} and {schema.Subject}. "
-                + "The later one is served.");
+            problems.Add($"The record gives id {schema.Id} to another schema in subject {schema.Subject}. The id keeps the schema that it "
+                + $"has in subject {sameId.Subject}. Check who has Write on the topic.");
+            bool isOverwritten = Find(schema.Subject, schema.Version)?.Id == schema.Id;
+            if (isOverwritten) state = state with { Overwritten = state.Overwritten.Add(RecordKey.Of(schema)) };
+            schema = schema with { Content = sameId.Content };
         }
 
         return state.With(schema, ids.Add(schema)) with { Size = state.Size + SizeOf(schema) };
@@ -143,6 +153,7 @@ internal sealed record RegistryState
             ? Subjects.SetItem(schema.Subject, rest) : Subjects.Remove(schema.Subject),
         Contexts = Contexts.SetItem(schema.Context, IdsOf(schema.Context).Remove(schema)),
         Size = Size - SizeOf(schema),
+        Overwritten = Overwritten.Remove(RecordKey.Of(schema)),
     };
 
     private RegistryState SoftDelete(string subject, int lastVersion) => VersionsOf(subject, includesDeleted: false)
