@@ -28,11 +28,11 @@ internal sealed class JsonSchema : ParsedSchema
     public override string? Name => _json.StringOf("title");
 
     private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget) =>
-        new JsonOutput(lengthMax, budget).Tree(JsonTree.ParsePayload(payload.Span)).ToString();
+        new JsonOutput(lengthMax, budget).Copy(payload.Span).ToString();
 
     private protected override byte[] FromJson(string json, JsonStyle style, string? messageName, WorkBudget budget)
     {
-        JsonTree value = JsonTree.ParsePayload(json);
+        JsonTree value = JsonTree.ParsePayload(json, budget);
         long stepsLeft = SchemaLimits.Steps + 4L * json.Length;
         return new JsonValidator(Count).FindProblem(_root, value) is { } problem
             ? throw new InvalidPayloadException(problem) : Encoding.UTF8.GetBytes(new JsonOutput().Tree(value).ToString());

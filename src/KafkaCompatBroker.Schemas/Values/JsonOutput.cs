@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Schemas.Values;
@@ -56,6 +57,7 @@ internal sealed class JsonOutput(int lengthMax = int.MaxValue, WorkBudget? budge
 
     public JsonOutput String(string text)
     {
+        budget?.Charge(text.Length / 64);
         CheckRoom(text.Length);
         Literal("\"");
         foreach (char letter in text)
@@ -101,6 +103,25 @@ internal sealed class JsonOutput(int lengthMax = int.MaxValue, WorkBudget? budge
 
         return tree.IsString ? String(tree.Text) : Literal(tree.IsNumber && number is not null ? number(tree.Text) : tree.Text);
     }
+
+    /// <summary>Copies a record token by token. A tree would take fifty times the size of the record.</summary>
+    /// <exception cref="InvalidPayloadException">It is not valid JSON, or too long.</exception>
+    public JsonOutput Copy(ReadOnlySpan<byte> utf8) => JsonTree.ReadPayload(utf8, (ref Utf8JsonReader reader) =>
+    {
+        do
+        {
+            _ = reader.TokenType switch
+            {
+                JsonTokenType.StartObject or JsonTokenType.StartArray => Open((char)reader.ValueSpan[0]),
+                JsonTokenType.EndObject or JsonTokenType.EndArray => Close((char)reader.ValueSpan[0]),
+                JsonTokenType.PropertyName => Name(reader.GetString()!),
+                JsonTokenType.String => String(reader.GetString()!),
+                _ => Literal(Encoding.UTF8.GetString(reader.ValueSpan)),
+            };
+        }
+        while (reader.Read());
+        return this;
+    });
 
     public override string ToString() => _text.ToString();
 

@@ -17,6 +17,9 @@ internal sealed class JsonTree
 
     private JsonTree(JsonValueKind kind, string text) => (Kind, Text) = (kind, text);
 
+    /// <summary>Reads one value, whose first token is the current one.</summary>
+    public delegate T ValueReader<T>(ref Utf8JsonReader reader);
+
     public JsonValueKind Kind { get; }
 
     /// <summary>The value of a string, or the literal of a number, a Boolean or null.</summary>
@@ -51,15 +54,20 @@ internal sealed class JsonTree
     public static JsonTree String(string text) => new(JsonValueKind.String, text);
 
     /// <summary>Parses a schema, in which comments are allowed.</summary>
-    public static JsonTree ParseSchema(string text) => Parse(
+    public static JsonTree ParseSchema(string text, WorkBudget? budget = null) => Parse(
         Encoding.UTF8.GetBytes(text),
         JsonCommentHandling.Skip,
+        (ref Utf8JsonReader reader) => Read(ref reader, budget),
         static problem => new InvalidSchemaException($"The schema is not valid JSON: {problem}"));
 
-    public static JsonTree ParsePayload(string text) => ParsePayload(Encoding.UTF8.GetBytes(text));
+    public static JsonTree ParsePayload(string text, WorkBudget? budget = null) =>
+        ReadPayload(Encoding.UTF8.GetBytes(text), (ref Utf8JsonReader reader) => Read(ref reader, budget));
 
-    public static JsonTree ParsePayload(ReadOnlySpan<byte> utf8) => Parse(
-        utf8, JsonCommentHandling.Disallow, static problem => new InvalidPayloadException($"The record is not valid JSON: {problem}"));
+    public static T ReadPayload<T>(ReadOnlySpan<byte> utf8, ValueReader<T> read) => Parse(
+        utf8,
+        JsonCommentHandling.Disallow,
+        read,
+        static problem => new InvalidPayloadException($"The record is not valid JSON: {problem}"));
 
     /// <summary>The value of a member, if it is a string.</summary>
     public string? StringOf(string name) => this[name] is { IsString: true } member ? member.Text : null;
@@ -73,18 +81,18 @@ internal sealed class JsonTree
         _ => Excerpt.Of(Text),
     };
 
-    private static JsonTree Parse(ReadOnlySpan<byte> utf8, JsonCommentHandling comments, Func<string, Exception> reject)
+    private static T Parse<T>(ReadOnlySpan<byte> utf8, JsonCommentHandling comments, ValueReader<T> read, Func<string, Exception> reject)
     {
         if (utf8.StartsWith(Encoding.UTF8.Preamble)) utf8 = utf8[Encoding.UTF8.Preamble.Length..];
         Utf8JsonReader reader = new(utf8, new JsonReaderOptions { CommentHandling = comments, MaxDepth = DepthMax });
         try
         {
             reader.Read();
-            JsonTree tree = Read(ref reader);
+            T value = read(ref reader);
 
             // Throws if anything but white space follows.
             reader.Read();
-            return tree;
+            return value;
         }
         catch (JsonException problem)
         {
@@ -97,8 +105,9 @@ internal sealed class JsonTree
         }
     }
 
-    private static JsonTree Read(ref Utf8JsonReader reader)
+    private static JsonTree Read(ref Utf8JsonReader reader, WorkBudget? budget)
     {
+        budget?.Charge();
         switch (reader.TokenType)
         {
             case JsonTokenType.StartObject:
@@ -107,13 +116,13 @@ internal sealed class JsonTree
                 {
                     string name = reader.GetString()!;
                     reader.Read();
-                    members[name] = Read(ref reader);
+                    members[name] = Read(ref reader, budget);
                 }
 
                 return new(JsonValueKind.Object, "") { Members = members };
             case JsonTokenType.StartArray:
                 List<JsonTree> items = [];
-                while (reader.Read() && reader.TokenType != JsonTokenType.EndArray) items.Add(Read(ref reader));
+                while (reader.Read() && reader.TokenType != JsonTokenType.EndArray) items.Add(Read(ref reader, budget));
                 return new(JsonValueKind.Array, "") { Items = items };
             case JsonTokenType.String:
                 return String(reader.GetString()!);

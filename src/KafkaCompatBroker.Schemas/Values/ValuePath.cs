@@ -3,8 +3,8 @@ using System.Text;
 
 namespace KafkaCompatBroker.Schemas.Values;
 
-/// <summary>The place in a record that a codec has reached, such as <c>lines[2].price</c>. It also bounds the depth.</summary>
-internal sealed class ValuePath
+/// <summary>The place in a record that a codec has reached, such as <c>lines[2].price</c>. It bounds depth and work.</summary>
+internal sealed class ValuePath(WorkBudget? budget = null)
 {
     private readonly List<(string? Name, long Index)> _steps = [];
 
@@ -13,6 +13,8 @@ internal sealed class ValuePath
     public void Enter(string name) => Enter((name, 0));
 
     public void Enter(long index) => Enter((null, index));
+
+    public void Charge(long steps) => budget?.Charge(steps);
 
     public void Leave() => _steps.RemoveAt(_steps.Count - 1);
 
@@ -36,6 +38,7 @@ internal sealed class ValuePath
     private void Enter((string? Name, long Index) step)
     {
         if (_steps.Count >= SchemaLimits.Depth) throw new InvalidPayloadException($"The value has more than {SchemaLimits.Depth} levels.");
+        Charge(1);
         _steps.Add(step);
     }
 }
