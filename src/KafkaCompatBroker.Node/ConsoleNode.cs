@@ -14,6 +14,7 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole;
@@ -75,6 +76,8 @@ internal sealed class ConsoleNode(
     public Task<long?> FindRemoteBytesAsync(TopicIdPartition partition) =>
         node.Services.Metrics.OfType<TieringMetrics>().FirstOrDefault()?.Tier.FindRemoteBytesAsync(partition)
         ?? Task.FromResult<long?>(null);
+
+    public SchemaWork SchemaWork { get; } = new(node.Time);
 
     public RecentWarnings Warnings => warnings;
 

@@ -36,6 +36,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
     public IPEndPoint? Endpoint => _listeners.FirstOrDefault()?.LocalEndPoint;
 
     public IRegistryTransport Unrestricted => new OwnTransport(this, new(
+        HttpService.Console.Name,
         new(null, MetadataImage.Empty, node.Config.Registry.Topic, Principal.Anonymous.Text, ClientAddress.Of(IPAddress.Loopback)),
         static (_, _) => { }));
 
@@ -62,7 +63,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
             };
             try
             {
-                _listeners.Add(network.Bind(options, new HttpServer([RouteOf(access, metrics)], node.Time, node.Logger)));
+                _listeners.Add(network.Bind(options, new HttpServer(RoutesOf(access, metrics), node.Time, node.Logger)));
             }
             catch (SocketException cause)
             {
@@ -76,10 +77,16 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         }
     }
 
-    private HttpRoute RouteOf(RegistryAccess access, RegistryMetrics metrics)
+    private HttpRoute[] RoutesOf(RegistryAccess access, RegistryMetrics metrics)
     {
-        RequestQueue queue = new(RequestsAtOnce, null, node.Time);
-        return new("GET POST PUT DELETE", "/{*path}", queue, RespondAsync) { Guard = GuardAsync };
+        // Look-ups have a queue of their own, which requests that wait for their turn to parse cannot fill.
+        return
+        [
+            new("GET", "/{*path}", NewQueue(), RespondAsync) { When = SchemaRegistry.IsLookUp, Guard = GuardAsync },
+            new("GET POST PUT DELETE", "/{*path}", NewQueue(), RespondAsync) { Guard = GuardAsync },
+        ];
+
+        RequestQueue NewQueue() => new(RequestsAtOnce, null, node.Time);
 
         // Keeps two kinds of requests out of the queue: those that fail to authenticate, and those that cost less than a change of thread.
         async Task<HttpResponse?> GuardAsync(HttpRequest request, CancellationToken cancellation)
@@ -100,15 +107,17 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
 
     private SubjectRights RightsOf(Principal user, HttpRequest request) => ((IConsoleNode)node).RightsOf(user, request.RemoteAddress);
 
-    private RegistryUser UserOf(Principal user, HttpRequest request, HttpService service) =>
-        new(RightsOf(user, request), (action, outcome) => node.Audit(service, request, user, action, outcome));
+    private RegistryUser UserOf(Principal user, HttpRequest request, HttpService service) => new(
+        $"{user.Text} {request.RemoteAddress}", RightsOf(user, request),
+        (action, outcome) => node.Audit(service, request, user, action, outcome));
 
     private SchemaRegistry Open()
     {
         lock (_gate)
         {
             if (_isStopped) throw new OperationCanceledException("The broker is stopping.");
-            return _registry ??= new(new(node.Config, node.ClusterId, () => node.Image, Connect, node.Time, node.Logger));
+            return _registry ??=
+                new(new(node.Config, node.ClusterId, () => node.Image, Connect, node.Time, node.Logger) { Work = node.SchemaWork });
         }
     }
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.RegistryClient;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Registry;
@@ -14,4 +15,8 @@ namespace KafkaCompatBroker.Registry;
 /// <param name="Logger">The broker's log.</param>
 public sealed record RegistryNode(
     BrokerConfig Config, string ClusterId, Func<MetadataImage> Image, Func<string, PeerConnections> Connect, TimeProvider Time,
-    ILogger Logger);
+    ILogger Logger)
+{
+    /// <summary>Limits parsing and comparing, together with the console's.</summary>
+    public required SchemaWork Work { get; init; }
+}

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Registry.Api;
+using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Registry.Store;
 using KafkaCompatBroker.Schemas;
@@ -23,6 +24,10 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
     /// <summary>Null until the topic has been read.</summary>
     public RegistryStatistics? Statistics => _store.Statistics;
 
+    /// <summary>Whether a request finds a schema by what a record carries. No other work may delay those.</summary>
+    public static bool IsLookUp(HttpRequest request) =>
+        new RegistryRequest(request) is { Method: "GET", Path: ["schemas", "ids" or "guids", ..] };
+
     /// <summary>Serves a request of an authenticated user. Errors become responses.</summary>
     /// <param name="request">The request.</param>
     /// <param name="user">Its sender.</param>
@@ -36,11 +41,13 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
             Operation operation = Operation.Of(parsed, node.ClusterId);
             access = new(parsed, operation.Permission, user.Rights);
             access.Demand();
-            StoreRequest authorized = new(catalog =>
+            Outcome Decide(Catalog catalog)
             {
                 access.Demand(catalog);
                 return operation.Decide(catalog);
-            })
+            }
+
+            StoreRequest authorized = new(Decide, IsLookUp(request) ? null : user.Name)
             {
                 MayBeStale = parsed.Method is "GET" or "POST",
                 OnChange = (outcome, isCommitted) => user.Audit(
@@ -60,6 +67,12 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
         {
             RegistryError error = cause.IsTooLarge ? RegistryError.SchemaTooLarge : RegistryError.InvalidSchema;
             return Refuse(request, new(error, $"Invalid schema: {cause.Message}"));
+        }
+        catch (WorkBudgetException cause)
+        {
+            // Time and memory depend on the load, so another attempt may succeed. The steps are always the same.
+            return Refuse(request, cause.HasGivenUp ? new(RegistryError.Unavailable, cause.Message) : new(
+                RegistryError.SchemaTooLarge, $"{cause.Message} Simplify the schema, or compare it with fewer versions."));
         }
         catch (RegistryException cause)
         {

@@ -28,6 +28,9 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
 
     private long _cachedTextLength;
 
+    /// <summary>Limits parsing inside a broker; it may throw <see cref="WorkBudgetException"/>. Null in a tool.</summary>
+    public SchemaWork? Work { get; init; }
+
     /// <summary>The context that a subject such as <c>:.team:orders</c> names; the default one if it names none.</summary>
     public static string ContextOf(string subject) =>
         subject.StartsWith(":.", StringComparison.Ordinal) ? subject.Split(':', 3)[1] : DefaultContext;
@@ -116,7 +119,11 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
             foreach (SchemaReference next in referenced.References.Where(next => !fetched.ContainsKey(next))) pending.Enqueue(next);
         }
 
-        return new Entry(SchemaParser.Parse(source, fetched.GetValueOrDefault, SchemaOrigin.Stored), null, length, Timestamp: 0);
+        ParsedSchema parsed =
+            Work is null ? Parse(null) : await Work.RunAsync(nameof(SchemaRegistryClient), Parse, cancellation).ConfigureAwait(false);
+        return new Entry(parsed, null, length, Timestamp: 0);
+
+        ParsedSchema Parse(WorkBudget? budget) => SchemaParser.Parse(source, fetched.GetValueOrDefault, SchemaOrigin.Stored, budget);
     }
 
     private async Task<SchemaSource> FetchAsync(string path, string context, CancellationToken cancellation)

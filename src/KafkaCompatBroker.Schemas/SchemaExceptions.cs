@@ -11,4 +11,8 @@ public sealed class InvalidSchemaException(string message) : Exception(message)
 }
 
 /// <summary>Bytes or JSON do not match their schema. The message names the field.</summary>
-public sealed class InvalidPayloadException(string message) : Exception(message);
+public sealed class InvalidPayloadException(string message) : Exception(message)
+{
+    /// <summary>The beginning of the JSON, if the record was only longer than the caller allowed.</summary>
+    public string? DecodedStart { get; init; }
+}

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -51,8 +52,18 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
     // By the decoded path, as the call itself is chosen: another spelling must not lead to another queue.
     private static bool IsLogIn(HttpRequest request) => request.PathParameters["call"] == "login";
 
-    private static string SubjectOf(HttpRequest request) =>
-        string.Join(' ', SubjectNames.Select(Arguments.Of(request).TextOrNull).OfType<string>());
+    private static string SubjectOf(HttpRequest request)
+    {
+        try
+        {
+            return string.Join(' ', SubjectNames.Select(Arguments.Of(request).TextOrNull).OfType<string>());
+        }
+        catch (RefusedCallException)
+        {
+            // A malformed argument must not keep a call out of the logs.
+            return "[malformed]";
+        }
+    }
 
     // Only chooses the queue. What the user may do is decided for each call.
     private bool IsTrusted(HttpRequest request) => Config.Mode == ConsoleMode.Full || request.ClientCertificate is not null
@@ -64,7 +75,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         {
             return await CallAsync(request.PathParameters["call"], request, cancellation).ConfigureAwait(false);
         }
-        catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))
+        catch (Exception cause) when (cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause))
         {
             HttpStatusCode status = (cause as RefusedCallException)?.Status ?? HttpStatusCode.ServiceUnavailable;
             return Json(new() { ["error"] = cause.Message }, status);

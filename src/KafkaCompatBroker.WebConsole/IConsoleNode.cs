@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.WebConsole.Access;
@@ -66,6 +67,9 @@ internal interface IConsoleNode
 
     /// <summary>The remote size of a tiered partition; null if it is not known, as on a controller.</summary>
     Task<long?> FindRemoteBytesAsync(TopicIdPartition partition);
+
+    /// <summary>Limits parsing and decoding, together with the work of the Schema Registry.</summary>
+    SchemaWork SchemaWork { get; }
 
     RecentWarnings Warnings { get; }
 

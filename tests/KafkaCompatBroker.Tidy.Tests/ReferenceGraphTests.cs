@@ -28,7 +28,7 @@ public sealed class ReferenceGraphTests
             ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
         ["Balancer"] = ["Balancing", "Broker"],
         ["Metrics"] = ["Broker", "Http"],
-        ["Registry"] = ["Client", "Http", "Schemas"],
+        ["Registry"] = ["Client", "Http", "RegistryClient"],
         ["WebConsole"] = ["Balancing", "Client", "Http", "RegistryClient"],
         ["Tools"] = ["Balancing", "Client", "ObjectStorage", "Storage", "RegistryClient"],
         ["Node"] = ["Balancer", "Broker", "Metrics", "Registry", "WebConsole", "Tools"],

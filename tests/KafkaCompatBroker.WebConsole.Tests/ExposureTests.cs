@@ -9,6 +9,7 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Testing;
@@ -114,6 +115,8 @@ public sealed class ExposureTests
         public IEnumerable<DamagedRecords> FindDamage() => [];
 
         public Task<long?> FindRemoteBytesAsync(TopicIdPartition partition) => Task.FromResult<long?>(null);
+
+        public SchemaWork SchemaWork => throw new NotSupportedException();
 
         public RecentWarnings Warnings => throw new NotSupportedException();
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Records;
@@ -122,6 +123,30 @@ public sealed class ReadableRecordTests
         static async Task<IEnumerable<string?>> DecodeAsync(Browser browser) =>
             (await browser.CallAsync("records", new { topic = "orders", from = "oldest" }))["records"]!.AsArray()
             .Select(static record => (string?)record!["decodedValue"]!["text"]);
+    }
+
+    [Fact]
+    public async Task A_page_decodes_only_what_it_shows_and_a_search_ends_its_step_inside_a_batch()
+    {
+        await using TestBroker broker =
+            await TestBroker.StartAsync(Browser.Properties(("schema.registry.listeners", "http://127.0.0.1:0")));
+        await broker.CreateTopicAsync("events");
+        using Browser browser = new(broker);
+        var registration = new { subject = "s", schemaType = "AVRO", schema = """{"type":"array","items":"null"}"""u8.ToArray() };
+        await UntilAsync(async () => await browser.StatusAsync("subjects/register", registration) == 200);
+
+        // Each record announces billions of nulls.
+        RecordBatchBuilder batch = new(new RecordBatchOptions());
+        for (int count = 0; count < 5_000; count++) batch.Append(0, null, Convert.FromHexString("0000000001808080808001"));
+        await broker.AppendAsync("events", batch.Build());
+
+        JsonNode listed = (await browser.CallAsync("records", new { topic = "events" }))["records"]![0]!;
+        Assert.StartsWith("[null,null,", (string?)listed["decodedValue"]!["text"]);
+        Assert.True((bool)listed["isCut"]!);
+        foreach (string from in (string[])["oldest", "newest"])
+        {
+            Assert.InRange((long)(await browser.CallAsync("records", new { topic = "events", from, text = "anna" }))["left"]!, 1, 4_999);
+        }
     }
 
     private static bool Matches(string text, string filter)

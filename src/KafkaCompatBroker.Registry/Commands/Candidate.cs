@@ -15,7 +15,7 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
         normalizes |= catalog.ConfigOf(subject)[ConfigCommands.NormalizeProperty]?.ToString() == "true";
         IEnumerable<SchemaReference> references = sent.Source.References.Select(Numbered);
         SchemaSource source = sent.Source with { References = [.. normalizes ? Sorted(references) : references] };
-        ParsedSchema parsed = SchemaParser.Parse(source, reference => catalog.FindReferenced(reference, context), origin);
+        ParsedSchema parsed = SchemaParser.Parse(source, reference => catalog.FindReferenced(reference, context), origin, catalog.Budget);
         source = source with { Text = normalizes ? parsed.NormalizedText : parsed.CanonicalText };
         return new(subject, sent with { Source = source }, parsed, normalizes);
 

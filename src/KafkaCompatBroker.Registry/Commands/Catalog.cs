@@ -9,13 +9,15 @@ namespace KafkaCompatBroker.Registry.Commands;
 /// <param name="state">The state.</param>
 /// <param name="cache">Shared by all requests.</param>
 /// <param name="defaultLevel">The compatibility level where no config sets one.</param>
-/// <param name="cancellation">Checked before each schema is parsed, which ends long searches and comparisons.</param>
-internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string defaultLevel, CancellationToken cancellation)
+/// <param name="budget">Limits all parsing and comparing of the request.</param>
+internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string defaultLevel, WorkBudget budget)
 {
     /// <summary>In place of a version number.</summary>
     public const int Latest = -1;
 
     public RegistryState State => state;
+
+    public WorkBudget Budget => budget;
 
     /// <summary>The versions of a subject in ascending order; at least one.</summary>
     public List<StoredSchema> VersionsOf(string subject, bool includesDeleted) =>
@@ -92,8 +94,8 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
     /// <exception cref="InvalidSchemaException">Another registry has stored a schema that this one cannot parse.</exception>
     public ParsedSchema Parse(StoredSchema schema)
     {
-        cancellation.ThrowIfCancellationRequested();
-        return cache.Get(schema.Content, reference => FindReferenced(reference, schema.Context));
+        budget.Charge();
+        return cache.Get(schema.Content, reference => FindReferenced(reference, schema.Context), budget);
     }
 
     /// <summary>Gives a referenced schema, with its own references qualified because it may be in another context.</summary>

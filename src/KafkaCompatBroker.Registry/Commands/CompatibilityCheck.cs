@@ -43,7 +43,7 @@ internal static class CompatibilityCheck
         {
             try
             {
-                return candidate.Parsed.CompareWith(catalog.Parse(version), direction, policy);
+                return candidate.Parsed.CompareWith(catalog.Parse(version), direction, policy, catalog.Budget);
             }
             catch (InvalidSchemaException cause)
             {

@@ -15,13 +15,13 @@ internal sealed class ParsedSchemas
     private long _length;
 
     /// <exception cref="InvalidSchemaException">The schema cannot be parsed.</exception>
-    public ParsedSchema Get(SchemaContent content, Func<SchemaReference, SchemaSource?> find)
+    public ParsedSchema Get(SchemaContent content, Func<SchemaReference, SchemaSource?> find, WorkBudget budget)
     {
         if (_parsed.TryGetValue(content, out ParsedSchema? known)) return known;
 
         // A parsed schema also holds what it references.
         long length = content.Length;
-        ParsedSchema parsed = SchemaParser.Parse(content.Source, FindAndCount, SchemaOrigin.Stored);
+        ParsedSchema parsed = SchemaParser.Parse(content.Source, FindAndCount, SchemaOrigin.Stored, budget);
         if (Interlocked.Add(ref _length, length) > LengthMax || _parsed.Count >= CountMax)
         {
             _parsed.Clear();

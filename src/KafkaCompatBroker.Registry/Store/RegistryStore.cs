@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -10,8 +11,8 @@ namespace KafkaCompatBroker.Registry.Store;
 /// </summary>
 internal sealed class RegistryStore : IDisposable
 {
-    // Parsing and comparing take pool threads, which the broker needs too.
-    private const int DecisionsAtOnce = 2;
+    // Enough to serve a schema that is parsed already, or is small.
+    private const long StepsAtOnce = 1_000;
     private const int BackoffMsMax = 100;
 
     /// <summary>How long a schema is served by its id without checking whether it was permanently deleted.</summary>
@@ -25,7 +26,6 @@ internal sealed class RegistryStore : IDisposable
     private readonly TopicReader _reader;
     private readonly OtherRegistries _others;
     private readonly ParsedSchemas _parsed = new();
-    private readonly SemaphoreSlim _deciding = new(DecisionsAtOnce, DecisionsAtOnce);
     private readonly SemaphoreSlim _writing = new(1, 1);
     private volatile string? _lastFailure;
     private volatile bool _isDisposed;
@@ -46,14 +46,22 @@ internal sealed class RegistryStore : IDisposable
         (double)state.Size / RegisterSchema.RegistrySizeMax, Interlocked.Read(ref _changes), latest.BadRecords);
 
     /// <summary>
-    /// The response for a state that is at most a second old; null if there is no such state, or if the response is an error.
+    /// The response for a state that is at most a second old; null if there is none, or if the response is an error or needs a turn.
     /// </summary>
-    public string? TryReadRecent(Func<Catalog, Outcome?> decide) =>
-        _reader.Latest is { } latest && _node.Time.GetElapsedTime(latest.ReadAtTicks) < RecentAge
-            ? TryRead(latest.State, decide, CancellationToken.None) : null;
+    public string? TryReadRecent(Func<Catalog, Outcome?> decide)
+    {
+        try
+        {
+            return _reader.Latest is { } latest && _node.Time.GetElapsedTime(latest.ReadAtTicks) < RecentAge
+                ? TryRead(latest.State, decide, new(StepsAtOnce)) : null;
+        }
+        catch (WorkBudgetException)
+        {
+            return null;
+        }
+    }
 
-    public string ReadWithoutState(Func<Catalog, Outcome> decide) =>
-        decide(CatalogOf(RegistryState.Empty, CancellationToken.None)).Response;
+    public string ReadWithoutState(Func<Catalog, Outcome> decide) => decide(CatalogOf(RegistryState.Empty, new(StepsAtOnce))).Response;
 
     /// <summary>Returns the response when the operation's records, if it has any, are committed.</summary>
     /// <exception cref="RegistryException">The operation is refused, or the topic was unavailable for too long.</exception>
@@ -98,7 +106,8 @@ internal sealed class RegistryStore : IDisposable
     private void RestoreOverwritten(Snapshot snapshot)
     {
         if (snapshot.State.Overwritten.IsEmpty) return;
-        if (Interlocked.Exchange(ref _restoredAtOffset, snapshot.EndOffset) != snapshot.EndOffset) _ = RunAsync(new(Restore), default);
+        if (Interlocked.Exchange(ref _restoredAtOffset, snapshot.EndOffset) == snapshot.EndOffset) return;
+        _ = RunAsync(new(Restore, Sender: ""), CancellationToken.None);
 
         static Outcome Restore(Catalog catalog) => new("",
         [
@@ -113,17 +122,16 @@ internal sealed class RegistryStore : IDisposable
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(StaleReadDelay.TotalMilliseconds, _node.Config.Registry.TimeoutMs / 2));
         await reading.WaitAsync(delay, _node.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (reading.IsCompleted || _reader.Latest is not { } latest) return null;
-        return await InTurnAsync(_deciding, () => Task.FromResult(TryRead(latest.State, request.Decide, cancellation)), cancellation)
-            .ConfigureAwait(false);
+        return await InTurnAsync(request, budget => TryRead(latest.State, request.Decide, budget), cancellation).ConfigureAwait(false);
     }
 
-    private string? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, CancellationToken cancellation)
+    private string? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, WorkBudget budget)
     {
         try
         {
-            return decide(CatalogOf(state, cancellation)) is { Records: [] } outcome ? outcome.Response : null;
+            return decide(CatalogOf(state, budget)) is { Records: [] } outcome ? outcome.Response : null;
         }
-        catch (Exception cause) when (cause is RegistryException or Schemas.InvalidSchemaException)
+        catch (Exception cause) when (cause is RegistryException or InvalidSchemaException)
         {
             return null;
         }
@@ -160,10 +168,9 @@ internal sealed class RegistryStore : IDisposable
     }
 
     private Task<Outcome> DecideAsync(RegistryState state, StoreRequest request, CancellationToken cancellation) =>
-        InTurnAsync(_deciding, () => Task.FromResult(request.Decide(CatalogOf(state, cancellation))), cancellation);
+        InTurnAsync(request, budget => request.Decide(CatalogOf(state, budget)), cancellation);
 
-    private Catalog CatalogOf(RegistryState state, CancellationToken cancellation) =>
-        new(state, _parsed, _node.Config.Registry.DefaultLevel, cancellation);
+    private Catalog CatalogOf(RegistryState state, WorkBudget budget) => new(state, _parsed, _node.Config.Registry.DefaultLevel, budget);
 
     private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation)
     {
@@ -186,16 +193,6 @@ internal sealed class RegistryStore : IDisposable
         }
     }
 
-    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellation)
-    {
-        await turns.WaitAsync(cancellation).ConfigureAwait(false);
-        try
-        {
-            return await work().ConfigureAwait(false);
-        }
-        finally
-        {
-            turns.Release();
-        }
-    }
+    private Task<T> InTurnAsync<T>(StoreRequest request, Func<WorkBudget, T> work, CancellationToken cancellation) =>
+        request.Sender is { } sender ? _node.Work.RunAsync(sender, work, cancellation) : _node.Work.LookUpAsync(work, cancellation);
 }

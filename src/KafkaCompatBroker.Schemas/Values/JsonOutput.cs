@@ -58,9 +58,10 @@ internal sealed class JsonOutput(int lengthMax = int.MaxValue, WorkBudget? budge
     public JsonOutput String(string text)
     {
         budget?.Charge(text.Length / 64);
-        CheckRoom(text.Length);
         Literal("\"");
-        foreach (char letter in text)
+
+        // What does not fit is left out; the check at the end then throws.
+        foreach (char letter in text.AsSpan(0, Math.Clamp(lengthMax - _text.Length, 0, text.Length)))
         {
             int named = letter is < ' ' or '"' or '\\' ? "\"\\\b\t\n\f\r".IndexOf(letter, StringComparison.Ordinal) : -1;
             if (named >= 0) _text.Append('\\').Append("\"\\btnfr"[named]);
@@ -129,7 +130,10 @@ internal sealed class JsonOutput(int lengthMax = int.MaxValue, WorkBudget? budge
     {
         if ((long)_text.Length + length > lengthMax)
         {
-            throw new InvalidPayloadException($"The decoded record is longer than {lengthMax} characters.");
+            throw new InvalidPayloadException($"The decoded record is longer than {lengthMax} characters.")
+            {
+                DecodedStart = _text.ToString(),
+            };
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Subjects;
@@ -14,6 +15,9 @@ internal sealed record ConsoleCall(
 
     public RegistryLink DemandRegistry() => Registry ?? throw RefusedCallException.Invalid(
         $"This console has no Schema Registry: set {RegistryConfig.ListenersProperty} or {RegistryConfig.ConsoleUrlProperty}.");
+
+    /// <summary>Encodes or decodes within the broker's limit.</summary>
+    public Task<T> WorkAsync<T>(Func<WorkBudget, T> work) => Node.SchemaWork.RunAsync(Session.Principal.Text, work, Cancellation);
 
     public Task<ClusterOverview> GetOverviewAsync() => Session.Cache.GetOverviewAsync().WaitAsync(Cancellation);
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Records;
@@ -57,7 +58,7 @@ internal static class RecordCalls
             .. partitions.Where(partition => logs.ContainsKey(partition.Key))
                 .Select(partition => (partition, Narrow(logs[partition.Key], cursor.GetValueOrDefault(partition.Index), origin, first))),
         ];
-        RecordSearch search = new(call.Link, DecoderOf(call), text, fields, call.Node.Time)
+        RecordSearch search = new(call.Link, DecoderOf(call), text, fields, call.WorkAsync, call.Node.Time)
         {
             IsBackward = origin is Origin.Newest or Origin.Live,
             FieldBytesMax = ListedFieldBytesMax,
@@ -85,7 +86,8 @@ internal static class RecordCalls
     {
         LedPartition partition = LedPartition.Of(await FindReadableAsync(call).ConfigureAwait(false), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
-        RecordSearch search = new(call.Link, DecoderOf(call), new(""), new(""), call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
+        RecordSearch search =
+            new(call.Link, DecoderOf(call), new(""), new(""), call.WorkAsync, call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
         (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).ConfigureAwait(false);
         return found.FirstOrDefault()?.Json
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
@@ -143,8 +145,17 @@ internal static class RecordCalls
         byte[]? given = call.Given.BytesOrNull(field);
         if (given is null || call.Given.TextOrNull($"{field}Subject") is not { Length: > 0 } subject) return given;
         string? message = call.Given.TextOrNull($"{field}Message") is { Length: > 0 } name ? name : null;
-        return await call.DemandRegistry().EncodeAsync(subject, Arguments.TextOf(field, given), message, call.Cancellation)
-            .ConfigureAwait(false);
+        string json = Arguments.TextOf(field, given);
+        (int id, ParsedSchema schema) = await call.DemandRegistry().FindLatestAsync(subject, call.Cancellation).ConfigureAwait(false);
+        try
+        {
+            return await call.WorkAsync(budget => WireFormat.Frame(id, schema.Encode(json, JsonStyle.Readable, message, budget)))
+                .ConfigureAwait(false);
+        }
+        catch (InvalidPayloadException cause)
+        {
+            throw RefusedCallException.Invalid($"The JSON does not match the latest version of {subject}: {cause.Message}");
+        }
     }
 
     private static RecordDecoder DecoderOf(ConsoleCall call) => new(call.Given.Text("topic"), call.Registry, call.Cancellation);

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.WebConsole.Records;
 
@@ -41,7 +42,7 @@ internal sealed partial class FieldFilter
 
     public bool Matches(RecordView record, RecordDecoder decoder)
     {
-        using Field key = new(isKey: true), value = new(isKey: false);
+        Field key = new(isKey: true), value = new(isKey: false);
         foreach (List<Comparison> comparisons in _alternatives)
         {
             bool holds = true;
@@ -138,25 +139,27 @@ internal sealed partial class FieldFilter
             T.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out T number) && !T.IsNaN(number) ? number : null;
     }
 
-    /// <summary>The key or value of one record, decoded and parsed at most once.</summary>
-    private sealed class Field(bool isKey) : IDisposable
+    /// <summary>The key or value of one record, decoded at most once. No tree is built, which would take many times its size.</summary>
+    private sealed class Field(bool isKey)
     {
+        private const int BytesPerStep = 16;
+
         private bool _isDecoded;
         private string? _text;
-        private JsonDocument? _json;
+        private byte[]? _json;
 
         public string? Find(RecordView record, RecordDecoder decoder, string[] path)
         {
+            if (!_isDecoded)
+            {
+                _isDecoded = true;
+                _text = decoder.Decode(record, isKey) is { } decoded ? decoded.Text ?? "" : null;
+                if (_text.AsSpan().TrimStart() is ['{' or '[' or '"', ..]) _json = Encoding.UTF8.GetBytes(_text!);
+            }
+
             try
             {
-                if (!_isDecoded)
-                {
-                    _isDecoded = true;
-                    _text = decoder.Decode(record, isKey) is { } decoded ? decoded.Text ?? "" : null;
-                    if (_text.AsSpan().TrimStart() is ['{' or '[' or '"', ..]) _json = JsonDocument.Parse(_text!);
-                }
-
-                return _json is not null ? Find(_json.RootElement, path) : path.Length == 0 ? _text : null;
+                return _json is not null ? Find(_json, path, decoder.Budget) : path.Length == 0 ? _text : null;
             }
             catch (Exception cause) when (cause is JsonException or InvalidOperationException)
             {
@@ -165,23 +168,41 @@ internal sealed partial class FieldFilter
             }
         }
 
-        public void Dispose() => _json?.Dispose();
-
-        private static string? Find(JsonElement element, string[] path)
+        private static string? Find(ReadOnlySpan<byte> json, ReadOnlySpan<string> path, WorkBudget budget)
         {
-            foreach (string step in path)
+            budget.Charge(json.Length / BytesPerStep);
+            Utf8JsonReader reader = new(json);
+            reader.Read();
+            if (path.IsEmpty)
             {
-                if (element.ValueKind == JsonValueKind.Array && int.TryParse(step, out int index) && (uint)index < element.GetArrayLength())
-                {
-                    element = element[index];
-                }
-                else if (element.ValueKind != JsonValueKind.Object || !element.TryGetProperty(step, out element))
-                {
-                    return null;
-                }
+                string? text = reader.TokenType is JsonTokenType.String or JsonTokenType.Null
+                    ? reader.GetString() : Encoding.UTF8.GetString(json[Skip(ref reader)]);
+
+                // Throws if anything but white space follows.
+                reader.Read();
+                return text;
             }
 
-            return element.ValueKind is JsonValueKind.String or JsonValueKind.Null ? element.GetString() : element.GetRawText();
+            if (reader.TokenType is not (JsonTokenType.StartArray or JsonTokenType.StartObject)) return null;
+            bool isArray = reader.TokenType == JsonTokenType.StartArray;
+            int wanted = int.TryParse(path[0], out int number) ? number : -1;
+            Range? found = null;
+            for (int index = 0; reader.Read() && reader.CurrentDepth > 0; index++)
+            {
+                bool isWanted = isArray ? index == wanted : reader.ValueTextEquals(path[0]);
+                if (!isArray) reader.Read();
+                Range value = Skip(ref reader);
+                if (isWanted) found = value;
+            }
+
+            return found is { } range ? Find(json[range], path[1..], budget) : null;
+        }
+
+        private static Range Skip(ref Utf8JsonReader reader)
+        {
+            int start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            return start..(int)reader.BytesConsumed;
         }
     }
 }

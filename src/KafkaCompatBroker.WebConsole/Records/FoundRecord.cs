@@ -39,8 +39,8 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
             ["timestamp"] = record.TimestampMs,
             ["key"] = Cut(record.HasKey, record.Key),
             ["value"] = Cut(record.HasValue, record.Value),
-            ["decodedKey"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: true)),
-            ["decodedValue"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: false)),
+            ["decodedKey"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: true, fieldBytesMax)),
+            ["decodedValue"] = batch.IsControl ? null : Describe(decoder.Decode(record, isKey: false, fieldBytesMax)),
             ["headers"] = new JsonArray([.. headers]),
             ["bytes"] = record.SizeInBytes,
             ["isCut"] = isTextCut || Math.Max(headerBytes, Math.Max(record.Key.Length, record.Value.Length)) > fieldBytesMax,
@@ -53,7 +53,7 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
         JsonObject? Describe(ReadableText? decoded)
         {
             if (decoded is null or { Format: ReadableText.PlainFormat } or { Text: null, SchemaId: null }) return null;
-            isTextCut |= decoded.Text?.Length > fieldBytesMax;
+            isTextCut |= decoded.IsCut || decoded.Text?.Length > fieldBytesMax;
             return new()
             {
                 ["format"] = decoded.Format,

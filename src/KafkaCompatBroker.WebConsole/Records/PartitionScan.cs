@@ -56,6 +56,12 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         long bytesBefore = search.BytesRead;
         for (long offset = start; offset < _unread.End; offset = await FetchAsync(offset).ConfigureAwait(false))
         {
+            if (offset > start && search.IsOutOfTime)
+            {
+                await GiveUpWindowAsync(offset - start).ConfigureAwait(false);
+                return;
+            }
+
             if (search.BytesRead - bytesBefore <= WindowBytesMax || _windowOffsets <= heldMax) continue;
             // Records are much larger or denser here than where the window grew.
             Forget();
@@ -68,31 +74,47 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
         _unread = _unread with { End = isFull ? _held.First!.Value.Offset : start };
     }
 
+    // A part of a window is of no use, because its newest records come last. A step must still get somewhere.
+    private Task GiveUpWindowAsync(long offsetsRead)
+    {
+        Forget();
+        if (search.HasProgressed) return Task.CompletedTask;
+        _windowOffsets = Math.Max(1, offsetsRead / 2);
+        search.Extend();
+        return ReadWindowAsync();
+    }
+
     /// <summary>Looks through one fetch, and gives the offset to go on at.</summary>
     private async Task<long> FetchAsync(long offset)
     {
         (ReadOnlyMemory<byte> bytes, Dictionary<long, string> transactions) =
             await search.FetchAsync(partition, offset, _fetchBytes).ConfigureAwait(false);
         long next = offset;
-        while (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
+        while (await search.LookAsync(LookAtBatches).ConfigureAwait(false) is { } missing)
         {
-            next = Math.Max(next, Look(batch, next, transactions.GetValueOrDefault(batch.BaseOffset), out SchemaUse? missing));
-            if (missing is { } schema)
-            {
-                // The batch is then read again, from the record that needs the schema.
-                await search.Decoder.LoadAsync(schema).ConfigureAwait(false);
-                continue;
-            }
-
-            bytes = bytes[batch.SizeInBytes..];
-            if (next >= _unread.End || HasEnough) return Math.Min(next, _unread.End);
+            // The batch is then read again, from the record that needs the schema.
+            await search.Decoder.LoadAsync(missing).ConfigureAwait(false);
         }
 
+        if (next >= _unread.End || HasEnough) return Math.Min(next, _unread.End);
         _fetchBytes = Math.Min(FetchBytesMax, _fetchBytes * 4);
         if (next > offset) return next;
         // Retention has taken the offset meanwhile, or nothing follows it.
         long start = await search.FindStartAsync(partition).ConfigureAwait(false);
         return start > offset ? Math.Min(start, _unread.End) : _unread.End;
+
+        SchemaUse? LookAtBatches()
+        {
+            while (RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
+            {
+                next = Math.Max(next, Look(batch, next, transactions.GetValueOrDefault(batch.BaseOffset), out SchemaUse? needed));
+                if (needed is not null) return needed;
+                bytes = bytes[batch.SizeInBytes..];
+                if (next >= _unread.End || HasEnough || (next > offset && search.IsOutOfTime)) break;
+            }
+
+            return null;
+        }
     }
 
     private bool HasEnough => !search.IsBackward && _held.Count == heldMax;
@@ -106,6 +128,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
             while (records.MoveNext() && records.Current is var record && record.Offset < _unread.End)
             {
                 if (record.Offset < from) continue;
+                if (record.Offset > from && search.IsOutOfTime) return record.Offset;
                 if (!batch.IsControl && (missingSchema = search.Decoder.FindMissing(record)) is not null) return record.Offset;
                 if (!search.Matches(record)) continue;
                 if (batch.IsControl && ControlRecords.ReadType(record) != ControlRecordType.Abort) continue;

@@ -25,12 +25,16 @@ internal sealed record ReadableText(string Format, string? Text)
     /// <summary>Why bytes that seem to have a schema id were not decoded with it.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>The text is only the beginning.</summary>
+    public bool IsCut { get; init; }
+
     /// <summary>Guesses the format without a schema: text, or what Kafka's serializers write for numbers, or a binary UUID.</summary>
-    public static ReadableText Guess(ReadOnlySpan<byte> bytes)
+    public static ReadableText Guess(ReadOnlySpan<byte> bytes, int lengthMax = BytesMax)
     {
         if (IsText(bytes))
         {
-            string text = Encoding.UTF8.GetString(bytes);
+            // The longest form of a character is an escape of six bytes.
+            string text = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, 6 * (lengthMax + 1))]);
             return text.AsSpan().TrimStart() is ['{' or '[' or '"', ..] && Unescape(text) is var json && json != text
                 ? new("JSON", json) : new(PlainFormat, text);
         }

@@ -36,6 +36,12 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
 
     public bool IsInternalTopic => _log is not null;
 
+    /// <summary>That of the current turn.</summary>
+    public WorkBudget Budget { get; set; } = new();
+
+    /// <summary>A record has used up the budget, so the next one needs another turn.</summary>
+    public bool IsOverBudget { get; set; }
+
     /// <summary>A schema that must be loaded before the record is decoded; null if there is none.</summary>
     public SchemaUse? FindMissing(RecordView record) =>
         IsInternalTopic || _problem is not null ? null : FindMissing(record.Key, isKey: true) ?? FindMissing(record.Value, isKey: false);
@@ -55,37 +61,43 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
         }
     }
 
-    /// <summary>Null for a null key or value.</summary>
-    public ReadableText? Decode(RecordView record, bool isKey)
+    /// <summary>Null for a null key or value. Decoding stops soon after <paramref name="lengthMax"/> characters.</summary>
+    public ReadableText? Decode(RecordView record, bool isKey, int lengthMax = ReadableText.BytesMax)
     {
         ReadOnlySpan<byte> bytes = isKey ? record.Key : record.Value;
         if (!(isKey ? record.HasKey : record.HasValue)) return null;
         if (bytes.Length > ReadableText.BytesMax) return ReadableText.Binary;
         if (_log is { } log) return DecodeInternal(log, record, isKey);
-        if (!WireFormat.TryReadSchemaId(bytes, out int id)) return ReadableText.Guess(bytes);
+        if (!WireFormat.TryReadSchemaId(bytes, out int id)) return ReadableText.Guess(bytes, lengthMax);
 
         ReadOnlySpan<byte> payload = bytes[WireFormat.HeaderLength..];
         (ParsedSchema? schema, string? problem) = _schemas.GetValueOrDefault(new(id, isKey), (null, _problem));
+        string format = schema?.Type switch { SchemaTypes.Avro => "Avro", SchemaTypes.Protobuf => "Protobuf", _ => "JSON" };
         try
         {
-            if (schema?.Decode(payload.ToArray(), JsonStyle.Readable, ReadableText.BytesMax) is { } json)
+            if (schema?.Decode(payload.ToArray(), JsonStyle.Readable, lengthMax, Budget) is { } json)
             {
-                string format = schema.Type switch { SchemaTypes.Avro => "Avro", SchemaTypes.Protobuf => "Protobuf", _ => "JSON" };
                 return new(format, ReadableText.Unescape(json)) { SchemaId = id };
             }
         }
         catch (InvalidPayloadException cause)
         {
+            if (cause.DecodedStart is { } start) return new(format, ReadableText.Unescape(start)) { SchemaId = id, IsCut = true };
             problem = $"The bytes do not match schema {id}: {cause.Message}";
+        }
+        catch (WorkBudgetException cause)
+        {
+            IsOverBudget = true;
+            problem = $"The record is not decoded with schema {id}. {cause.Message}";
         }
 
         // JSON needs no schema to be read.
         if (payload is [(byte)'{' or (byte)'[', _, ..] && ReadableText.IsText(payload))
         {
-            return ReadableText.Guess(payload) with { Format = "JSON", SchemaId = id };
+            return ReadableText.Guess(payload, lengthMax) with { Format = "JSON", SchemaId = id };
         }
 
-        return ReadableText.Guess(bytes) is { Text: not null } guessed
+        return ReadableText.Guess(bytes, lengthMax) is { Text: not null } guessed
             ? guessed : ReadableText.Binary with { SchemaId = id, Problem = problem };
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -9,7 +10,10 @@ namespace KafkaCompatBroker.WebConsole.Records;
 /// One step through the records of a topic: its partitions merged by time, until a page is full or the time of a step is over. Nothing is
 /// kept between steps; the page sends back the ranges that are left.
 /// </summary>
-internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, TextFilter text, FieldFilter fields, TimeProvider time)
+/// <param name="inTurn">Runs work within the broker's limit on decoding.</param>
+internal sealed class RecordSearch(
+    ClusterLink link, RecordDecoder decoder, TextFilter text, FieldFilter fields,
+    Func<Func<WorkBudget, SchemaUse?>, Task<SchemaUse?>> inTurn, TimeProvider time)
 {
     private const int HeldMin = 2;
 
@@ -17,8 +21,9 @@ internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, Text
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);
 
     private readonly ReusedFrame _frame = new();
-    private bool _hasProgressed;
     private bool _isInterrupted;
+    private TimeSpan _lookedTime;
+    private long? _turnBeganTicks;
 
     public RecordDecoder Decoder => decoder;
 
@@ -30,8 +35,17 @@ internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, Text
 
     public long BytesRead { get; private set; }
 
-    /// <summary>A batch was damaged, or too large when expanded.</summary>
+    /// <summary>A batch was damaged or too large when expanded, or a record was too much work to search.</summary>
     public bool HasSkipped { get; set; }
+
+    public bool HasProgressed { get; private set; }
+
+    /// <summary>Whether looking at records has used up the step, which then ends even inside a batch. Waiting does not count.</summary>
+    public bool IsOutOfTime => decoder.IsOverBudget
+        || _lookedTime + (_turnBeganTicks is { } began ? time.GetElapsedTime(began) : TimeSpan.Zero) >= TimeOfStep;
+
+    // Without a filter little is read, and the order is worth waiting for.
+    private TimeSpan TimeOfStep => StepTime * (text.IsEmpty && fields.IsEmpty ? 10 : 1);
 
     public async Task<(List<FoundRecord> Found, List<PartitionScan> Scans)> RunAsync(
         List<(LedPartition Partition, OffsetRange Range)> ranges, int limit, CancellationToken cancellation)
@@ -42,7 +56,6 @@ internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, Text
         long began = time.GetTimestamp();
         while (found.Count < limit)
         {
-            // Without a filter little is read, and the order is worth waiting for.
             while (scans.Exists(static scan => scan.MustRead) && HasTime())
             {
                 foreach (PartitionScan scan in scans.Where(scan => scan.MustRead && HasTime()))
@@ -59,12 +72,44 @@ internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, Text
 
         return (found, scans);
 
-        bool HasTime() => !_isInterrupted && time.GetElapsedTime(began) < StepTime * (text.IsEmpty && fields.IsEmpty ? 10 : 1);
+        bool HasTime() => !_isInterrupted && !decoder.IsOverBudget && time.GetElapsedTime(began) < TimeOfStep;
 
         static long TimeOfNext(PartitionScan scan) => scan.Next!.TimestampMs;
     }
 
-    public bool Matches(RecordView record) => text.Matches(record, decoder) && (fields.IsEmpty || fields.Matches(record, decoder));
+    /// <summary>Looks at records in a turn. The work returns a schema that it needs to go on, or null.</summary>
+    public Task<SchemaUse?> LookAsync(Func<SchemaUse?> look) => inTurn(budget =>
+    {
+        decoder.Budget = budget;
+        long began = time.GetTimestamp();
+        _turnBeganTicks = began;
+        SchemaUse? missing = look();
+        _lookedTime += time.GetElapsedTime(began);
+        _turnBeganTicks = null;
+        return missing;
+    });
+
+    /// <summary>Gives more time to a step that would otherwise end where it began.</summary>
+    public void Extend()
+    {
+        _lookedTime = TimeSpan.Zero;
+        decoder.IsOverBudget = false;
+    }
+
+    public bool Matches(RecordView record)
+    {
+        try
+        {
+            if (text.Matches(record, decoder) && (fields.IsEmpty || fields.Matches(record, decoder))) return true;
+        }
+        catch (WorkBudgetException)
+        {
+            decoder.IsOverBudget = true;
+        }
+
+        HasSkipped |= decoder.IsOverBudget;
+        return false;
+    }
 
     /// <inheritdoc cref="TransactionStates.FetchAsync"/>
     public async Task<(ReadOnlyMemory<byte>, Dictionary<long, string>)> FetchAsync(LedPartition partition, long offset, int bytesMax)
@@ -83,9 +128,9 @@ internal sealed class RecordSearch(ClusterLink link, RecordDecoder decoder, Text
         try
         {
             await scan.ReadAsync().ConfigureAwait(false);
-            _hasProgressed = true;
+            HasProgressed = true;
         }
-        catch (RefusedCallException cause) when (_hasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)
+        catch (RefusedCallException cause) when (HasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)
         {
             // A quota would stop every step at the same place. If the error lasts, the next step reports it.
             scan.Forget();

@@ -26,7 +26,11 @@ internal sealed class ConsoleRegistry(IConsoleNode node, IOwnRegistry? own) : ID
         if ((_remote ?? own?.For(user, request)) is not { } transport) return null;
         lock (_gate)
         {
-            if (node.NowMs >= _cache.EndsAtMs) _cache = (new(_remote ?? own!.Unrestricted, node.Time), node.NowMs + CachedMs);
+            if (node.NowMs >= _cache.EndsAtMs)
+            {
+                _cache = (new(_remote ?? own!.Unrestricted, node.Time) { Work = node.SchemaWork }, node.NowMs + CachedMs);
+            }
+
             return new(transport, _cache.Client!, node.RightsOf(user, request.RemoteAddress), isRemote: _remote is not null);
         }
     }

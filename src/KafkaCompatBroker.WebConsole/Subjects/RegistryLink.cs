@@ -56,22 +56,13 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         return await ParseAsync(id, context, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Encodes JSON with the latest version of a subject, behind the id of that version.</summary>
-    public async Task<byte[]> EncodeAsync(string subject, string json, string? messageName, CancellationToken cancellation)
+    public async Task<RegisteredSchema> FindLatestAsync(string subject, CancellationToken cancellation)
     {
         (int id, string context) = await GetAsync(
             $"{PathOf(subject)}/versions/latest",
             static latest => ((int?)latest["id"] ?? throw new FormatException(), SchemaRegistryClient.ContextOf($"{latest["subject"]}")),
             cancellation).ConfigureAwait(false);
-        ParsedSchema schema = await ParseAsync(id, context, cancellation).ConfigureAwait(false);
-        try
-        {
-            return WireFormat.Frame(id, schema.Encode(json, JsonStyle.Readable, messageName));
-        }
-        catch (InvalidPayloadException cause)
-        {
-            throw RefusedCallException.Invalid($"The JSON does not match the latest version of {subject}: {cause.Message}");
-        }
+        return new(id, await ParseAsync(id, context, cancellation).ConfigureAwait(false));
     }
 
     private async Task<string?> FindContextAsync(int id, string subject, CancellationToken cancellation)
@@ -124,7 +115,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         {
             return await client.GetSchemaAsync(id, context, cancellation).ConfigureAwait(false);
         }
-        catch (InvalidSchemaException cause)
+        catch (Exception cause) when (cause is InvalidSchemaException or WorkBudgetException)
         {
             throw RefusedCallException.Invalid($"The schema cannot be parsed: {cause.Message}");
         }

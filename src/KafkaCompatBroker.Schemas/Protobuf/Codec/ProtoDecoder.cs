@@ -24,9 +24,13 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
         return $"{(seconds == 0 && nanos < 0 ? "-" : "")}{seconds}{IsoTime.Fraction(Math.Abs(nanos))}s";
     }
 
+    // Each value takes a character or more, so the output is too long before a dropped one is missed.
+    private WireMessage Read(ProtoMessage type, ReadOnlyMemory<byte> bytes) =>
+        WireMessage.Read(type, bytes, _path, budget: budget, repeatedMax: lengthMax);
+
     private void Message(ProtoMessage type, ReadOnlyMemory<byte> bytes)
     {
-        WireMessage message = WireMessage.Read(type, bytes, _path);
+        WireMessage message = Read(type, bytes);
         if (WellKnown(type, message)) return;
         _output.Open('{');
         Members(type, message);
@@ -67,7 +71,7 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
                 _path.Enter("value");
                 _output.Open('{').Name("@type").String(url);
                 if (!isPlain) _output.Name("value");
-                if (isPlain) Members(packed, WireMessage.Read(packed, bytes, _path));
+                if (isPlain) Members(packed, Read(packed, bytes));
                 else Message(packed, bytes);
                 _output.Close('}');
                 _path.Leave();
@@ -85,7 +89,7 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
             _output.Open(field.IsMap ? '{' : '[');
             foreach (WireValue value in message.All(field))
             {
-                if (field.IsMap) Entry(field.Message!, WireMessage.Read(field.Message!, value.Bytes, _path));
+                if (field.IsMap) Entry(field.Message!, Read(field.Message!, value.Bytes));
                 else Value(field, value);
             }
 

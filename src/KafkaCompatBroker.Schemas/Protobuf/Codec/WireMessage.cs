@@ -39,19 +39,23 @@ internal sealed class WireMessage
 
     public IEnumerable<ProtoField> Present => _values.Keys;
 
-    public static WireMessage Read(ProtoMessage type, ReadOnlyMemory<byte> bytes, ValuePath path, bool hasExtensions = false)
+    /// <param name="repeatedMax">Further values of a repeated field are dropped, for a caller that could not show them anyway.</param>
+    public static WireMessage Read(
+        ProtoMessage type, ReadOnlyMemory<byte> bytes, ValuePath path, bool hasExtensions = false, WorkBudget? budget = null,
+        int repeatedMax = int.MaxValue)
     {
         WireMessage message = new();
         ByteInput input = new(bytes, path);
         while (!input.Rest.IsEmpty)
         {
+            budget?.Charge();
             (int number, WireType wire) = ReadTag(input, path);
             WireValue value = ReadValue(input, wire, path);
             ProtoField? field = type.Fields.GetValueOrDefault(number) ?? (hasExtensions ? type.Extensions.GetValueOrDefault(number) : null);
             if (field is null) continue;
             if (wire == WireTypeOf(field.Type))
             {
-                message.Add(field, value);
+                Keep(field, value);
                 continue;
             }
 
@@ -61,10 +65,16 @@ internal sealed class WireMessage
             }
 
             ByteInput packed = new(value.Bytes, path);
-            while (!packed.Rest.IsEmpty) message.Add(field, ReadValue(packed, WireTypeOf(field.Type), path));
+            while (!packed.Rest.IsEmpty) Keep(field, ReadValue(packed, WireTypeOf(field.Type), path));
         }
 
         return message;
+
+        void Keep(ProtoField field, WireValue value)
+        {
+            budget?.Charge();
+            if (!field.IsRepeated || message.All(field).Count < repeatedMax) message.Add(field, value);
+        }
     }
 
     public IReadOnlyList<WireValue> All(ProtoField field) => _values.GetValueOrDefault(field) ?? [];
