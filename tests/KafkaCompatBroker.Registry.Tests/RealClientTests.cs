@@ -65,7 +65,7 @@ public sealed class RealClientTests : IAsyncLifetime
         using RegistryCaller registry = new(_broker);
         await ExchangeAsync(
             "PROTOBUF", "// With a comment.\n" + await registry.CallAsync("GET /schemas/ids/1/schema"), written,
-            static bytes => Task.FromResult(SourceContext.Parser.ParseFrom(bytes.AsSpan(6)).FileName));
+            static bytes => Task.FromResult(SourceContext.Parser.ParseFrom(bytes[6..]).FileName));
     }
 
     private CachedSchemaRegistryClient Connect() => new(new SchemaRegistryConfig { Url = Url });

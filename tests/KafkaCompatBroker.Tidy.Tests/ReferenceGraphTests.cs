@@ -102,6 +102,26 @@ public sealed class ReferenceGraphTests
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));
     }
 
+    /// <summary>A higher version, or one more package, keeps a user's project from restoring if that names a lower one.</summary>
+    [Fact]
+    public void The_package_asks_for_no_more_than_these_versions()
+    {
+        IEnumerable<string> asked =
+            from item in XDocument.Parse(Repository.Read("Directory.Packages.props")).Descendants("PackageVersion")
+            let name = item.Attribute("Include")!.Value
+            where (string?)item.Parent!.Attribute("Label") != "Newest" && Items("KafkaCompatBroker", "PackageReference").Contains(name)
+            select $"{name} {item.Attribute("Version")!.Value}";
+
+        Assert.Equal(
+            [
+                "Google.Protobuf 3.15.1", "K4os.Compression.LZ4 1.3.8", "Microsoft.Extensions.Diagnostics.HealthChecks 10.0.0",
+                "Microsoft.Extensions.Hosting.Abstractions 10.0.0", "Microsoft.Extensions.Logging.Abstractions 10.0.0",
+                "Microsoft.Extensions.Options.ConfigurationExtensions 10.0.0", "Microsoft.IdentityModel.JsonWebTokens 7.1.2",
+                "Snappier 1.3.2", "System.IO.Hashing 8.0.0", "System.Security.Cryptography.Pkcs 8.0.0", "ZstdSharp.Port 0.8.8",
+            ],
+            asked.Order(StringComparer.Ordinal));
+    }
+
     [Fact]
     public void Package_versions_are_in_one_place()
     {

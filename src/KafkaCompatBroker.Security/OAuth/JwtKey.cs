@@ -53,6 +53,8 @@ internal sealed class JwtKey
 
     private static string[] AlgorithmsOf(JsonWebKey key) => (key.Kty, key.Crv) switch
     {
+        // Older versions of the library fail with an index out of range.
+        ("RSA", _) when Decode(key.E).Length == 0 => throw new FormatException("it is malformed"),
         ("RSA", _) when new BigInteger(Decode(key.N), isUnsigned: true, isBigEndian: true).GetBitLength() < RsaBitsMin =>
             throw new FormatException($"it is an RSA key of fewer than {RsaBitsMin} bits"),
         ("RSA", _) => ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"],
