@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace KafkaCompatBroker.Schemas;
 
 /// <summary>A valid schema with its references resolved. It is immutable, so threads may share it.</summary>
@@ -15,11 +18,31 @@ public abstract class ParsedSchema
     /// <summary>The text for <c>format=serialized</c>: Protobuf's descriptor in Base64, and otherwise the canonical text.</summary>
     public virtual string SerializedText => CanonicalText;
 
+    /// <summary>The text for <c>format=resolved</c>: for Avro one that defines the referenced types too.</summary>
+    public virtual string ResolvedText => CanonicalText;
+
+    /// <summary>Equal for texts with one meaning, however they are spelled. It does not cover the references.</summary>
+    public string Fingerprint => field ??= Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(Meaning)));
+
+    /// <summary>Whether map entries of Protobuf count in the indexes of nested messages. In the normalized text they never do.</summary>
+    public virtual bool CountsMapEntries => false;
+
+    /// <summary>Why a default of an Avro field does not match its type; null if all match.</summary>
+    public virtual string? InvalidDefault => null;
+
+    /// <summary>The fields of the Avro record, of the first Protobuf message, or of the JSON object.</summary>
+    public virtual IEnumerable<string> FieldNames => [];
+
+    /// <summary>A property of a JSON Schema, at any level, whose name begins with $$; null if there is none.</summary>
+    public virtual string? DollarProperty => null;
+
     /// <summary>The full name of the Avro type or of the first Protobuf message, or the title of a JSON Schema.</summary>
     public abstract string? Name { get; }
 
     /// <summary>The full names of the Protobuf messages that <see cref="Encode"/> can write; empty for the other formats.</summary>
     public virtual IReadOnlyList<string> MessageNames => [];
+
+    private protected virtual string Meaning => NormalizedText;
 
     /// <summary>Compares this schema, as the new version, with an older one. An empty result means that they are compatible.</summary>
     public IReadOnlyList<Incompatibility> CompareWith(

@@ -1,3 +1,5 @@
+using static System.FormattableString;
+
 namespace KafkaCompatBroker.Schemas;
 
 /// <summary>The text of a referenced schema, under the name by which it is referenced.</summary>
@@ -6,7 +8,7 @@ internal sealed record NamedText(string Name, string Text);
 /// <summary>Collects the direct and indirect references of a schema, within the limits.</summary>
 internal sealed class ReferenceWalk(string type, Func<SchemaReference, SchemaSource?> find)
 {
-    private readonly List<NamedText> _collected = [];
+    private readonly OrderedDictionary<string, SchemaSource> _found = [];
     private readonly HashSet<string> _names = [];
     private long _textLength;
 
@@ -15,7 +17,18 @@ internal sealed class ReferenceWalk(string type, Func<SchemaReference, SchemaSou
     {
         ReferenceWalk walk = new(source.Type, find);
         walk.Visit(source, depth: 0);
-        return walk._collected;
+        OrderedDictionary<string, NamedText> ordered = [];
+        HashSet<string> started = [];
+        foreach (string name in walk._found.Keys) Place(name);
+        return [.. ordered.Values];
+
+        // A schema may be listed before one that it uses.
+        void Place(string name)
+        {
+            if (!started.Add(name)) return;
+            foreach (SchemaReference used in walk._found[name].References) Place(used.Name);
+            ordered.Add(name, new NamedText(name, walk._found[name].Text));
+        }
     }
 
     private void Visit(SchemaSource source, int depth)
@@ -37,13 +50,14 @@ internal sealed class ReferenceWalk(string type, Func<SchemaReference, SchemaSou
 
             SchemaSource referenced = Find(reference);
             Visit(referenced, depth + 1);
-            _collected.Add(new NamedText(reference.Name, referenced.Text));
+            _found.Add(reference.Name, referenced);
         }
     }
 
     private SchemaSource Find(SchemaReference reference)
     {
-        string place = $"The reference '{reference.Name}' names version {reference.Version} of the subject '{reference.Subject}'";
+        string place =
+            Invariant($"The reference '{reference.Name}' names version {reference.Version} of the subject '{reference.Subject}'");
         SchemaSource referenced = find(reference) ?? throw new InvalidSchemaException($"{place}, which does not exist. Register it first.");
         return referenced.Type == type ? referenced : throw new InvalidSchemaException($"{place}, which is {referenced.Type}, not {type}.");
     }

@@ -25,10 +25,11 @@ public static class SchemaParser
         }
 
         IReadOnlyList<NamedText> references = ReferenceWalk.Collect(source, find);
-        budget?.Charge((source.Text.Length + references.Sum(static reference => (long)reference.Text.Length)) / 8);
+        budget ??= new();
+        budget.Charge((source.Text.Length + references.Sum(static reference => (long)reference.Text.Length)) / 8);
         ParsedSchema schema = source.Type switch
         {
-            SchemaTypes.Avro => new AvroSchema(source.Text, references, origin),
+            SchemaTypes.Avro => new AvroSchema(source.Text, references, origin, budget),
             SchemaTypes.Protobuf => new ProtobufSchema(source.Text, references, origin),
             SchemaTypes.Json => new JsonSchema(source.Text, references, origin),
             _ => throw new InvalidSchemaException($"The type '{Excerpt.Of(source.Type)}' is unknown. Use {string.Join(", ", Types)}."),

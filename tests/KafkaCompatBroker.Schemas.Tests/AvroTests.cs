@@ -9,7 +9,7 @@ public sealed class AvroTests
     [InlineData(
         "{'b':1e3,'aliases':['Z','a.Y'],'size':4,'name':'a.F','type':'fixed','a':{'y':1,'x':2}} // comment",
         "{'type':'fixed','name':'F','namespace':'a','size':4,'b':1000.0,'a':{'y':1,'x':2},'aliases':['Z','Y']}",
-        "{'name':'a.F','type':'fixed','size':4,'aliases':['a.Y','a.Z'],'a':{'x':2,'y':1},'b':1000.0}")]
+        "{'type':'fixed','name':'F','namespace':'a','size':4,'a':{'x':2,'y':1},'b':1000.0,'aliases':['Y','Z']}")]
     public void Texts_have_the_form_of_Confluents_registry(string text, string canonical, string normalized)
     {
         ParsedSchema schema = Parse(text);
@@ -34,10 +34,31 @@ public sealed class AvroTests
     [InlineData("{'name':'a','type':'int'},{'name':'a','type':'int'}", "two fields of one name (field 'a')")]
     [InlineData("{'name':'a-b','type':'int'}", "'a-b' must have only letters")]
     [InlineData("{'name':'a','type':['int','int']}", "contains int twice")]
-    [InlineData("{'name':'a','type':'string','default':null}", "make the type a union")]
-    [InlineData("{'name':'a','type':'R','default':{}}", "default of the field 'a' is invalid")]
     public void An_invalid_field_is_refused_by_name(string fields, string message) =>
         Assert.Contains(message, Assert.Throws<InvalidSchemaException>(() => Parse(Record(fields))).Message);
+
+    [Theory]
+    [InlineData("{'name':'a','type':'string','default':null}", "make the type a union")]
+    [InlineData("{'name':'a','type':'R','default':{}}", "default of the field 'a' is invalid")]
+    public void An_invalid_default_is_named(string fields, string message) =>
+        Assert.Contains(message, Parse(Record(fields)).InvalidDefault);
+
+    [Theory]
+    [InlineData("Customer", "geo.Address")]
+    [InlineData("geo.Address", "Customer")]
+    public void References_work_in_any_order_and_the_resolved_text_needs_none(string first, string second)
+    {
+        const string Customer = "{'type':'record','name':'Customer','fields':[{'name':'home','type':'geo.Address'}]}";
+        string text = Record("{'name':'buyer','type':'Customer'},{'name':'to','type':'geo.Address'}");
+        ParsedSchema schema = SchemaParser.Parse(Source(text, first, second), Find, SchemaOrigin.New);
+
+        Assert.Empty(Parse(schema.ResolvedText).CompareWith(schema, CompatibilityDirection.Full));
+
+        static SchemaSource Find(SchemaReference used) => used.Name == "Customer" ? Source(Customer, "geo.Address") : Source(Address);
+
+        static SchemaSource Source(string text, params string[] names) =>
+            new(SchemaTypes.Avro, Samples.Quoted(text), [.. names.Select(static name => new SchemaReference(name, name, 1))]);
+    }
 
     [Fact]
     public void A_stored_schema_may_have_an_invalid_default_but_cannot_rely_on_it()

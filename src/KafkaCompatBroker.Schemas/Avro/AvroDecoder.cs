@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using KafkaCompatBroker.Schemas.Values;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Schemas.Avro;
 
@@ -130,5 +131,5 @@ internal sealed class AvroDecoder
     private string String() => Encoding.UTF8.GetString(_input.Take(_input.ZigZag()).Span);
 
     private int Index(int count, string what) => _input.ZigZag() is var index && index >= 0 && index < count
-        ? (int)index : throw _path.Reject($"has {what} number {index}, and the schema has only {count}");
+        ? (int)index : throw _path.Reject(Invariant($"has {what} number {index}, and the schema has only {count}"));
 }

@@ -12,22 +12,28 @@ internal sealed class AvroEncoder
 {
     private readonly List<byte> _output = [];
     private readonly JsonStyle _style;
+    private readonly WorkBudget _budget;
+
+    /// <summary>The problem of each default that was checked. Null when a record is encoded, which needs the bytes of defaults.</summary>
+    private Dictionary<AvroField, string?>? _checkedDefaults;
+
     private ValuePath _path = new();
     private long _stepsLeft;
 
     /// <summary>A default is written in the schema's own notation, whatever the style of the record.</summary>
     private bool _isInDefault;
 
-    private AvroEncoder(JsonStyle style, long steps) => (_style, _stepsLeft) = (style, steps);
+    private AvroEncoder(JsonStyle style, long steps, WorkBudget budget) => (_style, _stepsLeft, _budget) = (style, steps, budget);
 
     private bool ReadsLogicalTypes => _style == JsonStyle.Readable && !_isInDefault;
 
-    public static AvroEncoder ForDefaults() => new(JsonStyle.Standard, SchemaLimits.Steps) { _isInDefault = true };
+    public static AvroEncoder ForDefaults(WorkBudget budget) =>
+        new(JsonStyle.Standard, SchemaLimits.Steps, budget) { _isInDefault = true, _checkedDefaults = [] };
 
-    public static byte[] Encode(AvroType root, string json, JsonStyle style)
+    public static byte[] Encode(AvroType root, string json, JsonStyle style, WorkBudget budget)
     {
-        AvroEncoder encoder = new(style, SchemaLimits.Steps + 2L * json.Length);
-        JsonTree value = JsonTree.ParsePayload(json);
+        AvroEncoder encoder = new(style, SchemaLimits.Steps + 2L * json.Length, budget);
+        JsonTree value = JsonTree.ParsePayload(json, budget);
 
         // Confluent's serializers write a schema of plain bytes without the length.
         string? problem = root.Kind == AvroKind.Bytes ? encoder.Bytes(root, value, hasLength: false) : encoder.Value(root, value);
@@ -35,13 +41,13 @@ internal sealed class AvroEncoder
     }
 
     /// <summary>Why a default does not match its type, or null. All calls share one limit of work.</summary>
-    public string? FindProblem(AvroType type, JsonTree value)
+    public string? FindProblem(AvroField field)
     {
         _output.Clear();
         _path = new();
         try
         {
-            return Value(type, value);
+            return Default(field);
         }
         catch (InvalidPayloadException problem)
         {
@@ -49,9 +55,19 @@ internal sealed class AvroEncoder
         }
     }
 
-    private string? Value(AvroType type, JsonTree value)
+    /// <summary>Defaults can contain each other, so each is checked only once.</summary>
+    private string? Default(AvroField field)
     {
         Count(1);
+        if (field.Default is null) return Problem("is missing and has no default");
+        if (_checkedDefaults is null) return Value(field.Type, field.Default);
+        if (!_checkedDefaults.TryAdd(field, "It contains itself, or has too many levels.")) return _checkedDefaults[field];
+        return _checkedDefaults[field] = Value(field.Type, field.Default);
+    }
+
+    private string? Value(AvroType type, JsonTree value)
+    {
+        Count(1 + value.Text.Length / 64);
         switch (type.Kind)
         {
             case AvroKind.Null when value.IsNull:
@@ -122,7 +138,7 @@ internal sealed class AvroEncoder
             _path.Enter(field.Name);
             JsonTree? given = value[field.Name];
             _isInDefault |= given is null;
-            string? problem = (given ?? field.Default) is { } member ? Value(field.Type, member) : Problem("is missing and has no default");
+            string? problem = given is null ? Default(field) : Value(field.Type, given);
             _isInDefault = wasInDefault;
             _path.Leave();
             if (problem is not null) return problem;
@@ -231,6 +247,7 @@ internal sealed class AvroEncoder
     /// <summary>Nested unions multiply the attempts, and nested defaults multiply the output.</summary>
     private void Count(int steps)
     {
+        _budget.Charge(steps);
         if ((_stepsLeft -= steps) < 0) throw new InvalidPayloadException("The value has too many defaults or alternatives to be encoded.");
     }
 }

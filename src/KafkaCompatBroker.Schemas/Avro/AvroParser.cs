@@ -5,7 +5,7 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Avro;
 
 /// <summary>Parses Avro schemas by the rules of Avro for Java. Later schemas may use the named types of earlier ones.</summary>
-internal sealed class AvroParser
+internal sealed class AvroParser(WorkBudget budget)
 {
     /// <summary>Names are hashed at each comparison, and a namespace is repeated for each of its types.</summary>
     private const int NameLengthMax = 1000;
@@ -19,13 +19,16 @@ internal sealed class AvroParser
     private readonly Dictionary<AvroName, AvroType> _named = [];
     private readonly List<AvroField> _fieldsWithDefault = [];
     private readonly List<string> _fieldPath = [];
-    private readonly AvroEncoder _defaults = AvroEncoder.ForDefaults();
+    private readonly AvroEncoder _defaults = AvroEncoder.ForDefaults(budget);
     private readonly HashSet<AvroType> _inherited = [];
     private readonly List<AvroType> _defined = [];
     private bool _isStrict;
 
     /// <summary>The named types of the referenced schemas.</summary>
     public IReadOnlySet<AvroType> Inherited => _inherited;
+
+    /// <summary>The first default of the last schema that does not match its type.</summary>
+    public string? InvalidDefault { get; private set; }
 
     public void ParseReference(string text)
     {
@@ -38,7 +41,8 @@ internal sealed class AvroParser
     {
         _isStrict = origin == SchemaOrigin.New;
         _fieldsWithDefault.Clear();
-        AvroType root = ParseType(JsonTree.ParseSchema(text), "", depth: 0);
+        InvalidDefault = null;
+        AvroType root = ParseType(JsonTree.ParseSchema(text, budget), "", depth: 0);
 
         // A default may use a record that was incomplete when its field was parsed.
         foreach (AvroField field in _fieldsWithDefault) CheckDefault(field);
@@ -54,6 +58,7 @@ internal sealed class AvroParser
     private AvroType ParseType(JsonTree json, string space, int depth)
     {
         if (depth > SchemaLimits.Depth) throw new InvalidSchemaException($"The schema has more than {SchemaLimits.Depth} levels.");
+        budget.Charge(4 + space.Length / 64);
         if (json.IsString) return Find(json.Text, space);
         if (json.IsArray) return ParseUnion(json, space, depth);
         if (!json.IsObject) throw Reject($"A type must be a name, an object or an array, not {json.Describe()}");
@@ -212,14 +217,14 @@ internal sealed class AvroParser
 
     private void CheckDefault(AvroField field)
     {
-        string? problem = _defaults.FindProblem(field.Type, field.Default!);
+        string? problem = _defaults.FindProblem(field);
         field.HasValidDefault = problem is null;
 
         // Avro for Java accepts any string as the default of an enum, so such schemas are in use.
         bool isSymbol = field.Default!.IsString && field.Type.Branches.Values.Append(field.Type).Any(type => type.Kind == AvroKind.Enum);
-        if (problem is null || !_isStrict || isSymbol) return;
+        if (problem is null || isSymbol) return;
         string remedy = field.Default.IsNull ? " To allow null, make the type a union with \"null\"." : "";
-        throw new InvalidSchemaException($"The default of the field '{Excerpt.Of(field.Name)}' is invalid. {problem}{remedy}");
+        InvalidDefault ??= $"The default of the field '{Excerpt.Of(field.Name)}' is invalid. {problem}{remedy}";
     }
 
     private InvalidSchemaException Reject(string problem) => new(

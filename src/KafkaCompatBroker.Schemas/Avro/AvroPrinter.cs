@@ -5,18 +5,20 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Avro;
 
 /// <summary>
-/// Prints a schema as Avro for Java does, which is the canonical text, or in Confluent's normalized form. A named type is printed in
-/// full at its first use; later uses, and the types of referenced schemas, are printed by name.
+/// Prints a schema as Avro for Java does. The normalized text also sorts aliases and properties. A named type is printed in full at its
+/// first use; later uses, and the types of referenced schemas, are printed by name.
 /// </summary>
-internal sealed class AvroPrinter
+internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNormalized)
 {
+    /// <summary>With the referenced types in full, a text can be deeper than any of its sources.</summary>
+    private const int DepthMax = 3 * SchemaLimits.Depth;
+
     private readonly JsonOutput _output = new(SchemaLimits.TotalTextLength);
-    private readonly HashSet<AvroType> _printed;
-    private readonly bool _isNormalized;
+    private readonly HashSet<AvroName> _printed = [];
+    private int _depth;
 
-    private AvroPrinter(IEnumerable<AvroType> referenced, bool isNormalized) => (_printed, _isNormalized) = ([.. referenced], isNormalized);
-
-    public static string Print(AvroType root, IEnumerable<AvroType> referenced, bool isNormalized)
+    /// <summary>Without <paramref name="referenced"/>, the text defines all its types.</summary>
+    public static string Print(AvroType root, IReadOnlySet<AvroType>? referenced, bool isNormalized)
     {
         AvroPrinter printer = new(referenced, isNormalized);
         try
@@ -39,6 +41,7 @@ internal sealed class AvroPrinter
 
     private void Type(AvroType type, string space)
     {
+        if (++_depth > DepthMax) throw new InvalidSchemaException($"With its references, the schema has more than {DepthMax} levels.");
         if (type.Kind == AvroKind.Union)
         {
             _output.Open('[');
@@ -47,9 +50,8 @@ internal sealed class AvroPrinter
         }
         else if (type.Name is { } name)
         {
-            if (!_printed.Add(type)) _output.String(_isNormalized ? name.Full : name.RelativeTo(space));
-            else if (_isNormalized) Normalized(type, name, space);
-            else Canonical(type, name, space);
+            if (referenced?.Contains(type) == true || !_printed.Add(name)) _output.String(name.RelativeTo(space));
+            else Named(type, name, space);
         }
         else if (type.Element is null && type.Properties.Count == 0)
         {
@@ -67,38 +69,25 @@ internal sealed class AvroPrinter
             Properties(type.Properties);
             _output.Close('}');
         }
+
+        _depth--;
     }
 
-    private void Canonical(AvroType type, AvroName name, string space)
+    private void Named(AvroType type, AvroName name, string space)
     {
         _output.Open('{').Name("type").String(type.IsError ? "error" : type.Keyword).Name("name").String(name.Simple);
         Optional("namespace", name.Namespace == space ? null : name.Namespace);
-        Optional("doc", type.Doc);
+        Optional("doc", isNormalized && type.Doc is "" ? null : type.Doc);
         Content(type);
         Optional("default", type.DefaultSymbol);
         Properties(type.Properties);
-        Aliases(type.Aliases.Select(alias => AliasText(alias, name, alias.RelativeTo(name.Namespace))));
-        _output.Close('}');
-    }
-
-    private void Normalized(AvroType type, AvroName name, string space)
-    {
-        _output.Open('{').Name("name").String(name.Full);
-
-        // Without this the type would inherit the enclosing namespace when the text is parsed again.
-        Optional("namespace", name.Namespace.Length == 0 && space.Length > 0 ? "" : null);
-        _output.Name("type").String(type.Keyword);
-        Content(type);
-        Optional("doc", type.Doc is "" ? null : type.Doc);
-        Aliases(type.Aliases.Select(alias => AliasText(alias, name, alias.Full)));
-        Optional("default", type.DefaultSymbol);
-        Properties(type.Properties);
+        Aliases(type.Aliases.Select(alias => AliasText(alias, name)));
         _output.Close('}');
     }
 
     /// <summary>An alias in the null namespace keeps its leading dot, or it would move into the namespace of its type.</summary>
-    private static string AliasText(AvroName alias, AvroName owner, string text) =>
-        alias.Namespace.Length == 0 && owner.Namespace.Length > 0 ? $".{text}" : text;
+    private static string AliasText(AvroName alias, AvroName owner) =>
+        alias.Namespace.Length == 0 && owner.Namespace.Length > 0 ? $".{alias.Simple}" : alias.RelativeTo(owner.Namespace);
 
     private void Content(AvroType type)
     {
@@ -114,39 +103,28 @@ internal sealed class AvroPrinter
     {
         _output.Open('{').Name("name").String(field.Name).Name("type");
         Type(field.Type, space);
-        if (_isNormalized)
-        {
-            Optional("order", field.Order.ToUpperInvariant());
-            Optional("doc", field.Doc);
-            Aliases(field.Aliases);
-            Value("default", field.Default);
-        }
-        else
-        {
-            Optional("doc", field.Doc);
-            Value("default", field.Default);
-            Optional("order", field.Order == AvroField.DefaultOrder ? null : field.Order);
-            Aliases(field.Aliases);
-        }
-
+        Optional("doc", field.Doc);
+        Value("default", field.Default);
+        Optional("order", field.Order == AvroField.DefaultOrder ? null : field.Order);
+        Aliases(field.Aliases);
         Properties(field.Properties);
         _output.Close('}');
     }
 
     private void Aliases(IEnumerable<string> aliases)
     {
-        if (aliases.Any()) _output.Name("aliases").Strings(_isNormalized ? aliases.Order(StringComparer.Ordinal) : aliases);
+        if (aliases.Any()) _output.Name("aliases").Strings(isNormalized ? aliases.Order(StringComparer.Ordinal) : aliases);
     }
 
     private void Properties(IEnumerable<KeyValuePair<string, JsonTree>> properties)
     {
-        if (_isNormalized) properties = properties.OrderBy(static property => property.Key, StringComparer.Ordinal);
+        if (isNormalized) properties = properties.OrderBy(static property => property.Key, StringComparer.Ordinal);
         foreach ((string name, JsonTree value) in properties) Value(name, value);
     }
 
     private void Value(string name, JsonTree? value)
     {
-        if (value is not null) _output.Name(name).Tree(value, _isNormalized, JavaLiteral);
+        if (value is not null) _output.Name(name).Tree(value, isNormalized, JavaLiteral);
     }
 
     private void Optional(string name, string? text)

@@ -119,7 +119,7 @@ internal sealed class AvroResolution(Comparison comparison)
     {
         foreach ((int index, AvroField field) in reader.Fields.Values.Index())
         {
-            comparison.Count(1 + field.Aliases.Count);
+            comparison.Count(1 + field.Aliases.Sum(static alias => 1 + alias.Length / 64));
             Place place = record.Then($"fields/{index}", field.Name);
             List<string> matches = [.. field.Aliases.Prepend(field.Name).Distinct().Where(writer.Fields.ContainsKey)];
             if (matches.Count == 1)

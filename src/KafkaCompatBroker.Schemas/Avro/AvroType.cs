@@ -77,7 +77,7 @@ internal sealed class AvroField(string name, AvroType type)
 
     public JsonTree? Default { get; init; }
 
-    /// <summary>False also for a default that does not match the type, which older registries accepted and readers fail on.</summary>
+    /// <summary>False also for a default that does not match the type, which registries accept and readers fail on.</summary>
     public bool HasValidDefault { get; set; }
 
     public string Order { get; init; } = DefaultOrder;
