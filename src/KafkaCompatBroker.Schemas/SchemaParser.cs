@@ -30,7 +30,7 @@ public static class SchemaParser
         ParsedSchema schema = source.Type switch
         {
             SchemaTypes.Avro => new AvroSchema(source.Text, references, origin, budget),
-            SchemaTypes.Protobuf => new ProtobufSchema(source.Text, references, origin),
+            SchemaTypes.Protobuf => new ProtobufSchema(source.Text, references, origin, budget),
             SchemaTypes.Json => new JsonSchema(source.Text, references, origin),
             _ => throw new InvalidSchemaException($"The type '{Excerpt.Of(source.Type)}' is unknown. Use {string.Join(", ", Types)}."),
         };

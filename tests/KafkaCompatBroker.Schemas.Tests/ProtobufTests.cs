@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace KafkaCompatBroker.Schemas.Tests;
 
 public sealed class ProtobufTests
@@ -56,10 +58,56 @@ public sealed class ProtobufTests
     {
         ParsedSchema declared = Parse(Head + "message M { repeated TagsEntry tags = 1; "
             + "message TagsEntry { option map_entry = true; string key = 1; string value = 2; } message N { int32 n = 1; } }");
-        ParsedSchema stored = Parse(Parse(declared.SerializedText).NormalizedText);
+        ParsedSchema stored = Parse(Parse(declared.SerializedText).CanonicalText);
 
         Assert.Equal("""{"n":5}""", stored.Decode(new byte[] { 4, 0, 2, 8, 5 }, JsonStyle.Standard));
         Assert.Equal([4, 0, 2, 8, 5], stored.Encode("""{"n":5}""", JsonStyle.Standard, "M.N"));
+        Assert.Equal(
+            Parse(Head + "message M { map<string, string> tags = 1; message N { int32 n = 1; } }").Fingerprint, stored.Fingerprint);
+    }
+
+    [Fact]
+    public void A_reference_may_have_another_name_than_its_import()
+    {
+        ParsedSchema schema = Samples.Parse(
+            SchemaTypes.Protobuf, Head + "import 'b.proto'; message M { B b = 1; }", ("shop.B", Head + "message B { int32 x = 1; }"));
+
+        Assert.Equal("""{"b":{"x":5}}""", schema.Decode(new byte[] { 0, 10, 2, 8, 5 }, JsonStyle.Standard));
+    }
+
+    [Theory]
+    [InlineData("int64", null)]
+    [InlineData("string", "FIELD_SCALAR_KIND_CHANGED")]
+    public void An_imported_message_may_move_to_another_package(string type, string? errorType)
+    {
+        Assert.Equal(
+            errorType, Bill("v2", type).CompareWith(Bill("v1", "int64"), CompatibilityDirection.Backward).SingleOrDefault()?.ErrorType);
+
+        static ParsedSchema Bill(string package, string type) => Samples.Parse(
+            SchemaTypes.Protobuf,
+            $"{Head} import 'm.proto'; message Bill {{ {package}.Money total = 1; }}",
+            ("m.proto", $"{Head} package {package}; message Money {{ {type} cents = 1; }}"));
+    }
+
+    [Fact]
+    public void The_culture_of_the_host_does_not_reach_texts_or_records()
+    {
+        const string Text = "import 'google/protobuf/duration.proto'; import 'google/protobuf/descriptor.proto'; option (n) = -3;"
+            + "extend google.protobuf.FileOptions { optional int32 n = 5000; } enum E { A = -1; reserved -9 to -8, -7; }"
+            + "message M { optional int64 a = 1 [default = -2]; map<int32, google.protobuf.Duration> m = 2; }";
+        const string Json = """{"a":"-1","m":{"-2":"-3s"}}""";
+        (ParsedSchema expected, CultureInfo before) = (Parse(Text), CultureInfo.CurrentCulture);
+        CultureInfo.CurrentCulture = new("") { NumberFormat = { NegativeSign = "\u2212" } };
+        try
+        {
+            ParsedSchema schema = Parse(Text);
+            Assert.Equal((expected.CanonicalText, expected.NormalizedText), (schema.CanonicalText, schema.NormalizedText));
+            Assert.Equal(Json, schema.Decode(schema.Encode(Json, JsonStyle.Standard), JsonStyle.Standard));
+        }
+        finally
+        {
+            CultureInfo.CurrentCulture = before;
+        }
     }
 
     [Fact]

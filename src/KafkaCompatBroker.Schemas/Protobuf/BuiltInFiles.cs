@@ -11,9 +11,16 @@ internal static class BuiltInFiles
 
     public static ProtoFile? Find(string path)
     {
-        if (WellKnown(path) is { } file) return new ProtoFile(FileDescriptorProto.Parser.ParseFrom(file.SerializedData));
+        if (WellKnown(path) is { } file)
+        {
+            FileDescriptorProto descriptor = FileDescriptorProto.Parser.ParseFrom(file.SerializedData);
+            if (path == DescriptorPath) EditionOptions.AddTo(descriptor);
+            return new ProtoFile(descriptor);
+        }
+
+        if (EditionOptions.LanguageFile(path) is { } features) return ProtoParser.Parse(features, new());
         return Declarations(path) is { } text
-            ? ProtoParser.Parse($"syntax = 'proto3'; package {path[..path.LastIndexOf('/')].Replace('/', '.')}; {text}") : null;
+            ? ProtoParser.Parse($"syntax = 'proto3'; package {path[..path.LastIndexOf('/')].Replace('/', '.')}; {text}", new()) : null;
     }
 
     private static FileDescriptor? WellKnown(string path) => path switch

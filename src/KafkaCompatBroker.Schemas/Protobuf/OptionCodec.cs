@@ -5,6 +5,7 @@ using Google.Protobuf.Reflection;
 using KafkaCompatBroker.Schemas.Protobuf.Codec;
 using KafkaCompatBroker.Schemas.Protobuf.Text;
 using KafkaCompatBroker.Schemas.Values;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Schemas.Protobuf;
 
@@ -22,7 +23,8 @@ internal sealed class OptionCodec(ProtoPool pool)
         if (OptionsOf(element) is { } message && TypeOf(message) is { } type)
         {
             options.AddRange(
-                Decode(type, message.ToByteArray(), new ValuePath(), "()").Where(option => option.Name != "uninterpreted_option"));
+                Decode(type, message.ToByteArray(), new ValuePath(pool.Budget), "()")
+                    .Where(option => option.Name != "uninterpreted_option"));
         }
 
         if (element is not FieldDescriptorProto field) return options;
@@ -89,6 +91,10 @@ internal sealed class OptionCodec(ProtoPool pool)
         {
             FieldType.String => Quoted(field.DefaultValue),
             FieldType.Bytes when ProtoStrings.TryUnescape(field.DefaultValue, bytes) => new OptionValue.Quoted([.. bytes]),
+
+            // The compiler writes 1e3 as 1000.
+            FieldType.Float or FieldType.Double when double.TryParse(field.DefaultValue, CultureInfo.InvariantCulture, out double real) =>
+                new OptionValue.Word(Real(field.Type == FieldType.Float ? Shortest((float)real) : real)),
             _ => new OptionValue.Word(field.DefaultValue),
         };
     }
@@ -100,6 +106,8 @@ internal sealed class OptionCodec(ProtoPool pool)
         return dot < 0
             ? option : new(option.Name[..dot], new OptionValue.Message([Nested(option with { Name = option.Name[(dot + 1)..] })]));
     }
+
+    private static double Shortest(float number) => double.Parse(Invariant($"{number}"), CultureInfo.InvariantCulture);
 
     private static string Real(double number) =>
         double.IsNaN(number) ? "nan" : number.ToString(CultureInfo.InvariantCulture).Replace("Infinity", "inf", StringComparison.Ordinal);
@@ -122,7 +130,8 @@ internal sealed class OptionCodec(ProtoPool pool)
                     FieldType.Bool => new OptionValue.Word(value.Bits != 0 ? "true" : "false"),
                     FieldType.Float => new OptionValue.Word(Real(BitConverter.UInt32BitsToSingle((uint)value.Bits))),
                     FieldType.Double => new OptionValue.Word(Real(BitConverter.UInt64BitsToDouble(value.Bits))),
-                    _ => new OptionValue.Word(field.Enum?.Names.GetValueOrDefault((int)value.Bits) ?? $"{value.AsInteger(field.Type)}"),
+                    _ => new OptionValue.Word(
+                        field.Enum?.Names.GetValueOrDefault((int)value.Bits) ?? Invariant($"{value.AsInteger(field.Type)}")),
                 }));
             }
 
@@ -144,6 +153,7 @@ internal sealed class OptionCodec(ProtoPool pool)
         WireMessage message = new();
         foreach ((string name, OptionValue given) in options)
         {
+            pool.Budget.Charge(4);
             ProtoField? field = name[0] is '(' or '[' ? pool.FindExtension(name[1..^1], scope) : type.FieldsByName.GetValueOrDefault(name);
             if (field is null || (field.Extendee ?? type) != type) return null;
             foreach (OptionValue value in given is OptionValue.List list && field.IsRepeated ? list.Items : [given])

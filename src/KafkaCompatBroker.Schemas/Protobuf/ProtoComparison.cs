@@ -1,16 +1,18 @@
 namespace KafkaCompatBroker.Schemas.Protobuf;
 
 /// <summary>
-/// Whether a reader's messages can read a writer's. Messages are matched by name, imported ones too, and fields by number.
+/// Whether a reader's messages can read a writer's. Messages are matched by name, and fields by number. An imported message may
+/// move to another package.
 /// </summary>
-internal sealed class ProtoComparison(Comparison comparison)
+internal sealed class ProtoComparison(Comparison comparison, ProtoFile readerFile, ProtoFile writerFile)
 {
     private readonly List<Incompatibility> _found = [];
     private readonly HashSet<(ProtoMessage, ProtoMessage)> _seen = [];
     private readonly Queue<(ProtoMessage Reader, ProtoMessage Writer)> _pending = [];
 
-    public IReadOnlyList<Incompatibility> Check(string readerPackage, ProtoPool reader, string writerPackage, List<ProtoMessage> written)
+    public IReadOnlyList<Incompatibility> Check(IReadOnlyDictionary<string, ProtoMessage> reader, List<ProtoMessage> written)
     {
+        (string readerPackage, string writerPackage) = (readerFile.Descriptor.Package, writerFile.Descriptor.Package);
         if (readerPackage != writerPackage)
         {
             string change =
@@ -20,7 +22,7 @@ internal sealed class ProtoComparison(Comparison comparison)
 
         foreach (ProtoMessage message in written.Where(static message => !message.IsMapEntry))
         {
-            if (reader.FindMessage(message.FullName) is { } counterpart) Enqueue(counterpart, message);
+            if (reader.GetValueOrDefault(message.FullName) is { } counterpart) Enqueue(counterpart, message);
             else ReportMissing(message);
         }
 
@@ -95,10 +97,13 @@ internal sealed class ProtoComparison(Comparison comparison)
         }
         else if (reader.Message is { } message)
         {
-            if (reader.IsMap || message.FullName == writer.Message!.FullName) Enqueue(message, writer.Message!);
+            if (reader.IsMap || AreCounterparts(message, writer.Message!)) Enqueue(message, writer.Message!);
             else Report("FIELD_NAMED_TYPE_CHANGED", reader, change, remedy);
         }
     }
+
+    private bool AreCounterparts(ProtoMessage reader, ProtoMessage writer) => reader.FullName == writer.FullName
+        || (reader.Descriptor.Name == writer.Descriptor.Name && reader.File != readerFile && writer.File != writerFile);
 
     private void CompareOneofs(ProtoMessage reader, ProtoMessage writer)
     {

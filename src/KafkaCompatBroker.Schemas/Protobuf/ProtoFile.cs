@@ -7,9 +7,22 @@ internal sealed class ProtoFile(FileDescriptorProto descriptor)
 {
     public const int FieldNumberMax = (1 << 29) - 1;
 
+    private readonly Dictionary<object, Dictionary<string, string>> _features = new(ReferenceEqualityComparer.Instance);
+
     public FileDescriptorProto Descriptor => descriptor;
 
     public bool IsProto3 => descriptor.Syntax == "proto3";
+
+    public bool IsProto2 => !IsProto3 && Edition is null;
+
+    /// <summary>One of <see cref="ProtoEditions.Names"/>; null for proto2 and proto3.</summary>
+    public string? Edition { get; set; }
+
+    /// <summary>The files that are imported only for their options.</summary>
+    public List<string> OptionImports { get; } = [];
+
+    /// <summary>The word export or local of a message or an enum.</summary>
+    public Dictionary<object, string> Visibilities { get; } = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The options of each element as the text has them. Descriptors compare by value, so the keys are references.</summary>
     public Dictionary<object, List<ProtoOption>> Options { get; } = new(ReferenceEqualityComparer.Instance);
@@ -25,6 +38,24 @@ internal sealed class ProtoFile(FileDescriptorProto descriptor)
     public void AddOption(object element, ProtoOption option)
     {
         if (!Options.TryAdd(element, [option])) Options[element].Add(option);
+        if (Edition is null) return;
+        if (option.Name.Split('.', 2) is ["features", var name]) SetFeature(element, name, (option.Value as OptionValue.Word)?.Text);
+        foreach (ProtoOption feature in option is ("features", OptionValue.Message set) ? set.Fields : [])
+        {
+            SetFeature(element, feature.Name, (feature.Value as OptionValue.Word)?.Text);
+        }
+    }
+
+    /// <summary>What a field or an enum sets for one of <see cref="ProtoEditions.Features"/>, or else the file; null if neither.</summary>
+    public string? FeatureOf(object element, string name) =>
+        _features.GetValueOrDefault(element)?.GetValueOrDefault(name) ?? _features.GetValueOrDefault(descriptor)?.GetValueOrDefault(name);
+
+    public void SetFeature(object element, string name, string? value)
+    {
+        if (Array.Find(ProtoEditions.Features, feature => feature.Name == name).Values is not { } values) return;
+        _features.TryAdd(element, []);
+        _features[element][name] = value is not null && values.Contains(value)
+            ? value : throw new InvalidSchemaException($"The feature {name} must be one of {string.Join(", ", values)}.");
     }
 }
 

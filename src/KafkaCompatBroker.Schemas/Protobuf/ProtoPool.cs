@@ -4,20 +4,26 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Protobuf;
 
 /// <summary>The types of a file and of all that it imports. Adding a file resolves its type names and checks its declarations.</summary>
-internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> references)
+internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> references, WorkBudget budget)
 {
-    /// <summary>Resolving a name costs the length of its scope times the number of its parts.</summary>
+    /// <summary>A scope is repeated in the full name of all that it holds.</summary>
     private const int NameLengthMax = 500;
 
     private readonly Dictionary<string, ProtoType> _types = [];
-    private readonly HashSet<string> _packages = [];
+    private readonly ProtoScopes _scopes = new(budget);
     private readonly Dictionary<string, ProtoField> _extensions = [];
     private readonly Dictionary<FieldDescriptorProto, ProtoField> _fields = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, bool> _isImportComplete = [];
+    private bool _skipsMissingImports;
+
+    public WorkBudget Budget => budget;
 
     public ProtoField this[FieldDescriptorProto descriptor] => _fields[descriptor];
 
     public ProtoMessage? FindMessage(string fullName) => _types.GetValueOrDefault(fullName) as ProtoMessage;
+
+    public Dictionary<string, ProtoMessage> ListMessages() =>
+        _types.Values.OfType<ProtoMessage>().ToDictionary(message => message.FullName);
 
     public static string Join(string scope, string name) => scope == "" ? name : $"{scope}.{name}";
 
@@ -25,9 +31,10 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
     public List<ProtoMessage> Add(ProtoFile file, SchemaOrigin origin, int depth = 0)
     {
         foreach (string path in file.Descriptor.Dependency) Import(path, depth + 1);
+        foreach (string path in file.OptionImports) Import(path, depth + 1, isOptional: true);
         string package = file.Descriptor.Package;
         if (package.Length > NameLengthMax) throw new InvalidSchemaException($"The package has more than {NameLengthMax} characters.");
-        foreach (string scope in Scopes(package)) _packages.Add(scope);
+        _scopes.AddPackage(package);
         List<ProtoMessage> messages = [];
         foreach ((int index, DescriptorProto message) in file.Descriptor.MessageType.Index())
         {
@@ -50,7 +57,19 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
         return messages;
     }
 
-    public void Import(string path, int depth = 0)
+    /// <summary>
+    /// A reference may have another name than the import that it stands for. So if an import has no file and a reference has no import,
+    /// all references are added.
+    /// </summary>
+    public void ImportRenamed(ProtoFile root)
+    {
+        HashSet<string> imported = [.. references.Values.Append(root).SelectMany(static file => file.Descriptor.Dependency)];
+        if (references.Keys.All(imported.Contains) || imported.All(path => Find(path) is not null)) return;
+        _skipsMissingImports = true;
+        foreach (string name in references.Keys) Import(name);
+    }
+
+    public void Import(string path, int depth = 0, bool isOptional = false)
     {
         if (!_isImportComplete.TryAdd(path, false))
         {
@@ -59,9 +78,16 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
         }
 
         if (depth > SchemaLimits.Depth) throw new InvalidSchemaException($"The imports are more than {SchemaLimits.Depth} levels deep.");
-        ProtoFile file = references.GetValueOrDefault(path) ?? BuiltInFiles.Find(path) ?? throw new InvalidSchemaException(
-            $"The import \"{Excerpt.Of(path)}\" is not built in. Register it under a subject, and add a reference with that name.");
-        Add(file, SchemaOrigin.Stored, depth);
+        if (Find(path) is { } file)
+        {
+            Add(file, SchemaOrigin.Stored, depth);
+        }
+        else if (!isOptional && !_skipsMissingImports)
+        {
+            throw new InvalidSchemaException(
+                $"The import \"{Excerpt.Of(path)}\" is not built in. Register it under a subject, and add a reference with that name.");
+        }
+
         _isImportComplete[path] = true;
     }
 
@@ -69,21 +95,26 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
     public ProtoType Resolve(string name, string scope, string user)
     {
         string first = name.Split('.', 2)[0];
-        string? fullName = first == "" ? name[Math.Min(1, name.Length)..] : Scopes(scope)
-            .Where(outer => _types.ContainsKey(Join(outer, first)) || (first != name && _packages.Contains(Join(outer, first))))
-            .Select(outer => Join(outer, name)).FirstOrDefault();
+        string? fullName = first == "" ? name[Math.Min(1, name.Length)..] : _scopes.Outwards(scope)
+            .Where(outer => outer.Types.Contains(first) || (first != name && outer.Packages.Contains(first)))
+            .Select(outer => Join(outer.FullName, name)).FirstOrDefault();
         return _types.GetValueOrDefault(fullName ?? "") ?? throw new InvalidSchemaException(
             $"The type '{Excerpt.Of(name)}' of '{Excerpt.Of(user)}' is not defined. Define it, or import the file that has it.");
     }
 
-    public ProtoField? FindExtension(string name, string scope) => name.StartsWith('.') ? _extensions.GetValueOrDefault(name[1..])
-        : Scopes(scope).Select(outer => _extensions.GetValueOrDefault(Join(outer, name))).FirstOrDefault(static field => field is not null);
-
-    private static IEnumerable<string> Scopes(string scope)
+    public ProtoField? FindExtension(string name, string scope)
     {
-        for (; scope != ""; scope = scope[..Math.Max(0, scope.LastIndexOf('.'))]) yield return scope;
-        yield return "";
+        if (name.StartsWith('.')) return _extensions.GetValueOrDefault(name[1..]);
+        foreach (ProtoScope outer in _scopes.Outwards(scope))
+        {
+            budget.Charge((outer.FullName.Length + name.Length) / 32);
+            if (_extensions.TryGetValue(Join(outer.FullName, name), out ProtoField? field)) return field;
+        }
+
+        return null;
     }
+
+    private ProtoFile? Find(string path) => references.GetValueOrDefault(path) ?? BuiltInFiles.Find(path);
 
     private static string FullNameOf(string scope, string name)
     {
@@ -99,6 +130,8 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
     private void Declare(ProtoType type)
     {
         if (!_types.TryAdd(type.FullName, type)) throw new InvalidSchemaException($"The type '{type}' is defined twice.");
+        budget.Charge(8 + type.FullName.Length / 32);
+        _scopes.AddType(type.FullName);
     }
 
     private ProtoMessage Declare(ProtoFile file, string scope, DescriptorProto descriptor, int[] indexes, List<ProtoMessage> messages)
@@ -130,7 +163,8 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
 
     private static void CheckNumbers(ProtoFile file, EnumDescriptorProto type)
     {
-        if (file.IsProto3 && type.Value[0].Number != 0) throw new InvalidSchemaException($"The first constant of '{type.Name}' must be 0.");
+        bool isOpen = !file.IsProto2 && file.FeatureOf(type, "enum_type") != "CLOSED";
+        if (isOpen && type.Value[0].Number != 0) throw new InvalidSchemaException($"The first constant of '{type.Name}' must be 0.");
         if (type.Options?.AllowAlias != true && type.Value.DistinctBy(static constant => constant.Number).Count() < type.Value.Count)
         {
             throw new InvalidSchemaException($"The enum '{type.Name}' uses a number twice. Change it, or set allow_alias.");
@@ -140,6 +174,7 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
     private void AddFields(ProtoMessage message)
     {
         DescriptorProto descriptor = message.Descriptor;
+        foreach (OneofDescriptorProto oneof in descriptor.OneofDecl) FullNameOf("", oneof.Name);
         foreach (FieldDescriptorProto declared in descriptor.Field)
         {
             ProtoField field = Link(message.File, message.FullName, declared, descriptor);
@@ -191,9 +226,10 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
     private ProtoField Link(ProtoFile file, string scope, FieldDescriptorProto declared, DescriptorProto? owner)
     {
         string name = FullNameOf(scope, declared.Name);
+        budget.Charge(4 + name.Length / 32);
         ProtoType? target = declared.HasTypeName ? Resolve(declared.TypeName, scope, name) : null;
         bool isInOneof = declared.HasOneofIndex && !declared.Proto3Optional;
-        ProtoField field = new(declared, name, target, file.IsProto3)
+        ProtoField field = new(declared, name, target, file, isInMap: owner?.Options?.MapEntry == true)
         {
             Oneof = isInOneof ? owner?.OneofDecl.ElementAtOrDefault(declared.OneofIndex)?.Name : null,
             Extendee = owner is null ? Resolve(declared.Extendee, scope, name) as ProtoMessage : null,
@@ -208,6 +244,11 @@ internal sealed class ProtoPool(IReadOnlyDictionary<string, ProtoFile> reference
         if (file.IsProto3 && (field.IsRequired || declared.HasDefaultValue || field.Type == FieldType.Group))
         {
             throw Reject(field, "is required, has a default or is a group, none of which proto3 allows");
+        }
+
+        if (file.Edition is not null && (declared.Label == FieldLabel.Required || declared.Type == FieldType.Group))
+        {
+            throw Reject(field, "has the label required or is a group. In editions, use the features field_presence and message_encoding");
         }
 
         return _fields[declared] = field;

@@ -48,7 +48,7 @@ internal sealed class ProtoMessage(string fullName, ProtoFile file, DescriptorPr
     public Dictionary<int, ProtoField> Extensions { get; } = [];
 }
 
-internal sealed class ProtoField(FieldDescriptorProto descriptor, string fullName, ProtoType? target, bool isProto3)
+internal sealed class ProtoField(FieldDescriptorProto descriptor, string fullName, ProtoType? target, ProtoFile file, bool isInMap)
 {
     /// <summary>In the order of the descriptor's type numbers, which begin with 1.</summary>
     public static readonly string[] Keywords =
@@ -68,6 +68,8 @@ internal sealed class ProtoField(FieldDescriptorProto descriptor, string fullNam
     public FieldType Type { get; } = target switch
     {
         ProtoEnum => FieldType.Enum,
+        ProtoMessage { IsMapEntry: false } when !isInMap && file.FeatureOf(descriptor, "message_encoding") == "DELIMITED" =>
+            FieldType.Group,
         ProtoMessage when descriptor.Type != FieldType.Group => FieldType.Message,
         _ => descriptor.Type,
     };
@@ -85,15 +87,20 @@ internal sealed class ProtoField(FieldDescriptorProto descriptor, string fullNam
 
     public bool IsRepeated => descriptor.Label == FieldLabel.Repeated;
 
-    public bool IsRequired => descriptor.Label == FieldLabel.Required;
+    public bool IsRequired { get; } = descriptor.Label == FieldLabel.Required
+        || (descriptor.Label != FieldLabel.Repeated && file.FeatureOf(descriptor, "field_presence") == "LEGACY_REQUIRED");
 
     public bool IsMap => IsRepeated && Message is { IsMapEntry: true };
 
     public bool IsNumeric => Message is null && Type is not (FieldType.String or FieldType.Bytes);
 
-    public bool IsPacked { get; } = descriptor.Options is { HasPacked: true } options ? options.Packed : isProto3;
+    public bool IsPacked { get; } = descriptor.Options is { HasPacked: true } options
+        ? options.Packed : !file.IsProto2 && file.FeatureOf(descriptor, "repeated_field_encoding") != "EXPANDED";
 
-    public bool HasPresence => !IsRepeated && (!isProto3 || descriptor.HasOneofIndex || Message is not null);
+    public bool HasPresence => !IsRepeated && (!IsImplicit || descriptor.HasOneofIndex || Message is not null);
 
-    public string TypeText => IsMap ? "a map" : target?.ToString() ?? Keywords[(int)Type];
+    public string TypeText =>
+        IsMap ? "a map" : Type == FieldType.Group ? $"{target} (delimited)" : target?.ToString() ?? Keywords[(int)Type];
+
+    private bool IsImplicit { get; } = file.IsProto3 || file.FeatureOf(descriptor, "field_presence") == "IMPLICIT";
 }

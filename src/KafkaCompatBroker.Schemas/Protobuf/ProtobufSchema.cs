@@ -13,20 +13,28 @@ namespace KafkaCompatBroker.Schemas.Protobuf;
 internal sealed class ProtobufSchema : ParsedSchema
 {
     private readonly ProtoFile _file;
-    private readonly ProtoPool _pool;
     private readonly List<ProtoMessage> _messages;
 
-    public ProtobufSchema(string text, IReadOnlyList<NamedText> references, SchemaOrigin origin)
+    /// <summary>With those of the imports. The pool is not kept, because it holds the budget of one caller.</summary>
+    private readonly Dictionary<string, ProtoMessage> _messagesByName;
+
+    public ProtobufSchema(string text, IReadOnlyList<NamedText> references, SchemaOrigin origin, WorkBudget budget)
     {
-        Dictionary<string, ProtoFile> imports = references.ToDictionary(
-            static reference => reference.Name, static reference => ReadDescriptor(reference.Text) ?? ProtoParser.Parse(reference.Text));
+        OrderedDictionary<string, ProtoFile> imports = [];
+        foreach (NamedText reference in references) imports[reference.Name] = Read(reference.Text, budget);
         try
         {
-            _file = ProtoParser.Parse(ReadDescriptor(text) is { } descriptor ? Print(descriptor, new ProtoPool(imports)) : text);
-            _pool = new ProtoPool(imports);
-            _messages = _pool.Add(_file, origin);
-            CanonicalText = new ProtoPrinter(_file, _pool, _file.OptionsOf, isNormalized: false).Print();
-            NormalizedText = CompleteDescriptor();
+            if (ReadDescriptor(text, budget) is { } descriptor) text = Print(descriptor, new ProtoPool(imports, budget));
+            _file = ProtoParser.Parse(text, budget);
+            ProtoPool pool = new(imports, budget);
+            pool.ImportRenamed(_file);
+            _messages = pool.Add(_file, origin);
+            CanonicalText = new ProtoPrinter(_file, pool, _file.OptionsOf, isNormalized: false).Print();
+            Func<object, IReadOnlyList<ProtoOption>> optionsOf = CompleteDescriptor(pool);
+            NormalizedText = new ProtoPrinter(_file, pool, optionsOf, isNormalized: true).Print();
+            Meaning = _file.Edition is null ? NormalizedText
+                : new ProtoPrinter(_file, pool, element => [.. ProtoEditions.Compiled(optionsOf(element))], isNormalized: true).Print();
+            _messagesByName = pool.ListMessages();
         }
         catch (InvalidPayloadException problem)
         {
@@ -45,9 +53,34 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     public override string SerializedText => field ??= _file.Descriptor.ToByteString().ToBase64();
 
+    public override bool CountsMapEntries =>
+        _messages.Exists(static message => message.Nested.SkipWhile(nested => !nested.IsMapEntry).Any(nested => !nested.IsMapEntry));
+
+    public override IEnumerable<string> FieldNames =>
+        _messages.Take(1).SelectMany(message => message.Fields.Values).Select(own => own.Name);
+
     public override string? Name => MessageNames is [var first, ..] ? first : null;
 
     public override IReadOnlyList<string> MessageNames { get; }
+
+    private protected override string Meaning { get; }
+
+    /// <summary>A hash of the names and numbers of the fields, in any order.</summary>
+    public static int OutlineOf(string text, WorkBudget budget)
+    {
+        return Sum(Read(text, budget).Descriptor.MessageType);
+
+        static int Sum(IEnumerable<DescriptorProto> messages)
+        {
+            int hash = 0;
+            foreach (DescriptorProto message in messages.Where(static message => message.Options?.MapEntry != true))
+            {
+                hash += message.Field.Aggregate(Sum(message.NestedType), static (sum, own) => sum + HashCode.Combine(own.Name, own.Number));
+            }
+
+            return hash;
+        }
+    }
 
     private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget)
     {
@@ -63,7 +96,7 @@ internal sealed class ProtobufSchema : ParsedSchema
             name = ProtoPool.Join(name, message.Name);
         }
 
-        return new ProtoDecoder(_pool, style, lengthMax, budget).Decode(_pool.FindMessage(name)!, input.Rest);
+        return new ProtoDecoder(_messagesByName, style, lengthMax, budget).Decode(_messagesByName[name], input.Rest);
 
         static DescriptorProto Pick(IList<DescriptorProto> messages, long index) => index >= 0 && index < messages.Count
             ? messages[(int)index] : throw new InvalidPayloadException("The message indexes of the record name no message of the schema.");
@@ -75,30 +108,30 @@ internal sealed class ProtobufSchema : ParsedSchema
             $"The schema has no message '{Excerpt.Of(messageName ?? "")}'. Its messages are: {Excerpt.OfList(MessageNames)}.");
         List<byte> output = [];
         foreach (int number in type.Indexes is [0] ? [0] : type.Indexes.Prepend(type.Indexes.Count)) output.AddZigZag(number);
-        return [.. output, .. new ProtoEncoder(_pool).Message(type, JsonTree.ParsePayload(json))];
+        return [.. output, .. new ProtoEncoder(_messagesByName, budget).Message(type, JsonTree.ParsePayload(json, budget))];
     }
 
     private protected override IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison)
     {
         ProtobufSchema other = (ProtobufSchema)writer;
-        return new ProtoComparison(comparison).Check(_file.Descriptor.Package, _pool, other._file.Descriptor.Package, other._messages);
+        return new ProtoComparison(comparison, _file, other._file).Check(_messagesByName, other._messages);
     }
 
+    private static ProtoFile Read(string text, WorkBudget budget) => ReadDescriptor(text, budget) ?? ProtoParser.Parse(text, budget);
+
     /// <summary>Null if the text is not Base64. Every .proto text that declares anything has a semicolon or a brace.</summary>
-    private static ProtoFile? ReadDescriptor(string text)
+    private static ProtoFile? ReadDescriptor(string text, WorkBudget budget)
     {
         if (text.AsSpan().ContainsAny(';', '{', ' ') || !System.Buffers.Text.Base64.IsValid(text)) return null;
         try
         {
-            FileDescriptorProto descriptor = FileDescriptorProto.Parser.ParseFrom(Convert.FromBase64String(text));
-            if (descriptor.Syntax is not ("" or "proto2" or "proto3"))
-            {
-                throw new InvalidSchemaException("The syntax must be proto2 or proto3. Editions are not supported.");
-            }
-
-            return new ProtoFile(descriptor);
+            budget.Charge(text.Length / 8);
+            ProtoFile file = new(FileDescriptorProto.Parser.ParseFrom(Convert.FromBase64String(text)));
+            if (file.Descriptor.Syntax == ProtoEditions.Syntax) ProtoEditions.Read(file, budget);
+            return file.Descriptor.Syntax is "" or "proto2" or "proto3" or ProtoEditions.Syntax
+                ? file : throw new InvalidSchemaException("The syntax must be proto2, proto3 or editions.");
         }
-        catch (Exception problem) when (problem is InvalidProtocolBufferException or FormatException)
+        catch (Exception problem) when (problem is InvalidProtocolBufferException or FormatException or InvalidPayloadException)
         {
             throw new InvalidSchemaException("The schema is neither a .proto text nor a FileDescriptorProto in Base64.");
         }
@@ -106,16 +139,17 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     private static string Print(ProtoFile descriptor, ProtoPool pool)
     {
+        pool.ImportRenamed(descriptor);
         pool.Add(descriptor, SchemaOrigin.Stored);
         OptionCodec codec = new(pool);
         return new ProtoPrinter(descriptor, pool, element => codec.Decode((IMessage)element), isNormalized: false).Print();
     }
 
-    /// <summary>Makes the descriptor what the compiler would write, and returns the normalized text.</summary>
-    private string CompleteDescriptor()
+    /// <summary>Makes the descriptor what the compiler would write, and returns the options that its elements then have.</summary>
+    private Func<object, IReadOnlyList<ProtoOption>> CompleteDescriptor(ProtoPool pool)
     {
         FileDescriptorProto file = _file.Descriptor;
-        OptionCodec codec = new(_pool);
+        OptionCodec codec = new(pool);
         Dictionary<object, List<ProtoOption>> unknown = new(ReferenceEqualityComparer.Instance);
         Complete(
             file.Package, [file, .. file.Extension, .. file.Service, .. file.Service.SelectMany(service => service.Method)], file.EnumType);
@@ -126,34 +160,36 @@ internal sealed class ProtobufSchema : ParsedSchema
                 message.FullName, [descriptor, .. descriptor.Field, .. descriptor.Extension, .. descriptor.OneofDecl], descriptor.EnumType);
         }
 
+        if (_file.Edition is not null) ProtoEditions.Write(_file);
+
         // A registry does not know the name of the file. This is the name that Confluent's clients expect.
         file.Name = "default";
-        return new ProtoPrinter(_file, _pool, OptionsOf, isNormalized: true).Print();
-
-        IReadOnlyList<ProtoOption> OptionsOf(object element) =>
-            [.. codec.Decode((IMessage)element), .. unknown.GetValueOrDefault(element) ?? []];
+        return element => [.. codec.Decode((IMessage)element), .. unknown.GetValueOrDefault(element) ?? []];
 
         void Complete(string scope, IEnumerable<IMessage> elements, IList<EnumDescriptorProto> enums)
         {
             foreach (IMessage element in elements.Concat(enums).Concat(enums.SelectMany(static type => type.Value)))
             {
-                Qualify(element, scope);
+                Qualify(element, scope, pool);
                 if (_file.OptionsOf(element) is [_, ..] options) unknown[element] = codec.Encode(element, scope, options);
             }
         }
     }
 
-    private void Qualify(IMessage element, string scope)
+    private void Qualify(IMessage element, string scope, ProtoPool pool)
     {
         if (element is MethodDescriptorProto method)
         {
-            method.InputType = $".{_pool.Resolve(method.InputType, scope, method.Name).FullName}";
-            method.OutputType = $".{_pool.Resolve(method.OutputType, scope, method.Name).FullName}";
+            method.InputType = $".{pool.Resolve(method.InputType, scope, method.Name).FullName}";
+            method.OutputType = $".{pool.Resolve(method.OutputType, scope, method.Name).FullName}";
         }
 
         if (element is not FieldDescriptorProto declared) return;
-        ProtoField field = _pool[declared];
-        (declared.Type, declared.JsonName) = (field.Type, field.JsonName);
+        ProtoField field = pool[declared];
+
+        // In editions, a delimited field is a message with a feature.
+        declared.Type = field.Message is not null && _file.Edition is not null ? FieldType.Message : field.Type;
+        declared.JsonName = field.JsonName;
         if (field.Target is { } type) declared.TypeName = $".{type.FullName}";
         if (field.Extendee is { } extendee) declared.Extendee = $".{extendee.FullName}";
     }

@@ -1,12 +1,13 @@
 using System.Text;
 using KafkaCompatBroker.Schemas.Values;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Schemas.Protobuf.Codec;
 
 /// <summary>Converts a message to Protobuf's JSON mapping, with default values. Unknown fields are skipped.</summary>
-internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMax, WorkBudget budget)
+internal sealed class ProtoDecoder(IReadOnlyDictionary<string, ProtoMessage> messages, JsonStyle style, int lengthMax, WorkBudget budget)
 {
-    private readonly ValuePath _path = new();
+    private readonly ValuePath _path = new(budget);
     private readonly JsonOutput _output = new(lengthMax, budget);
 
     public string Decode(ProtoMessage type, ReadOnlyMemory<byte> bytes)
@@ -21,12 +22,12 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
     {
         if (kind == WellKnownKind.Timestamp) return IsoTime.Format(seconds, nanos) is { } text ? $"{text}Z" : null;
         if (Math.Abs((long)nanos) >= IsoTime.NanosPerSecond || Math.Sign(seconds) * Math.Sign(nanos) < 0) return null;
-        return $"{(seconds == 0 && nanos < 0 ? "-" : "")}{seconds}{IsoTime.Fraction(Math.Abs(nanos))}s";
+        return Invariant($"{(seconds == 0 && nanos < 0 ? "-" : "")}{seconds}{IsoTime.Fraction(Math.Abs(nanos))}s");
     }
 
     // Each value takes a character or more, so the output is too long before a dropped one is missed.
     private WireMessage Read(ProtoMessage type, ReadOnlyMemory<byte> bytes) =>
-        WireMessage.Read(type, bytes, _path, budget: budget, repeatedMax: lengthMax);
+        WireMessage.Read(type, bytes, _path, repeatedMax: lengthMax);
 
     private void Message(ProtoMessage type, ReadOnlyMemory<byte> bytes)
     {
@@ -65,7 +66,7 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
                 _output.String(text);
                 return true;
             case WellKnownKind.Any
-                when Text(message.Single(type.Fields[1])) is var url && pool.FindMessage(url.Split('/')[^1]) is { } packed:
+                when Text(message.Single(type.Fields[1])) is var url && messages.GetValueOrDefault(url.Split('/')[^1]) is { } packed:
                 ReadOnlyMemory<byte> bytes = message.Single(type.Fields[2]).Bytes;
                 bool isPlain = WellKnownKinds.Of(packed) == WellKnownKind.None;
                 _path.Enter("value");
@@ -110,7 +111,7 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
         {
             FieldType.String => Text(key),
             FieldType.Bool => key.Bits != 0 ? "true" : "false",
-            var integer => $"{key.AsInteger(integer)}",
+            var integer => Invariant($"{key.AsInteger(integer)}"),
         });
         Value(type.Fields[2], entry.Single(type.Fields[2]));
     }
@@ -133,7 +134,7 @@ internal sealed class ProtoDecoder(ProtoPool pool, JsonStyle style, int lengthMa
             FieldType.Enum when field.Enum!.FullName == WellKnownKinds.NullValue => _output.Literal("null"),
             FieldType.Enum when field.Enum!.Names.TryGetValue((int)value.Bits, out string? name) => _output.String(name),
             FieldType.Int64 or FieldType.Uint64 or FieldType.Sint64 or FieldType.Fixed64 or FieldType.Sfixed64 =>
-                _output.String($"{value.AsInteger(field.Type)}"),
+                _output.String(Invariant($"{value.AsInteger(field.Type)}")),
             _ => _output.Number((long)value.AsInteger(field.Type)),
         };
     }

@@ -7,11 +7,11 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Protobuf.Codec;
 
 /// <summary>Converts Protobuf's JSON mapping to a message. A field may have its name of the schema or its name in JSON.</summary>
-internal sealed class ProtoEncoder(ProtoPool pool)
+internal sealed class ProtoEncoder(IReadOnlyDictionary<string, ProtoMessage> messages, WorkBudget budget)
 {
     private const int IntegerDigitsMax = 20;
 
-    private readonly ValuePath _path = new();
+    private readonly ValuePath _path = new(budget);
 
     public byte[] Message(ProtoMessage type, JsonTree json)
     {
@@ -63,7 +63,7 @@ internal sealed class ProtoEncoder(ProtoPool pool)
 
     private byte[] Packed(string url, JsonTree json)
     {
-        ProtoMessage type = pool.FindMessage(url.Split('/')[^1])
+        ProtoMessage type = messages.GetValueOrDefault(url.Split('/')[^1])
             ?? throw _path.Reject($"has the type '{Excerpt.Of(url)}', which the schema neither defines nor imports");
         _path.Enter("value");
         byte[] bytes = WellKnownKinds.Of(type) == WellKnownKind.None ? Members(type, json.Members.Where(member => member.Key != "@type"))

@@ -41,14 +41,13 @@ internal sealed class WireMessage
 
     /// <param name="repeatedMax">Further values of a repeated field are dropped, for a caller that could not show them anyway.</param>
     public static WireMessage Read(
-        ProtoMessage type, ReadOnlyMemory<byte> bytes, ValuePath path, bool hasExtensions = false, WorkBudget? budget = null,
-        int repeatedMax = int.MaxValue)
+        ProtoMessage type, ReadOnlyMemory<byte> bytes, ValuePath path, bool hasExtensions = false, int repeatedMax = int.MaxValue)
     {
         WireMessage message = new();
         ByteInput input = new(bytes, path);
+        path.Charge(2 + bytes.Length / 64);
         while (!input.Rest.IsEmpty)
         {
-            budget?.Charge();
             (int number, WireType wire) = ReadTag(input, path);
             WireValue value = ReadValue(input, wire, path);
             ProtoField? field = type.Fields.GetValueOrDefault(number) ?? (hasExtensions ? type.Extensions.GetValueOrDefault(number) : null);
@@ -72,9 +71,24 @@ internal sealed class WireMessage
 
         void Keep(ProtoField field, WireValue value)
         {
-            budget?.Charge();
             if (!field.IsRepeated || message.All(field).Count < repeatedMax) message.Add(field, value);
         }
+    }
+
+    /// <summary>The values of one field of a message whose type is not at hand.</summary>
+    public static List<WireValue> Scan(ReadOnlyMemory<byte> bytes, int field, ValuePath path)
+    {
+        List<WireValue> values = [];
+        ByteInput input = new(bytes, path);
+        path.Charge(bytes.Length / 16);
+        while (!input.Rest.IsEmpty)
+        {
+            (int number, WireType wire) = ReadTag(input, path);
+            WireValue value = ReadValue(input, wire, path);
+            if (number == field) values.Add(value);
+        }
+
+        return values;
     }
 
     public IReadOnlyList<WireValue> All(ProtoField field) => _values.GetValueOrDefault(field) ?? [];
@@ -137,15 +151,19 @@ internal sealed class WireMessage
         input.Varint() is >= 8 and <= uint.MaxValue and var tag
             ? ((int)(tag >> 3), (WireType)(tag & 7)) : throw path.Reject("has an invalid tag");
 
-    private static WireValue ReadValue(ByteInput input, WireType wire, ValuePath path) => wire switch
+    private static WireValue ReadValue(ByteInput input, WireType wire, ValuePath path)
     {
-        WireType.Varint => new(input.Varint()),
-        WireType.Fixed64 => new(BinaryPrimitives.ReadUInt64LittleEndian(input.Take(sizeof(ulong)).Span)),
-        WireType.Fixed32 => new(BinaryPrimitives.ReadUInt32LittleEndian(input.Take(sizeof(uint)).Span)),
-        WireType.Length => WireValue.Of(input.Take((long)input.Varint())),
-        WireType.StartGroup => WireValue.Of(ReadGroup(input, path)),
-        _ => throw path.Reject("has an invalid tag"),
-    };
+        path.Charge(1);
+        return wire switch
+        {
+            WireType.Varint => new(input.Varint()),
+            WireType.Fixed64 => new(BinaryPrimitives.ReadUInt64LittleEndian(input.Take(sizeof(ulong)).Span)),
+            WireType.Fixed32 => new(BinaryPrimitives.ReadUInt32LittleEndian(input.Take(sizeof(uint)).Span)),
+            WireType.Length => WireValue.Of(input.Take((long)input.Varint())),
+            WireType.StartGroup => WireValue.Of(ReadGroup(input, path)),
+            _ => throw path.Reject("has an invalid tag"),
+        };
+    }
 
     private static ReadOnlyMemory<byte> ReadGroup(ByteInput input, ValuePath path)
     {
@@ -160,7 +178,7 @@ internal sealed class WireMessage
         }
     }
 
-    private static void Write(List<byte> output, int number, WireType wire, WireValue value)
+    public static void Write(List<byte> output, int number, WireType wire, WireValue value)
     {
         output.AddVarint((ulong)number << 3 | (uint)wire);
         WriteValue(output, wire, value);

@@ -1,10 +1,11 @@
 using System.Text;
 using Google.Protobuf.Collections;
 using Google.Protobuf.Reflection;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Schemas.Protobuf.Text;
 
-/// <summary>Parses proto2 and proto3 into a descriptor whose type names are not resolved yet.</summary>
+/// <summary>Parses proto2, proto3 and editions into a descriptor whose type names are not resolved yet.</summary>
 internal sealed class ProtoParser
 {
     /// <summary>The limit of the Protobuf compiler.</summary>
@@ -14,11 +15,13 @@ internal sealed class ProtoParser
     private readonly ProtoFile _file = new(new FileDescriptorProto());
     private int _depth;
 
-    private ProtoParser(string text) => _tokens = new ProtoTokens(text);
+    private ProtoParser(string text, WorkBudget budget) => _tokens = new ProtoTokens(text, budget);
 
-    public static ProtoFile Parse(string text)
+    private bool IsAfter2023 => _file.Edition is not (null or "2023");
+
+    public static ProtoFile Parse(string text, WorkBudget budget)
     {
-        ProtoParser parser = new(text);
+        ProtoParser parser = new(text, budget);
         parser.Syntax();
         while (parser._tokens.Current != "") parser.Declaration(parser._file.Descriptor);
         return parser._file;
@@ -27,7 +30,15 @@ internal sealed class ProtoParser
     private void Syntax()
     {
         if (_tokens.Current == "") throw new InvalidSchemaException("The schema is empty.");
-        if (_tokens.Current == "edition") throw _tokens.Reject("Editions are not supported. Use the syntax proto2 or proto3");
+        if (_tokens.Skip("edition"))
+        {
+            _tokens.Expect("=");
+            (_file.Descriptor.Syntax, _file.Edition) = (ProtoEditions.Syntax, String());
+            if (!ProtoEditions.Names.Contains(_file.Edition)) throw _tokens.Reject(ProtoEditions.Unsupported);
+            _tokens.Expect(";");
+            return;
+        }
+
         if (!_tokens.Skip("syntax")) return;
         _tokens.Expect("=");
         _file.Descriptor.Syntax = String();
@@ -37,18 +48,34 @@ internal sealed class ProtoParser
 
     private void Declaration(FileDescriptorProto file)
     {
-        if (_tokens.Skip(";") || Option(file)) return;
-        if (_tokens.Skip("message")) file.MessageType.Add(Message(_tokens.Identifier()));
-        else if (_tokens.Skip("enum")) file.EnumType.Add(Enum());
-        else if (_tokens.Skip("service")) file.Service.Add(Service());
+        if (_tokens.Skip(";") || Option(file) || Type(file.MessageType, file.EnumType)) return;
+        if (_tokens.Skip("service")) file.Service.Add(Service());
         else if (_tokens.Skip("extend")) Extend(file.Extension);
         else if (_tokens.Skip("import")) Import(file);
         else if (!file.HasPackage && _tokens.Skip("package")) file.Package = Terminated(_tokens.QualifiedName().TrimStart('.'));
         else throw _tokens.Expected("a message, an enum, a service, an import or an option");
     }
 
+    private bool Type(RepeatedField<DescriptorProto> messages, RepeatedField<EnumDescriptorProto> enums)
+    {
+        string? visibility = IsAfter2023 && _tokens.Current is "export" or "local" && _tokens.Peek() is "message" or "enum"
+            ? _tokens.Identifier() : null;
+        bool isMessage = _tokens.Skip("message");
+        if (isMessage) messages.Add(Message(_tokens.Identifier()));
+        else if (_tokens.Skip("enum")) enums.Add(Enum());
+        else return false;
+        if (visibility is not null) _file.Visibilities[isMessage ? messages[^1] : enums[^1]] = visibility;
+        return true;
+    }
+
     private void Import(FileDescriptorProto file)
     {
+        if (IsAfter2023 && _tokens.Skip("option"))
+        {
+            _file.OptionImports.Add(Terminated(String()));
+            return;
+        }
+
         if (_tokens.Skip("public")) file.PublicDependency.Add(file.Dependency.Count);
         else _tokens.Skip("weak");
         file.Dependency.Add(Terminated(String()));
@@ -63,9 +90,8 @@ internal sealed class ProtoParser
         List<DescriptorProto> entries = [];
         Block(message, () =>
         {
-            if (_tokens.Skip("message")) message.NestedType.Add(Message(_tokens.Identifier()));
-            else if (_tokens.Skip("enum")) message.EnumType.Add(Enum());
-            else if (_tokens.Skip("oneof")) Oneof(message);
+            if (Type(message.NestedType, message.EnumType)) return;
+            if (_tokens.Skip("oneof")) Oneof(message);
             else if (_tokens.Skip("extend")) Extend(message.Extension);
             else if (_tokens.Skip("extensions")) ExtensionRanges(message);
             else if (_tokens.Skip("reserved")) Reserved(message);
@@ -75,7 +101,9 @@ internal sealed class ProtoParser
         message.NestedType.AddRange(entries);
         if (Flag(message, "map_entry") is { } isEntry) message.Options = new MessageOptions { MapEntry = isEntry };
         HashSet<string> names = [.. message.Field.Select(field => field.Name), .. message.OneofDecl.Select(oneof => oneof.Name)];
-        foreach (FieldDescriptorProto field in message.Field.Where(static field => field.Proto3Optional))
+
+        // A repeated name is refused later. Here each repetition would need a longer prefix.
+        foreach (FieldDescriptorProto field in message.Field.Where(static field => field.Proto3Optional).DistinctBy(field => field.Name))
         {
             string oneof = field.Name[0] == '_' ? field.Name : $"_{field.Name}";
             while (!names.Add(oneof)) oneof = $"X{oneof}";
@@ -90,17 +118,22 @@ internal sealed class ProtoParser
     private FieldDescriptorProto Label()
     {
         if (_tokens.Skip("repeated")) return new() { Label = FieldLabel.Repeated };
+        if (_file.Edition is not null && _tokens.Current is "optional" or "required")
+        {
+            throw _tokens.Reject($"Editions have no label {_tokens.Current}. Use the feature field_presence");
+        }
+
         if (_tokens.Skip("required")) return new() { Label = FieldLabel.Required };
         FieldDescriptorProto field = new() { Label = FieldLabel.Optional };
         bool isOptional = _tokens.Skip("optional");
         if (isOptional && _file.IsProto3) field.Proto3Optional = true;
-        return isOptional || _file.IsProto3
+        return isOptional || !_file.IsProto2
             ? field : throw _tokens.Expected("optional, required or repeated (or begin the schema with syntax = \"proto3\";)");
     }
 
     private FieldDescriptorProto Field(FieldDescriptorProto field, DescriptorProto? owner)
     {
-        if (owner is null || _file.IsProto3 || !_tokens.Skip("group")) return Terminated(NameAndNumber(Typed(field)));
+        if (owner is null || !_file.IsProto2 || !_tokens.Skip("group")) return Terminated(NameAndNumber(Typed(field)));
         NameAndNumber(field);
         (field.Type, field.TypeName, field.Name) = (FieldType.Group, field.Name, field.Name.ToLowerInvariant());
         owner.NestedType.Add(Message(field.TypeName));
@@ -129,7 +162,7 @@ internal sealed class ProtoParser
             OptionValue.Quoted quoted when field.Type == FieldType.Bytes => ProtoStrings.Escape(quoted.Bytes, keepsUnicode: false),
             OptionValue.Quoted quoted when field.Type == FieldType.String => Encoding.UTF8.GetString(quoted.Bytes),
             OptionValue.Word word when field.Type is not (FieldType.Bytes or FieldType.String) =>
-                ProtoTokens.ParseInteger(word.Text) is { } number ? $"{number}" : word.Text,
+                ProtoTokens.ParseInteger(word.Text) is { } number ? Invariant($"{number}") : word.Text,
             _ => throw _tokens.Reject("The default does not match the type of the field"),
         };
         return field;
@@ -184,7 +217,8 @@ internal sealed class ProtoParser
 
     private void Reserved(RepeatedField<string> names, int max, Action<int, int> addRange)
     {
-        if (_tokens.IsString) CommaSeparated(() => names.Add(String()));
+        if (_file.Edition is null && _tokens.IsString) CommaSeparated(() => names.Add(String()));
+        else if (_file.Edition is not null && _tokens.IsIdentifier) CommaSeparated(() => names.Add(_tokens.Identifier()));
         else Ranges(max, addRange);
         _tokens.Expect(";");
     }

@@ -8,12 +8,13 @@ namespace KafkaCompatBroker.Schemas.Protobuf.Text;
 internal sealed class ProtoTokens
 {
     private readonly string _text;
+    private readonly WorkBudget _budget;
     private int _start;
     private int _end;
 
-    public ProtoTokens(string text)
+    public ProtoTokens(string text, WorkBudget budget)
     {
-        _text = text;
+        (_text, _budget) = (text, budget);
         Next();
     }
 
@@ -21,6 +22,8 @@ internal sealed class ProtoTokens
     public string Current { get; private set; } = "";
 
     public bool IsString => Current is ['"' or '\'', ..];
+
+    public bool IsIdentifier => Current is [var first, ..] && (char.IsAsciiLetter(first) || first == '_');
 
     /// <summary>The token after the current one.</summary>
     public string Peek()
@@ -60,8 +63,7 @@ internal sealed class ProtoTokens
         if (!Skip(token)) throw Expected($"'{token}'");
     }
 
-    public string Identifier() =>
-        Current is [var first, ..] && (char.IsAsciiLetter(first) || first == '_') ? Next() : throw Expected("a name");
+    public string Identifier() => IsIdentifier ? Next() : throw Expected("a name");
 
     /// <summary>A name with dots, which may begin with one.</summary>
     public string QualifiedName()
@@ -75,7 +77,9 @@ internal sealed class ProtoTokens
     /// <summary>A number or an identifier, with its sign.</summary>
     public string Word()
     {
-        string sign = Skip("-") ? "-" : "";
+        // Release 0.2.0 stored the minus sign of its host's culture, in some cultures after a mark of direction.
+        _ = Skip("\u200E") || Skip("\u200F") || Skip("\u061C");
+        string sign = Skip("-") || Skip("\u2212") ? "-" : "";
         if (sign == "") Skip("+");
         return Current is [var first, ..] and not "." && (IsWordPart(first) || first == '.') ? sign + Next() : throw Expected("a value");
     }
@@ -111,6 +115,7 @@ internal sealed class ProtoTokens
 
     private string Next()
     {
+        _budget.Charge();
         SkipBlanks();
         char first = At(_end);
         if (_end < _text.Length) _end++;
