@@ -31,7 +31,7 @@ public static class SchemaParser
         {
             SchemaTypes.Avro => new AvroSchema(source.Text, references, origin, budget),
             SchemaTypes.Protobuf => new ProtobufSchema(source.Text, references, origin, budget),
-            SchemaTypes.Json => new JsonSchema(source.Text, references, origin),
+            SchemaTypes.Json => new JsonSchema(source.Text, references, origin, budget),
             _ => throw new InvalidSchemaException($"The type '{Excerpt.Of(source.Type)}' is unknown. Use {string.Join(", ", Types)}."),
         };
 

@@ -3,6 +3,7 @@ namespace KafkaCompatBroker.Schemas.Tests;
 public sealed class JsonSchemaTests
 {
     private const string Closed = "'additionalProperties':false";
+    private const string Modern = "'$schema':'https://json-schema.org/draft/2020-12/schema',";
     private const string Cat = "{'type':'object','properties':{'kind':{'const':'cat'}},'required':['kind']}";
     private const string Dog = "{'type':'object','properties':{'kind':{'const':'dog'}},'required':['kind']}";
 
@@ -31,7 +32,12 @@ public sealed class JsonSchemaTests
     [InlineData("'items':{'type':'number'}", "'items':{'type':'integer'}", "TYPE_NARROWED #/items")]
     [InlineData("'enum':['a','b']", "'enum':['a']", "ENUM_ARRAY_NARROWED #")]
     [InlineData("'maxLength':5", "'maxLength':4", "MAX_LENGTH_NARROWED #/maxLength")]
-    [InlineData("'oneOf':[" + Cat + "]", "'oneOf':[" + Cat + ",{'type':'object'}]", "ONE_OF_OVERLAPS #/oneOf")]
+    [InlineData("'type':'object','oneOf':[{'required':['a']}]", "'type':'object','oneOf':[{'required':['a']},{'required':['b']}]", null)]
+    [InlineData("'oneOf':[" + Dog + "," + Cat + "]", "'oneOf':[" + Cat + "]", "SUM_TYPE_NARROWED #/oneOf")]
+    [InlineData("'anyOf':[" + Cat + ",{'type':'object'}]", "'oneOf':[" + Cat + ",{'type':'object'}]", "ONE_OF_OVERLAPS #/oneOf")]
+    [InlineData(Modern + "'unevaluatedProperties':false", Modern + "'unevaluatedProperties':false,'properties':{'a':{}}", null)]
+    [InlineData("'if':{'type':'string'},'then':{'maxLength':1}", "'if':{'type':'string'},'then':{'maxLength':2}", null)]
+    [InlineData("'if':true,'then':{'maxLength':2}", "'if':true,'then':{'maxLength':1}", "MAX_LENGTH_NARROWED #/then/maxLength")]
     [InlineData("'type':'string','not':{'const':'a'}", "'type':'string','not':{'const':'b'}", "NOT_COMPARABLE #/not")]
     public void The_new_schema_must_accept_every_old_document(string older, string newer, string? expected) => Assert.Equal(
         expected,
@@ -46,6 +52,51 @@ public sealed class JsonSchemaTests
 
         Assert.Contains("LENIENT", Assert.Single(newer.CompareWith(older, CompatibilityDirection.Full)).Remedy);
         Assert.Empty(newer.CompareWith(older, CompatibilityDirection.Full, CompatibilityPolicy.Lenient));
+    }
+
+    [Fact]
+    public void The_lenient_policy_sees_the_properties_that_a_branch_declares()
+    {
+        ParsedSchema older = Parse("{'type':'object','oneOf':[{'properties':{'a':{'type':'string'}}}]}");
+        ParsedSchema newer = Parse("{'type':'object','oneOf':[{'properties':{'a':{'type':'integer'}}}]}");
+
+        Assert.NotEmpty(newer.CompareWith(older, CompatibilityDirection.Backward, CompatibilityPolicy.Lenient));
+    }
+
+    [Theory]
+    [InlineData("2020-12", "'$dynamicAnchor':'node'", "'$dynamicRef':'#node'")]
+    [InlineData("2019-09", "'$recursiveAnchor':true", "'$recursiveRef':'#'")]
+    public void A_dynamic_reference_names_the_outermost_anchor(string draft, string anchor, string reference)
+    {
+        ParsedSchema schema = Extend(2);
+
+        schema.Encode("""{"next":{"a":1}}""", JsonStyle.Standard);
+        Assert.Throws<InvalidPayloadException>(() => schema.Encode("""{"next":{"a":1,"b":2,"c":3}}""", JsonStyle.Standard));
+        Assert.Empty(Extend(3).CompareWith(schema, CompatibilityDirection.Backward));
+        Assert.NotEmpty(Extend(1).CompareWith(schema, CompatibilityDirection.Backward));
+
+        ParsedSchema Extend(int most)
+        {
+            string head = $"'$schema':'https://json-schema.org/draft/{draft}/schema',{anchor}";
+            return Samples.Parse(
+                SchemaTypes.Json,
+                $"{{{head},'$ref':'list','maxProperties':{most}}}",
+                ("list", $"{{{head},'properties':{{'next':{{{reference}}}}}}}"));
+        }
+    }
+
+    [Theory]
+    [InlineData("'$ref':'http://json-schema.org/draft-07/schema#'", "{'items':[{'type':'string'}]}", "{'items':{'minLength':-1}}")]
+    [InlineData("'$ref':'http://json-schema.org/draft-04/schema#/definitions/positiveInteger'", "0", "-1")]
+    [InlineData("'$ref':'https://json-schema.org/draft/2020-12/schema'", "{'$defs':{'a':true}}", "{'$defs':{'a':{'type':1}}}")]
+    [InlineData(@"'pattern':'^\\p{Letter}\\P{gc=Nd}\\p{Lu}$'", "'é-Ü'", "'é1Ü'")]
+    [InlineData(@"'pattern':'^[\\p{Alnum}_]+\\P{ASCII}\\p{Punct}$'", "'a_1é['", "'a_1e['")]
+    public void Metaschemas_and_Unicode_properties_are_known(string keywords, string valid, string invalid)
+    {
+        ParsedSchema schema = Parse($"{{{keywords}}}");
+
+        schema.Encode(Samples.Quoted(valid), JsonStyle.Standard);
+        Assert.Throws<InvalidPayloadException>(() => schema.Encode(Samples.Quoted(invalid), JsonStyle.Standard));
     }
 
     [Theory]

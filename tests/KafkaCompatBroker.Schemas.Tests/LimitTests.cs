@@ -22,10 +22,10 @@ public sealed class LimitTests
     [Fact]
     public void A_schema_whose_printed_text_could_not_be_parsed_again_is_too_large()
     {
-        string aliases = string.Join(',', Enumerable.Range(0, 10_000).Select(static index => $"'a{index}'"));
-        string text = $"{{'type':'fixed','size':1,'name':'{Repeat("n", 990)}.F','aliases':[{aliases}]}}";
+        string fields = string.Concat(Enumerable.Range(1, 18_000).Select(static index => $"M f{index} = {index};"));
+        string text = $"syntax = 'proto3'; package {Repeat("n", 480)}; message M {{ {fields} }}";
 
-        Assert.True(Assert.Throws<InvalidSchemaException>(() => Parse(SchemaTypes.Avro, text)).IsTooLarge);
+        Assert.True(Assert.Throws<InvalidSchemaException>(() => Parse(SchemaTypes.Protobuf, text)).IsTooLarge);
     }
 
     [Theory]
@@ -71,14 +71,15 @@ public sealed class LimitTests
         ParsedSchema schema = Parse(SchemaTypes.Avro, "{'type':'array','items':'R5000'}", ("chain", chain));
 
         Assert.Equal("TOO_COMPLEX", Assert.Single(schema.CompareWith(schema, CompatibilityDirection.Backward)).ErrorType);
+        Assert.Throws<InvalidSchemaException>(() => schema.ResolvedText);
     }
 
     [Theory]
-    [InlineData("{'allOf':[{'$ref':'#'}]}", 0)]
-    [InlineData("{}", 40)]
-    public void Loops_and_combinations_are_too_complex_to_compare(string newer, int choices)
+    [InlineData("{'allOf':[{'$ref':'#'}]}", "{}")]
+    [InlineData("{'maxLength':2}", "{'anyOf':[{'maxLength':1},{'maxLength':2}]}")]
+    public void Loops_and_combinations_are_too_complex_to_compare(string newer, string last)
     {
-        ParsedSchema older = Parse(SchemaTypes.Json, $"{{'allOf':[{Repeat("{'anyOf':[{},{}]},", choices)}{{}}]}}");
+        ParsedSchema older = Parse(SchemaTypes.Json, $"{{'allOf':[{Repeat("{'anyOf':[{},{}]},", 40)}{last}]}}");
 
         Assert.Equal(
             "TOO_COMPLEX", Assert.Single(Parse(SchemaTypes.Json, newer).CompareWith(older, CompatibilityDirection.Backward)).ErrorType);

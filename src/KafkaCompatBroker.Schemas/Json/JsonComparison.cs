@@ -4,30 +4,38 @@ namespace KafkaCompatBroker.Schemas.Json;
 
 /// <summary>
 /// Whether a reader's schema accepts every document of a writer's. The question is undecidable in practice, so whatever cannot be shown
-/// to be accepted is reported.
+/// to be accepted is reported. The one exception is that of Confluent's registry: the branches of a oneOf are taken to exclude each other.
 /// </summary>
 internal sealed class JsonComparison(Comparison comparison)
 {
     private const string OpenObjectRemedy =
         "Set \"additionalProperties\": false from the first version on, or set the compatibilityPolicy of the subject to LENIENT";
 
-    private static readonly string[][] ComparedForEquality = [["not"], ["if", "then", "else"], ["propertyNames"], ["contains"]];
-    private static readonly string[] DependOnWholeSchema = ["unevaluatedProperties", "unevaluatedItems", "$dynamicRef"];
+    private static readonly string[] ComparedForEquality = ["not", "if", "propertyNames", "contains"];
+    private static readonly string[] DependOnWholeSchema = ["unevaluatedProperties", "unevaluatedItems"];
 
     private readonly List<Incompatibility> _found = [];
-    private readonly JsonValidator _validator = new(comparison.Count);
+    private readonly ValueOverlap _overlap = new(comparison);
     private readonly Dictionary<string, Incompatibility> _refused = [];
+    private readonly NodeEquivalence _equivalence = new(comparison);
+
+    /// <summary>The branch of each choice that matched last. Versions mostly keep the order, so the search goes on from there.</summary>
+    private readonly Dictionary<List<SchemaNode>, int> _lastMatches = [];
 
     /// <summary>Pairs that are accepted or in progress. A failure removes the later ones, which may have relied on it.</summary>
     private readonly OrderedDictionary<string, bool> _assumed = [];
 
+    /// <summary>The first problem of each pair that is done. Shared definitions would otherwise be compared once for each way.</summary>
+    private readonly Dictionary<(SchemaNode, WrittenValues), Incompatibility?> _done = [];
+
+    private bool _isLenient = comparison.Policy == CompatibilityPolicy.Lenient;
     private int _depth;
 
     public IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer)
     {
         try
         {
-            if (!AreEquivalent(reader, writer)) Compare(reader, [writer], "#");
+            Compare(reader, [writer], "#");
         }
         catch (InvalidPayloadException problem)
         {
@@ -41,20 +49,48 @@ internal sealed class JsonComparison(Comparison comparison)
 
     private void Count(int steps) => comparison.Count(steps, _depth);
 
-    private bool AreEquivalent(SchemaNode? reader, SchemaNode? writer) => NodeEquivalence.AreEquivalent(reader, writer, comparison);
+    private bool AreEquivalent(SchemaNode? reader, SchemaNode? writer) => _equivalence.AreEquivalent(reader, writer);
 
-    private bool IsLenient => comparison.Policy == CompatibilityPolicy.Lenient;
+    /// <summary>For a comparison that sees only some of the writer's nodes: the others may declare more properties.</summary>
+    private void Strictly(Action compare)
+    {
+        (bool wasLenient, _isLenient) = (_isLenient, false);
+        compare();
+        _isLenient = wasLenient;
+    }
 
     private void Compare(SchemaNode reader, List<SchemaNode> writers, string path)
     {
-        string key = $"{reader.Id}:{string.Join(',', writers.Select(static writer => writer.Id))}";
+        if (writers.Exists(writer => AreEquivalent(reader, writer))) return;
+        string key = $"{_isLenient}:{reader.Id}:{string.Join(',', writers.Select(static writer => writer.Id))}";
         if (_refused.TryGetValue(key, out Incompatibility? known)) _found.Add(known);
         if (known is not null || !_assumed.TryAdd(key, true)) return;
         (int before, int assumed) = (_found.Count, _assumed.Count - 1);
-        foreach (WrittenValues written in WrittenValues.Split(writers, comparison)) Compare(reader, written, path);
+        if (!AcceptsWithoutSplitting(reader, writers, path))
+        {
+            // Where the writer allows anything, one problem says it all.
+            int problemsMax = writers.Count == 0 ? 1 : SchemaLimits.Incompatibilities;
+            foreach (WrittenValues written in WrittenValues.Split(writers, comparison))
+            {
+                Compare(reader, written, path);
+                if (_found.Count - before >= problemsMax) break;
+            }
+        }
+
         if (_found.Count == before) return;
         _refused[key] = _found[before];
         while (_assumed.Count > assumed) _assumed.RemoveAt(_assumed.Count - 1);
+    }
+
+    /// <summary>The branches of several choices multiply. They need no look if the choices are unchanged, or do not matter.</summary>
+    private bool AcceptsWithoutSplitting(SchemaNode reader, List<SchemaNode> writers, string path)
+    {
+        List<WrittenValues> whole = WrittenValues.ByType(writers, comparison);
+        List<SchemaNode> choices = whole.Count == 0 ? [] : [.. whole[0].Nodes.Where(static node => node.IsChoice)];
+        bool mayHelp = choices is [var only]
+            ? WrittenValues.ByType([reader], comparison) is [var read, ..] && read.Nodes.Any(node => AreEquivalent(node, only))
+            : choices.Count > 1;
+        return mayHelp && whole.TrueForAll(written => Try(() => Strictly(() => Compare(reader, written, path))).Count == 0);
     }
 
     /// <summary>Runs a comparison, and returns its problems instead of reporting them.</summary>
@@ -69,10 +105,18 @@ internal sealed class JsonComparison(Comparison comparison)
 
     private void Compare(SchemaNode reader, WrittenValues written, string path)
     {
-        comparison.Count(1 + written.Nodes.Count * (1 + reader.Children.Count + reader.Required.Count), _depth += 2);
-        if (ListedValues(written) is { } values)
+        if (_equivalence.IndexOf(reader, written.Nodes) >= 0) return;
+        if (_done.TryGetValue((reader, written), out Incompatibility? known))
         {
-            if (values.Find(value => _validator.FindProblem(reader, value) is not null) is { } lost)
+            if (known is not null) _found.Add(known);
+            return;
+        }
+
+        int before = _found.Count;
+        comparison.Count(1 + written.Nodes.Count, _depth += 2);
+        if (_overlap.ListedValues(written) is { } values)
+        {
+            if (values.Find(value => !_overlap.Accepts(reader, value)) is { } lost)
             {
                 string errorType = reader.Types.HasFlag(written.Type) ? "ENUM_ARRAY_NARROWED" : TypeError(reader, written);
                 Narrowed(errorType, path, $"allows {lost.Describe()}");
@@ -87,20 +131,34 @@ internal sealed class JsonComparison(Comparison comparison)
             CompareAssertions(reader, written, path);
             if (written.Type == JsonTypes.Object) CompareProperties(reader, written, path);
             if (written.Type == JsonTypes.Array) CompareItems(reader, written, path);
-            foreach (SchemaNode part in reader.AllOf) Compare(part, written, path);
+            foreach (SchemaNode part in reader.AllOf)
+            {
+                if (part != reader["$ref"] || !AcceptsSameDefinition(reader, written, path)) Compare(part, written, path);
+            }
+
             CompareBranches(reader.AnyOf, "anyOf", written, path);
             CompareBranches(reader.OneOf, "oneOf", written, path);
             CompareForEquality(reader, written, path);
         }
 
+        _done[(reader, written)] = _found.ElementAtOrDefault(before);
         _depth -= 2;
     }
 
     private static string TypeError(SchemaNode reader, WrittenValues written) =>
         written.Nodes.All(node => (node.Types & reader.Types) != JsonTypes.None) ? "TYPE_NARROWED" : "TYPE_CHANGED";
 
-    private List<JsonTree>? ListedValues(WrittenValues written) =>
-        written.Listed?.Where(value => written.Nodes.All(node => _validator.FindProblem(node, value) is null)).ToList();
+    /// <summary>Whether the old version of a definition is accepted by the new one. This pair is compared once for all its uses.</summary>
+    private bool AcceptsSameDefinition(SchemaNode reader, WrittenValues written, string path)
+    {
+        if (written.Nodes.FirstOrDefault(node => node.Reference == reader.Reference)?["$ref"] is not { } definition) return false;
+        Action compare = () => Compare(reader["$ref"]!, [definition], path);
+        _depth++;
+        bool seesAllProperties = written.Nodes.All(node => node == definition || node.Properties.Count == 0);
+        bool accepts = Try(seesAllProperties ? compare : () => Strictly(compare)).Count == 0;
+        _depth--;
+        return accepts;
+    }
 
     private void CompareAssertions(SchemaNode reader, WrittenValues written, string path)
     {
@@ -138,6 +196,7 @@ internal sealed class JsonComparison(Comparison comparison)
 
     private void CompareProperties(SchemaNode reader, WrittenValues written, string path)
     {
+        Count(written.Nodes.Sum(node => reader.Required.Count + reader.NameSteps + (reader.Children.Count > 0 ? node.NameSteps : 0)));
         foreach (string name in reader.Required.Where(name => !written.Requires(name)))
         {
             if (reader.Properties.GetValueOrDefault(name)?.HasDefault == true) continue;
@@ -146,8 +205,13 @@ internal sealed class JsonComparison(Comparison comparison)
             Report("REQUIRED_ATTRIBUTE_ADDED", Join($"{path}/required", name), change, remedy);
         }
 
-        HashSet<(string Name, string Needed)> dependencies = [.. written.Nodes.SelectMany(static node => node.DependentRequired)];
-        Count(dependencies.Count + reader.DependentRequired.Count);
+        HashSet<(string Name, string Needed)> dependencies = [];
+        foreach (SchemaNode node in reader.DependentRequired.Count > 0 ? written.Nodes : [])
+        {
+            Count(node.NameSteps + node.DependentRequired.Count + reader.DependentRequired.Count);
+            dependencies.UnionWith(node.DependentRequired);
+        }
+
         foreach ((string name, string needed) in reader.DependentRequired.Except(dependencies)
             .Where(pair => !written.Requires(pair.Needed)))
         {
@@ -155,7 +219,8 @@ internal sealed class JsonComparison(Comparison comparison)
                 "DEPENDENCY_ARRAY_EXTENDED", Join(path, "dependencies"), $"allows '{Excerpt.Of(name)}' without '{Excerpt.Of(needed)}'");
         }
 
-        foreach (string name in reader.Properties.Keys.Union(written.Nodes.SelectMany(static node => node.Properties.Keys)))
+        bool limitsOthers = reader.PatternProperties.Count > 0 || reader["additionalProperties"] is not null;
+        foreach (string name in reader.Properties.Keys.Union(limitsOthers ? written.Nodes.SelectMany(node => node.Properties.Keys) : []))
         {
             Count(written.Nodes.Count + name.Length / 64);
             CompareProperty(reader, written, name, Join($"{path}/properties", name));
@@ -184,7 +249,7 @@ internal sealed class JsonComparison(Comparison comparison)
     private void CompareProperty(SchemaNode reader, WrittenValues written, string name, string path)
     {
         List<SchemaNode> writers = written.SchemasOf(name, Count);
-        if (IsLenient && writers.Count == 0 && !written.Requires(name)) return;
+        if (_isLenient && writers.Count == 0 && !written.Requires(name)) return;
         List<Incompatibility> problems = Try(() => reader.SchemasOf(name, Count).ForEach(schema => Compare(schema, writers, path)));
         if (problems.Count == 0) return;
         string change = $"The property '{Excerpt.Of(name)}' is declared only in the";
@@ -214,7 +279,7 @@ internal sealed class JsonComparison(Comparison comparison)
             if (!handledPatterns.Contains(pattern.Text)) Compare(reader, [schema], path);
         }
 
-        if (limiting is null && IsLenient) return;
+        if (limiting is null && _isLenient) return;
         if (Try(() => Compare(reader, limiting is null ? [] : [limiting["additionalProperties"]!], path)).Count == 0) return;
         string errorType = reader.Types == JsonTypes.None ? "ADDITIONAL_PROPERTIES_REMOVED" : "ADDITIONAL_PROPERTIES_NARROWED";
         Report(errorType, path, $"Only the {comparison.Writer} schema allows these additional properties", OpenObjectRemedy);
@@ -234,73 +299,59 @@ internal sealed class JsonComparison(Comparison comparison)
 
     private void CompareBranches(List<SchemaNode> branches, string keyword, WrittenValues written, string path)
     {
+        if (branches.Count == 0) return;
+
+        // A branch that is unchanged is found without a search.
+        int match = written.Nodes.Select(node => _equivalence.IndexOf(node, branches)).FirstOrDefault(static index => index >= 0, -1);
         List<Incompatibility>? closest = null;
-        foreach (SchemaNode branch in branches.Where(branch => !WasExcluded(branch)))
+        for (int offset = 0; match < 0 && offset < branches.Count; offset++)
         {
-            List<Incompatibility> problems = Try(() => Compare(branch, written, path));
-            if (problems.Count > 0)
-            {
-                if (problems.Count < (closest?.Count ?? int.MaxValue) && !IsDisjoint(branch, written)) closest = problems;
-                continue;
-            }
+            int index = (_lastMatches.GetValueOrDefault(branches) + offset) % branches.Count;
+            List<Incompatibility> problems = Try(() => Compare(branches[index], written, path));
+            if (problems.Count == 0) match = index;
+            else if (problems.Count < (closest?.Count ?? int.MaxValue) && MayMatch(branches[index])) closest = problems;
+        }
 
-            if (keyword == "oneOf" && branches.Exists(other => other != branch && !IsDisjoint(other, written) && !WasExcluded(other)))
-            {
-                string change = $"A document of the {comparison.Writer} schema may match several branches of the {comparison.Reader}";
-                const string Remedy = "Use anyOf, or give each branch a required property with its own const";
-                Report("ONE_OF_OVERLAPS", Join(path, keyword), change, Remedy);
-            }
-
+        if (match < 0)
+        {
+            if (closest is not null) _found.AddRange(closest);
+            else Narrowed("SUM_TYPE_NARROWED", Join(path, keyword), $"has a branch for this {SchemaNode.NameOf(written.Type)}");
             return;
         }
 
-        string type = SchemaNode.NameOf(written.Type);
-        if (closest is not null) _found.AddRange(closest);
-        else if (branches.Count > 0) Narrowed("SUM_TYPE_NARROWED", Join(path, keyword), $"has a branch for this {type}");
+        _lastMatches[branches] = match;
 
-        bool WasExcluded(SchemaNode branch) => written.Excluded.Any(excluded => AreEquivalent(branch, excluded));
-    }
+        // The branches of an anyOf were never meant to exclude each other.
+        if (keyword == "oneOf" && written.Nodes.Any(node => node.AnyOf.Count > 1) && written.Nodes.All(node => node.OneOf.Count == 0)
+            && branches.Exists(other => other != branches[match] && MayMatch(other)))
+        {
+            string change = $"A document of the {comparison.Writer} schema may match several branches of the {comparison.Reader}";
+            Report("ONE_OF_OVERLAPS", Join(path, keyword), change, "Use anyOf, or give each branch a required property with its own const");
+        }
 
-    /// <summary>Whether no written value can match a branch: by its type, its constants, or a property that one side requires.</summary>
-    private bool IsDisjoint(SchemaNode branch, WrittenValues written) => WrittenValues.Split([branch], comparison).TrueForAll(other =>
-        AreDisjoint(written, other)
-            || (written.Type == JsonTypes.Object && written.Nodes.Concat(other.Nodes).SelectMany(node => node.Required)
-            .Any(name => IsDisjointIn(name, written, other))));
-
-    private bool IsDisjointIn(string name, WrittenValues written, WrittenValues other)
-    {
-        List<SchemaNode> writers = written.SchemasOf(name, Count);
-        if (IsLenient && writers.Count == 0 && !written.Requires(name)) return true;
-        List<WrittenValues> others = WrittenValues.Split(other.SchemasOf(name, Count), comparison);
-        return WrittenValues.Split(writers, comparison).TrueForAll(left => others.TrueForAll(right => AreDisjoint(left, right)));
-    }
-
-    private bool AreDisjoint(WrittenValues left, WrittenValues right)
-    {
-        Count(1);
-        return left.Type != right.Type || Avoids(left, right) || Avoids(right, left);
-
-        bool Avoids(WrittenValues listed, WrittenValues other) =>
-            ListedValues(listed)?.TrueForAll(value => other.Nodes.Any(node => _validator.FindProblem(node, value) is not null)) == true;
+        bool MayMatch(SchemaNode branch) => !_overlap.IsDisjoint(branch, written, _isLenient);
     }
 
     private void CompareForEquality(SchemaNode reader, WrittenValues written, string path)
     {
-        IEnumerable<string[]> groups =
-            [.. ComparedForEquality, .. reader.DependentSchemas.Keys.Select(name => (string[])[$"dependentSchemas/{name}"])];
-        foreach (string[] keywords in groups.Where(keywords => reader[keywords[0]] is not null))
+        IEnumerable<string> keywords = ComparedForEquality.Concat(reader.DependentSchemas.Keys.Select(name => $"dependentSchemas/{name}"));
+        foreach (string keyword in keywords.Where(reader.Children.ContainsKey))
         {
-            if (written.Nodes.Any(node => keywords.All(keyword => AreEquivalent(reader[keyword], node[keyword]))
-                && (keywords[0] != "contains" || ContainsLimits(node) == ContainsLimits(reader))))
-            {
-                continue;
-            }
+            Count(written.Nodes.Count * (1 + keyword.Length / 64));
+            List<SchemaNode> same = [.. written.Nodes.Where(node => AreEquivalent(reader[keyword], node[keyword])
+                && (keyword != "contains" || ContainsLimits(node) == ContainsLimits(reader)))];
+            if (same.Count == 0) Changed(keyword);
 
-            Changed(keywords[0]);
+            // Under one condition, its consequences are compared as any other schema.
+            foreach (string branch in keyword == "if" && same.Count > 0 ? (string[])["then", "else"] : [])
+            {
+                if (reader[branch] is not { } own) continue;
+                Strictly(() => Compare(own, [.. same.Select(node => node[branch]).OfType<SchemaNode>()], Join(path, branch)));
+            }
         }
 
         string? whole = reader.UnresolvedReference is null ? Array.Find(DependOnWholeSchema, reader.Children.ContainsKey) : "$ref";
-        if (whole is not null && !written.Nodes.Any(node => AreEquivalent(reader, node))) Changed(whole);
+        if (whole is not null) Changed(whole);
 
         static (long, long) ContainsLimits(SchemaNode node) =>
             (node.Counts.GetValueOrDefault("minContains", 1), node.Counts.GetValueOrDefault("maxContains", long.MaxValue));

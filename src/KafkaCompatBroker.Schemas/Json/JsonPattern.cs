@@ -30,19 +30,29 @@ internal sealed class JsonPattern(string text)
         }
         catch (Exception problem) when (problem is ArgumentException or RegexMatchTimeoutException)
         {
-            throw Reject(problem is ArgumentException ? "is not a valid regular expression" : "takes too long");
+            throw Reject(problem switch
+            {
+                RegexParseException
+                {
+                    Error: RegexParseError.UnrecognizedUnicodeProperty or RegexParseError.MalformedUnicodePropertyEscape
+                    or RegexParseError.InvalidUnicodePropertyEscape
+                } => "has a Unicode property that is not supported. Use a range",
+                ArgumentException => "is not a valid regular expression",
+                _ => "takes too long",
+            });
         }
     }
 
     private Regex Build()
     {
+        string pattern = UnicodeProperties.Rewrite(text);
         try
         {
-            return new Regex(text, RegexOptions.NonBacktracking, TimeSpan.FromSeconds(10));
+            return new Regex(pattern, RegexOptions.NonBacktracking, TimeSpan.FromSeconds(10));
         }
         catch (NotSupportedException)
         {
-            return new Regex(text, RegexOptions.None, TimeSpan.FromMilliseconds(TimeoutMs));
+            return new Regex(pattern, RegexOptions.None, TimeSpan.FromMilliseconds(TimeoutMs));
         }
     }
 

@@ -11,12 +11,14 @@ internal sealed class JsonSchema : ParsedSchema
     private readonly JsonTree _json;
     private readonly SchemaNode _root;
 
-    public JsonSchema(string text, IReadOnlyList<NamedText> references, SchemaOrigin origin)
+    public JsonSchema(string text, IReadOnlyList<NamedText> references, SchemaOrigin origin, WorkBudget budget)
     {
         SchemaDocuments documents = new();
-        foreach (NamedText reference in references) documents.Add(reference.Name, JsonTree.ParseSchema(reference.Text));
-        _json = JsonTree.ParseSchema(text);
-        _root = new JsonSchemaParser(documents, origin).Parse(documents.Add("", _json));
+        foreach (NamedText reference in references) documents.Add(reference.Name, JsonTree.ParseSchema(reference.Text, budget));
+        _json = JsonTree.ParseSchema(text, budget);
+        JsonSchemaParser parser = new(documents, origin, budget);
+        _root = parser.Parse(documents.Add("", _json));
+        DollarProperty = parser.PropertyNames.FirstOrDefault(static name => name.StartsWith("$$", StringComparison.Ordinal));
     }
 
     public override string Type => SchemaTypes.Json;
@@ -26,6 +28,12 @@ internal sealed class JsonSchema : ParsedSchema
     public override string NormalizedText => field ??= new JsonOutput().Tree(_json, isSorted: true).ToString();
 
     public override string? Name => _json.StringOf("title");
+
+    public override IEnumerable<string> FieldNames => _root.Properties.Keys;
+
+    public override string? DollarProperty { get; }
+
+    private protected override string Meaning => SchemaNode.KeyOf(_json);
 
     private protected override string ToJson(ReadOnlyMemory<byte> payload, JsonStyle style, int lengthMax, WorkBudget budget) =>
         new JsonOutput(lengthMax, budget).Copy(payload.Span).ToString();

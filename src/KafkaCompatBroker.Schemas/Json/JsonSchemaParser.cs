@@ -3,8 +3,11 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Json;
 
 /// <summary>Builds the nodes of a schema of draft 4, 6, 7, 2019-09 or 2020-12. Unknown keywords are annotations.</summary>
-internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin origin)
+internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin origin, WorkBudget budget)
 {
+    /// <summary>Enough to reach the constant that tells the branches of a oneOf apart, through a reference and an allOf.</summary>
+    private const int ShapeLevels = 6;
+
     private static readonly string[] SubschemaKeywords = ["additionalProperties", "propertyNames", "contains", "not", "if", "then", "else"];
 
     private static readonly string[] AssertionKeywords =
@@ -14,25 +17,59 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
         "required",
     ];
 
-    private readonly Dictionary<JsonTree, SchemaNode> _nodes = [];
+    private readonly Dictionary<(JsonTree Json, DynamicScope Scope), SchemaNode> _nodes = [];
+    private readonly List<SchemaNode> _all = [];
 
     /// <summary>Targets of references wait here, so that a long chain of them needs no stack.</summary>
     private readonly Queue<Source> _pending = [];
 
+    public IEnumerable<string> PropertyNames => _all.SelectMany(static node => node.Properties.Keys);
+
     public SchemaNode Parse(SchemaResource root)
     {
-        SchemaNode node = NodeOf(root.Root, root, "#", depth: 0);
+        SchemaNode node = NodeOf(root.Root, root, new DynamicScope(documents, budget), "#", depth: 0);
         while (_pending.TryDequeue(out Source? source)) Fill(source);
+        SetShapes();
         return node;
     }
 
-    private SchemaNode NodeOf(JsonTree json, SchemaResource enclosing, string place, int depth)
+    /// <summary>A schema gets a node for each dynamic scope in which it is reached, so every reference has one target.</summary>
+    private SchemaNode NodeOf(JsonTree json, SchemaResource enclosing, DynamicScope scope, string place, int depth)
     {
         if (depth > SchemaLimits.Depth) throw new InvalidSchemaException($"The schema has more than {SchemaLimits.Depth} levels.");
-        if (_nodes.TryGetValue(json, out SchemaNode? node)) return node;
-        node = _nodes[json] = new SchemaNode(_nodes.Count);
-        _pending.Enqueue(new Source(node, json, documents.ResourceOf(json, enclosing), Excerpt.Of(place, 300), depth));
+        budget.Charge(1 + place.Length / 64);
+        SchemaResource resource = documents.ResourceOf(json, enclosing);
+        scope = scope.Enter(resource);
+        scope.Count(1 + place.Length / 64);
+        if (_nodes.TryGetValue((json, scope), out SchemaNode? node)) return node;
+        node = _nodes[(json, scope)] = NewNode();
+        _pending.Enqueue(new Source(node, json, resource, scope, Excerpt.Of(place, 300), depth));
         return node;
+    }
+
+    private SchemaNode NewNode()
+    {
+        budget.Charge(30);
+        _all.Add(new SchemaNode(_all.Count));
+        return _all[^1];
+    }
+
+    private void SetShapes()
+    {
+        foreach (SchemaNode node in _all)
+        {
+            node.Shape = HashCode.Combine(node.Assertions);
+            IEnumerable<string> names = node.Children.Keys.Concat(node.Required).Concat(node.DependentRequired.Select(pair => pair.Name));
+            node.NameSteps = (int)Math.Min(names.Sum(static name => (long)name.Length / 64), SchemaLimits.Steps);
+        }
+
+        for (int level = 0; level < ShapeLevels; level++)
+        {
+            budget.Charge(_all.Count);
+            List<int> shapes = _all.ConvertAll(static node =>
+                node.Children.Aggregate(node.Shape, static (sum, child) => sum + HashCode.Combine(child.Key, child.Value.Shape)));
+            foreach (SchemaNode node in _all) node.Shape = shapes[node.Id];
+        }
     }
 
     private void Fill(Source source)
@@ -45,10 +82,11 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
         {
             foreach ((string name, JsonTree definition) in json[keyword]?.Members.Where(member => member.Value.IsObject) ?? [])
             {
-                NodeOf(definition, source.Resource, $"{source.Place}/{keyword}/{name}", source.Depth + 1);
+                NodeOf(definition, source.Resource, source.Scope, $"{source.Place}/{keyword}/{name}", source.Depth + 1);
             }
         }
 
+        node.Reference = json.StringOf("$ref");
         if (Reference(source, "$ref") is { } target) node.AllOf.Add(node.Children["$ref"] = target);
 
         // Up to draft 7, a $ref replaces the keywords beside it.
@@ -59,12 +97,22 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
         ReadApplicators(source);
         node.Assertions += string.Concat(AssertionKeywords.Where(keyword => json[keyword] is not null)
             .Select(keyword => $"{keyword}={SchemaNode.KeyOf(json[keyword]!)};"));
+        budget.Charge(node.Assertions.Length / 2);
+        source.Scope.Count(node.Assertions.Length / 64);
     }
 
     private SchemaNode? Reference(Source source, string keyword)
     {
         if (source.Get(keyword, static value => value.IsString, "a string")?.Text is not { } reference) return null;
-        if (documents.Find(reference, source.Resource) is var (schema, resource)) return NodeOf(schema, resource, reference, depth: 0);
+        if (documents.Find(reference, source.Resource) is var (schema, resource))
+        {
+            string anchor = reference[(reference.IndexOf('#', StringComparison.Ordinal) + 1)..];
+            bool isDynamic = keyword == "$dynamicRef" ? schema.StringOf("$dynamicAnchor") == anchor
+                : keyword == "$recursiveRef" && schema["$recursiveAnchor"]?.Text == "true";
+            if (isDynamic && source.Scope.Find(anchor) is { } outermost) (schema, resource) = outermost;
+            return NodeOf(schema, resource, source.Scope, reference, depth: 0);
+        }
+
         source.Node.Assertions += source.Node.UnresolvedReference = reference;
         return origin == SchemaOrigin.Stored ? null : throw new InvalidSchemaException(
             $"The {keyword} '{Excerpt.Of(reference)}' at {source.Place} was not found. Addresses are never fetched: register that schema "
@@ -160,30 +208,44 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
 
         if (isModern && (Reference(source, "$dynamicRef") ?? Reference(source, "$recursiveRef")) is { } target)
         {
-            node.Children["$dynamicRef"] = target;
+            node.AllOf.Add(node.Children["$dynamicRef"] = target);
         }
 
-        AddBranches("allOf", "allOf", node.AllOf);
-        AddBranches("anyOf", "anyOf", node.AnyOf);
-        AddBranches("oneOf", "oneOf", node.OneOf);
+        AddBranches("allOf", "allOf", node.AllOf, node);
+        foreach (string keyword in ((string[])["anyOf", "oneOf"]).Where(json.Members.ContainsKey))
+        {
+            // With a node of its own, a choice is seen to be unchanged when the keywords beside it have changed.
+            SchemaNode choice = node.Children[keyword] = NewNode();
+            node.AllOf.Add(choice);
+            AddBranches(keyword, keyword, keyword == "anyOf" ? choice.AnyOf : choice.OneOf, choice);
+        }
+
+        // Where no subschema evaluates properties, the two keywords mean the same. After additionalProperties none is left.
+        bool isPlain = node.AllOf.Count + node.DependentSchemas.Count == 0 && node["if"] is null;
+        if ((isPlain || node["additionalProperties"] is not null)
+            && node.Children.Remove("unevaluatedProperties", out SchemaNode? unevaluated))
+        {
+            node.Children.TryAdd("additionalProperties", unevaluated);
+        }
 
         // Before 2020-12, an array in "items" is the prefix, and "additionalItems" the rest.
         bool isTuple = json["items"]?.IsArray == true;
-        if (isTuple || isModern) AddBranches(isTuple ? "items" : "prefixItems", "prefixItems", node.PrefixItems);
+        if (isTuple || isModern) AddBranches(isTuple ? "items" : "prefixItems", "prefixItems", node.PrefixItems, node);
         if (json[isTuple ? "additionalItems" : "items"] is { } rest) Child(source, "items", rest);
 
-        void AddBranches(string keyword, string place, List<SchemaNode> branches)
+        void AddBranches(string keyword, string place, List<SchemaNode> branches, SchemaNode owner)
         {
             JsonTree? list =
                 source.Get(keyword, value => value.Items.Count > 0 || (value.IsArray && keyword == "items"), "a non-empty array");
-            branches.AddRange((list?.Items ?? []).Select((branch, index) => Child(source, $"{place}/{index}", branch)));
+            Source parent = source with { Node = owner };
+            branches.AddRange((list?.Items ?? []).Select((branch, index) => Child(parent, $"{place}/{index}", branch)));
         }
     }
 
     private SchemaNode Child(Source parent, string place, JsonTree json) =>
-        parent.Node.Children[place] = NodeOf(json, parent.Resource, $"{parent.Place}/{place}", parent.Depth + 1);
+        parent.Node.Children[place] = NodeOf(json, parent.Resource, parent.Scope, $"{parent.Place}/{place}", parent.Depth + 1);
 
-    private sealed record Source(SchemaNode Node, JsonTree Json, SchemaResource Resource, string Place, int Depth)
+    private sealed record Source(SchemaNode Node, JsonTree Json, SchemaResource Resource, DynamicScope Scope, string Place, int Depth)
     {
         public JsonTree? Get(string keyword, Func<JsonTree, bool> isValid, string expected) =>
             Json[keyword] is not { } value ? null : isValid(value) ? value : throw Reject(keyword, expected);

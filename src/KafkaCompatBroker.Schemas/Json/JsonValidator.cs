@@ -89,7 +89,7 @@ internal sealed class JsonValidator(Action<int, int> count)
 
     private string? CheckObject(SchemaNode node, JsonTree value, HashSet<string> evaluated)
     {
-        Count(node.Required.Count + node.DependentRequired.Count + node.DependentSchemas.Count);
+        Count(node.NameSteps + node.Required.Count + node.DependentRequired.Count + node.DependentSchemas.Count);
         IEnumerable<string> needed = from pair in node.DependentRequired where value[pair.Name] is not null select pair.Needed;
         if (node.Required.Concat(needed).FirstOrDefault(name => value[name] is null) is { } missing)
         {
@@ -122,8 +122,7 @@ internal sealed class JsonValidator(Action<int, int> count)
     private string? CheckApplicators(SchemaNode node, JsonTree value, HashSet<string> evaluated)
     {
         SchemaNode? conditional = node["if"] is { } condition ? node[Check(condition, value, evaluated) is null ? "then" : "else"] : null;
-        return First(
-            node.AllOf.Append(conditional).Append(node["$dynamicRef"]), part => part is null ? null : Check(part, value, evaluated))
+        return First(node.AllOf.Append(conditional), part => part is null ? null : Check(part, value, evaluated))
             ?? Alternatives(node.AnyOf, "anyOf") ?? Alternatives(node.OneOf, "oneOf")
             ?? (node["not"] is { } excluded && FindProblem(excluded, value) is null ? Problem("matches what \"not\" excludes") : null);
 
@@ -148,6 +147,7 @@ internal sealed class JsonValidator(Action<int, int> count)
 
     private string? Member(SchemaNode schema, JsonTree owner, string name, HashSet<string> evaluated)
     {
+        Count(name.Length / 64);
         _path.Enter(name);
         return Leave(FindProblem(schema, owner[name]!), name, evaluated);
     }

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Schemas.Json;
 /// <param name="IsModern">Whether the draft is 2019-09 or later. A schema without $schema is draft 7.</param>
 internal sealed record SchemaResource(JsonTree Root, Uri Address, bool IsModern);
 
-/// <summary>Finds the target of a $ref in the schema and in its registered references, and nowhere else.</summary>
+/// <summary>Finds the target of a $ref in the schema and in its registered references, or in a metaschema. Nothing is fetched.</summary>
 internal sealed class SchemaDocuments
 {
     private const int AddressLengthMax = 2000;
@@ -19,6 +19,7 @@ internal sealed class SchemaDocuments
     private readonly Dictionary<string, SchemaResource> _byName = [];
     private readonly Dictionary<JsonTree, SchemaResource> _byRoot = [];
     private readonly Dictionary<(JsonTree Root, string Name), JsonTree> _anchors = [];
+    private readonly Dictionary<JsonTree, List<(string Name, JsonTree Schema)>> _dynamicAnchors = [];
 
     public SchemaResource Add(string name, JsonTree root)
     {
@@ -31,11 +32,20 @@ internal sealed class SchemaDocuments
 
     public SchemaResource ResourceOf(JsonTree schema, SchemaResource enclosing) => _byRoot.GetValueOrDefault(schema) ?? enclosing;
 
+    /// <summary>The name of a $recursiveAnchor is empty.</summary>
+    public IReadOnlyList<(string Name, JsonTree Schema)> DynamicAnchorsOf(SchemaResource resource) =>
+        _dynamicAnchors.GetValueOrDefault(resource.Root) ?? [];
+
     public (JsonTree Schema, SchemaResource Resource)? Find(string reference, SchemaResource from)
     {
         string[] parts = reference.Split('#', 2);
         SchemaResource? resource = parts[0] == "" ? from
             : _byName.GetValueOrDefault(Combine(from.Address, parts[0])?.AbsoluteUri ?? parts[0]) ?? _byName.GetValueOrDefault(parts[0]);
+        if (resource is null && Combine(from.Address, parts[0])?.AbsoluteUri is { } address && Metaschemas.Find(address) is { } metaschema)
+        {
+            resource = Add(address, metaschema);
+        }
+
         if (resource is null) return _byName.GetValueOrDefault(reference) is { } whole ? (whole.Root, whole) : null;
         string fragment = Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? "");
         JsonTree? target = fragment is "" or ['/', ..] ? resource.Root : _anchors.GetValueOrDefault((resource.Root, fragment));
@@ -62,8 +72,16 @@ internal sealed class SchemaDocuments
             resource = _byName[address.AbsoluteUri] = _byRoot[json] = resource with { Root = json, Address = address };
         }
 
-        string? anchor = json.StringOf("$anchor") ?? json.StringOf("$dynamicAnchor") ?? id.ElementAtOrDefault(1);
-        if (anchor is not null) _anchors.TryAdd((resource.Root, anchor), json);
+        if ((json.StringOf("$anchor") ?? id.ElementAtOrDefault(1)) is { } anchor) _anchors.TryAdd((resource.Root, anchor), json);
+        if (json.StringOf("$dynamicAnchor") is { } name) AddDynamicAnchor(resource.Root, name, json);
+        if (json == resource.Root && json["$recursiveAnchor"]?.Text == "true") AddDynamicAnchor(resource.Root, "", json);
         foreach (JsonTree child in json.Items.Concat(json.Members.Values)) Index(child, resource);
+    }
+
+    private void AddDynamicAnchor(JsonTree root, string name, JsonTree schema)
+    {
+        _anchors.TryAdd((root, name), schema);
+        _dynamicAnchors.TryAdd(root, []);
+        _dynamicAnchors[root].Add((name, schema));
     }
 }

@@ -56,12 +56,14 @@ internal sealed class SchemaNode(int id)
 
     public List<SchemaNode> PrefixItems { get; } = [];
 
-    /// <summary>The branches of allOf, and the target of $ref.</summary>
+    /// <summary>The branches of allOf, the targets of references, and a node of its own for an anyOf and for a oneOf.</summary>
     public List<SchemaNode> AllOf { get; } = [];
 
     public List<SchemaNode> AnyOf { get; } = [];
 
     public List<SchemaNode> OneOf { get; } = [];
+
+    public bool IsChoice => AnyOf.Count + OneOf.Count > 0;
 
     public Dictionary<string, SchemaNode> DependentSchemas { get; } = [];
 
@@ -70,6 +72,15 @@ internal sealed class SchemaNode(int id)
 
     /// <summary>The assertions without subschemas as one text. Nodes are equivalent if these and their children are.</summary>
     public string Assertions { get; set; } = "";
+
+    /// <summary>A hash of the first levels, which is equal for equivalent nodes.</summary>
+    public int Shape { get; set; }
+
+    /// <summary>The work of hashing the property names, which have no limit of their own.</summary>
+    public int NameSteps { get; set; }
+
+    /// <summary>The value of $ref.</summary>
+    public string? Reference { get; set; }
 
     /// <summary>A $ref of a stored schema that points outside the schema and its references.</summary>
     public string? UnresolvedReference { get; set; }

@@ -3,49 +3,42 @@ using KafkaCompatBroker.Schemas.Values;
 namespace KafkaCompatBroker.Schemas.Json;
 
 /// <summary>
-/// A part of the values that a writer can produce: those of one type that satisfy all of some nodes, with one branch chosen in each anyOf
-/// and oneOf. Keywords that are ignored here only make the part larger than it is, which keeps a comparison safe.
+/// A part of the values that a writer can produce: those of one type that satisfy all of some nodes, perhaps with one branch chosen in each
+/// anyOf and oneOf. Keywords that are ignored here only make the part larger than it is, which keeps a comparison safe.
 /// </summary>
 /// <param name="Nodes">The nodes, with their allOf and $ref expanded.</param>
-/// <param name="Excluded">The branches of a oneOf that were not chosen. The values satisfy none of them.</param>
 /// <param name="Type">A single type.</param>
-internal sealed record WrittenValues(IReadOnlyList<SchemaNode> Nodes, IReadOnlyList<SchemaNode> Excluded, JsonTypes Type)
+internal sealed record WrittenValues(IReadOnlyList<SchemaNode> Nodes, JsonTypes Type)
 {
     private static readonly JsonTree[] Literals = [.. JsonTree.ParsePayload("[null,true,false]").Items];
 
-    /// <summary>The values, if there are few enough to be listed.</summary>
-    public IEnumerable<JsonTree>? Listed =>
-        (Type is JsonTypes.Null or JsonTypes.Boolean
-            ? Literals : Nodes.FirstOrDefault(node => node.Values is not null)?.Values!.Values.AsEnumerable())
-        ?.Where(value => SchemaNode.TypeOf(value) == Type);
+    /// <summary>The values, if there are few enough to be listed. Some may have another type.</summary>
+    public IReadOnlyCollection<JsonTree>? Listed => Type is JsonTypes.Null or JsonTypes.Boolean
+        ? Literals : Nodes.FirstOrDefault(static node => node.Values is not null)?.Values!.Values;
 
-    /// <summary>Splits the values that satisfy all the schemas. Without any schema these are all values.</summary>
-    public static List<WrittenValues> Split(IEnumerable<SchemaNode> schemas, Comparison comparison)
+    /// <summary>Splits the values that satisfy all the schemas by their type. Without any schema these are all values.</summary>
+    public static List<WrittenValues> ByType(IEnumerable<SchemaNode> schemas, Comparison comparison) =>
+        PartsOf(Expand([], schemas, comparison));
+
+    /// <summary>Splits them by their branches too. There can be very many parts, so each is made when it is needed.</summary>
+    public static IEnumerable<WrittenValues> Split(IEnumerable<SchemaNode> schemas, Comparison comparison)
     {
-        List<WrittenValues> parts = [];
-        Choose([], [], schemas, choice: 0);
-        return parts;
-
-        void Choose(List<SchemaNode> known, List<SchemaNode> excluded, IEnumerable<SchemaNode> added, int choice)
+        Stack<(List<SchemaNode> Known, IEnumerable<SchemaNode> Added, int Start)> pending = new([([], schemas, 0)]);
+        while (pending.TryPop(out (List<SchemaNode> Known, IEnumerable<SchemaNode> Added, int Start) next))
         {
-            List<SchemaNode> nodes = [.. known];
-            HashSet<SchemaNode> seen = [.. known];
-            nodes.AddRange(added.Where(seen.Add));
-            for (int index = known.Count; index < nodes.Count; index++) nodes.AddRange(nodes[index].AllOf.Where(seen.Add));
-            comparison.Count(1 + nodes.Count + excluded.Count / 8, choice);
-            JsonTypes types = nodes.Aggregate(JsonTypes.All, static (common, node) => common & node.Types);
-            List<SchemaNode>? branches = nodes.SelectMany(static node => (List<SchemaNode>[])[node.AnyOf, node.OneOf])
-                .Where(static list => list.Count > 0).ElementAtOrDefault(choice);
-            if (branches is null || types == JsonTypes.None)
+            List<SchemaNode> nodes = Expand(next.Known, next.Added, comparison);
+            List<WrittenValues> parts = PartsOf(nodes);
+            int choice = nodes.FindIndex(next.Start, static node => node.IsChoice);
+            if (choice < 0 || parts.Count == 0)
             {
-                parts.AddRange(SchemaNode.Each(types).Select(type => new WrittenValues(nodes, excluded, type)));
-                return;
+                foreach (WrittenValues part in parts) yield return part;
+                continue;
             }
 
-            bool isExclusive = nodes.Exists(node => node.OneOf == branches);
-            foreach (SchemaNode branch in branches)
+            comparison.Count(nodes[choice].Children.Count);
+            foreach (SchemaNode branch in nodes[choice].AnyOf.Concat(nodes[choice].OneOf).Reverse())
             {
-                Choose(nodes, isExclusive ? [.. excluded, .. branches.Where(other => other != branch)] : excluded, [branch], choice + 1);
+                pending.Push((nodes, [branch], choice + 1));
             }
         }
     }
@@ -62,4 +55,25 @@ internal sealed record WrittenValues(IReadOnlyList<SchemaNode> Nodes, IReadOnlyL
 
     public long Most(string keyword) =>
         Nodes.Select(node => node.Counts.GetValueOrDefault(keyword, long.MaxValue)).Append(long.MaxValue).Min();
+
+    private static List<SchemaNode> Expand(List<SchemaNode> known, IEnumerable<SchemaNode> added, Comparison comparison)
+    {
+        List<SchemaNode> nodes = [.. known];
+        HashSet<SchemaNode> seen = [.. known];
+        nodes.AddRange(added.Where(seen.Add));
+        for (int index = known.Count; index < nodes.Count; index++)
+        {
+            comparison.Count(nodes[index].AllOf.Count);
+            nodes.AddRange(nodes[index].AllOf.Where(seen.Add));
+        }
+
+        comparison.Count(1 + nodes.Count);
+        return nodes;
+    }
+
+    private static List<WrittenValues> PartsOf(List<SchemaNode> nodes)
+    {
+        JsonTypes types = nodes.Aggregate(JsonTypes.All, static (common, node) => common & node.Types);
+        return [.. SchemaNode.Each(types).Select(type => new WrittenValues(nodes, type))];
+    }
 }

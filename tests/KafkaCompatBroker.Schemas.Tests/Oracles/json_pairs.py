@@ -92,6 +92,10 @@ def document(schema, depth):
                          or [value for value in SCALARS if jsonschema.Draft7Validator.TYPE_CHECKER.is_type(value, kind)] or [{}])
 
 
+# A comparison takes the branches of a oneOf to exclude each other, so a document may match several of the new schema.
+Overlapping = jsonschema.validators.extend(jsonschema.Draft7Validator, {"oneOf": jsonschema.Draft7Validator.VALIDATORS["anyOf"]})
+
+
 def main():
     for seed in range(int(sys.argv[1])):
         random.seed(seed)
@@ -103,7 +107,8 @@ def main():
         writer, reader = jsonschema.Draft7Validator(old), jsonschema.Draft7Validator(new)
         documents = {json.dumps(value): value for value in (document(old, 3) for _ in range(20))}
         print(json.dumps({"old": json.dumps(old), "new": json.dumps(new), "documents": [
-            {"json": text, "old": writer.is_valid(value), "new": reader.is_valid(value)} for text, value in documents.items()]}))
+            {"json": text, "old": writer.is_valid(value), "new": reader.is_valid(value) or Overlapping(new).is_valid(value)}
+            for text, value in documents.items()]}))
 
 
 main()
