@@ -17,6 +17,8 @@ public sealed record RegistryConfig
     private const string ConsoleUserProperty = "console.schema.registry.basic.auth.user.info";
     private const string GroupProperty = "schema.registry.group.id";
     private const string LevelProperty = "schema.compatibility.level";
+    private const string DefaultsProperty = "schema.providers.avro.validate.defaults";
+    private const string FieldsProperty = "schema.validate.fields";
     private const string TopicProperty = "kafkastore.topic";
     private const string ReplicationProperty = "kafkastore.topic.replication.factor";
     private const string TimeoutProperty = "kafkastore.timeout.ms";
@@ -46,6 +48,12 @@ public sealed record RegistryConfig
     /// <summary>The compatibility level where no config in the topic sets one.</summary>
     public string DefaultLevel { get; private init; } = "BACKWARD";
 
+    /// <summary>Whether a new Avro schema is refused for a default that does not match its type.</summary>
+    public bool ValidatesDefaults { get; private init; }
+
+    /// <summary>The value of validateFields where no config in the topic sets one.</summary>
+    public bool ValidatesFields { get; private init; }
+
     /// <summary>The group in which other registries on the same topic elect their leader.</summary>
     public string Group { get; private init; } = "schema-registry";
 
@@ -57,7 +65,8 @@ public sealed record RegistryConfig
 
     /// <summary>Whether a property is one of these.</summary>
     public static bool Owns(string property) => property is ListenersProperty or AuthenticationProperty or ConsoleUrlProperty
-        or ConsoleUserProperty or GroupProperty or LevelProperty or TopicProperty or ReplicationProperty or TimeoutProperty;
+        or ConsoleUserProperty or GroupProperty or LevelProperty or TopicProperty or ReplicationProperty or TimeoutProperty
+        or DefaultsProperty or FieldsProperty;
 
     /// <summary>One of <see cref="Levels"/>; null if the text is none, in any case.</summary>
     public static string? ParseLevel(string text) => Levels.FirstOrDefault(level => level.Equals(text, StringComparison.OrdinalIgnoreCase));
@@ -96,8 +105,9 @@ public sealed record RegistryConfig
                 Listeners = value.Split(',', StringSplitOptions.TrimEntries).ToArray(url => ParseListener(url) ?? throw Expected(
                     "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081")),
             },
-            AuthenticationProperty =>
-                this with { RequiresAuthentication = bool.TryParse(value, out bool isOn) ? isOn : throw Expected("true or false") },
+            AuthenticationProperty => this with { RequiresAuthentication = Flag() },
+            DefaultsProperty => this with { ValidatesDefaults = Flag() },
+            FieldsProperty => this with { ValidatesFields = Flag() },
             TopicProperty => this with { Topic = TopicName.IsValid(value) ? value : throw Expected("the name of a topic") },
             ReplicationProperty => this with { ReplicationFactor = (short)Number(short.MaxValue) },
             TimeoutProperty => this with { TimeoutMs = Number(int.MaxValue) },
@@ -115,6 +125,8 @@ public sealed record RegistryConfig
                 ConsoleUserInfo = value.Contains(':') ? value : throw new BrokerConfigException($"{name}: expected USER:PASSWORD."),
             },
         };
+
+        bool Flag() => bool.TryParse(value, out bool isOn) ? isOn : throw Expected("true or false");
 
         int Number(int most) => int.TryParse(value, CultureInfo.InvariantCulture, out int number) && number > 0 && number <= most
             ? number : throw Expected($"a number from 1 to {most}");

@@ -33,11 +33,13 @@ public sealed class ApiTests : IAsyncLifetime
         await Registry.ExpectAsync("""["a/b","r","s"]""", "GET /subjects");
         await Registry.ExpectAsync("""["r"]""", "GET /subjects?offset=1&limit=1");
         await Registry.ExpectAsync("[1,2]", "GET /subjects/r/versions");
-        await Registry.ExpectAsync("""{"schema":"\"string\"","maxId":3}""", "GET /schemas/ids/1?fetchMaxId=True");
+        await Registry.ExpectAsync("""{"schema":"\"string\"","schemaType":"AVRO","maxId":3}""", "GET /schemas/ids/1?fetchMaxId=True");
         await Registry.ExpectAsync("""[{"subject":"a/b","version":1},{"subject":"s","version":1}]""", "GET /schemas/ids/1/versions");
         await Registry.ExpectAsync(Second, "GET /subjects/r/versions/latest/schema");
         await Registry.ExpectAsync(
-            """{"subject":"s","version":1,"id":1,"schema":"\"string\""}""", "POST /subjects/s", new { schema = "\"string\"" });
+            """{"subject":"s","version":1,"id":1,"schema":"\"string\"","schemaType":"AVRO"}""",
+            "POST /subjects/s",
+            new { schema = "\"string\"" });
         Assert.Equal(3, (await Registry.ReadAsync("GET /schemas?latestOnly=true")).AsArray().Count);
 
         Registry.Http.DefaultRequestHeaders.Add("Confluent-Accept-Unknown-Properties", "true");
@@ -65,7 +67,7 @@ public sealed class ApiTests : IAsyncLifetime
         await Registry.ExpectAsync("422 42201", "POST /subjects/r/versions", new { schema = new string('[', 10_000) });
         await Registry.ExpectAsync("422 42202", "GET /subjects/r/versions/0");
         await Registry.ExpectAsync("422 42203", "PUT /config", new { compatibility = "SIDEWAYS" });
-        await Registry.ExpectAsync("422 422", "PUT /config", new { validateFields = true });
+        await Registry.ExpectAsync("422 422", "PUT /config", new { validateRules = true });
         await Registry.ExpectAsync("422 42204", "PUT /mode", new { mode = "X" });
         await Registry.ExpectAsync("422 42208", "POST /subjects/a%0Ab/versions", new { schema = First });
         await Registry.ExpectAsync("422 42209", "POST /subjects/x/versions", new { schema = new string(' ', 1_100_000) + First });
@@ -158,11 +160,11 @@ public sealed class ApiTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Normalization_finds_a_schema_that_is_spelled_differently_and_metadata_is_inherited()
+    public async Task A_schema_that_is_spelled_differently_is_found_and_metadata_is_inherited()
     {
         await Registry.RegisterAsync("n", """{"type":"string","b":1,"a":2}""");
         var reordered = new { schema = """{"type":"string","a":2,"b":1}""" };
-        await Registry.ExpectAsync("404 40403", "POST /subjects/n", reordered);
+        Assert.Equal(1, (int)(await Registry.ReadAsync("POST /subjects/n", reordered))["id"]!);
         await Registry.ExpectAsync("""{"id":1}""", "POST /subjects/n/versions?normalize=true", reordered);
 
         await Registry.ReadAsync("PUT /config/r", new { overrideMetadata = new { properties = new { team = "a" } } });

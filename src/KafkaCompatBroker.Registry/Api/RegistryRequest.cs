@@ -55,7 +55,7 @@ internal sealed class RegistryRequest
 
     /// <summary>The part of a list that the parameters offset and limit select.</summary>
     public Outcome Page<T>(IEnumerable<T> items, Func<T, JsonNode?> write) =>
-        new(items.Skip(Number("offset") ?? 0).Take(Number("limit") is >= 0 and var limit ? limit : int.MaxValue).ToJson(write));
+        new(items.Skip(Number("offset") ?? 0).Take(Number("limit") is > 0 and var limit ? limit : int.MaxValue).ToJson(write));
 
     public string Qualified(string subject) => SubjectName.Qualify(subject, Context ?? SubjectName.DefaultContext);
 

@@ -10,9 +10,12 @@ internal sealed class SchemaResources(RegistryRequest request)
 {
     private const int SmallLength = 16 * 1024;
 
+    private readonly ServedText _text = new(request.Text("format"));
+
     /// <summary>Null if the response would take long to make.</summary>
     public Outcome? DescribeIfSmall(Catalog catalog, string id) =>
-        Find(catalog, id).Content is { Length: <= SmallLength } content && !IsSerialized(content) ? Describe(catalog, id) : null;
+        Find(catalog, id).Content is { Length: <= SmallLength } content && !_text.NeedsParsing(content.Source)
+            ? Describe(catalog, id) : null;
 
     public Outcome Describe(Catalog catalog, string id)
     {
@@ -58,15 +61,15 @@ internal sealed class SchemaResources(RegistryRequest request)
         return response;
     }
 
-    public string TextOf(Catalog catalog, StoredSchema schema) =>
-        IsSerialized(schema.Content) ? catalog.Parse(schema).SerializedText : schema.Content.Source.Text;
-
-    private bool IsSerialized(SchemaContent content) =>
-        content.Source.Type == SchemaTypes.Protobuf && request.Text("format") == "serialized";
+    public string TextOf(Catalog catalog, StoredSchema schema) => _text.Of(catalog, schema);
 
     private JsonObject Complete(Catalog catalog, StoredSchema schema, JsonObject response)
     {
         response["schema"] = TextOf(catalog, schema);
+        response["schemaType"] = schema.Content.Source.Type;
+
+        // A client that parsed the references too would find their types defined twice.
+        if (_text.IsResolved(schema.Content.Source)) response.Remove("references");
         if (request.AcceptsNewProperties) response["guid"] = schema.Guid;
         return response;
     }

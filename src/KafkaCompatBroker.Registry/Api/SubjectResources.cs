@@ -74,7 +74,8 @@ internal sealed class SubjectResources(RegistryRequest request)
         IEnumerable<StoredSchema> live = catalog.State.VersionsOf(subject, includesDeleted: false);
         IEnumerable<StoredSchema> earlier = version is null ? live
             : RegistryRequest.VersionOf(version) == Catalog.Latest ? live.TakeLast(1)
-            : [Find(catalog, name, version)];
+            : catalog.State.VersionsOf(subject, request.IncludesDeleted).Any() ? [Find(catalog, name, version)]
+            : throw new RegistryException(RegistryError.VersionNotFound, $"Version {version} not found.");
         Candidate candidate = ReadCandidate(catalog, subject, SchemaOrigin.New).WithInherited(catalog);
         List<string> problems = CompatibilityCheck.FindProblems(catalog, candidate, earlier);
         JsonObject response = new() { ["is_compatible"] = problems.Count == 0 };

@@ -27,7 +27,10 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
     }
 
     /// <summary>The newest version of the subject that is this schema; null if there is none.</summary>
-    public StoredSchema? FindVersion(Catalog catalog, bool includesDeleted)
+    /// <param name="catalog">The state.</param>
+    /// <param name="includesDeleted">Whether soft deleted versions count.</param>
+    /// <param name="needsSameIndexes">Whether a Protobuf file must also number its nested messages as this one does.</param>
+    public StoredSchema? FindVersion(Catalog catalog, bool includesDeleted, bool needsSameIndexes = false)
     {
         // A client that sends neither metadata nor rules does not know those that its schema has inherited.
         bool isBare = Content is { Metadata: null, RuleSet: null };
@@ -36,8 +39,19 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
             .. catalog.State.VersionsOf(Subject, includesDeleted).Where(stored => stored.Content.Source.Type == Content.Source.Type
                 && (isBare || (stored.Content.Metadata, stored.Content.RuleSet) == (Content.Metadata, Content.RuleSet))),
         ];
-        return versions.FindLast(stored => stored.Content.Source.Text == Content.Source.Text && HasSameReferences(stored))
-            ?? versions.FindLast(stored => IsSameWhenParsed(catalog, stored));
+        if (versions.FindLast(stored => stored.Content.Source.Text == Content.Source.Text
+            && stored.Content.Source.References.SequenceEqual(Content.Source.References)) is { } same)
+        {
+            return same;
+        }
+
+        // Other registries print a schema differently, and some clients send a .proto file as its descriptor.
+        List<SchemaReference> references = [.. Significant(Content.Source)];
+        versions.RemoveAll(stored => !Significant(stored.Content.Source).SequenceEqual(references));
+        int outline = versions.Count > 0 ? catalog.OutlineOf(Content) : 0;
+        return versions.FindLast(stored => catalog.HasMeaning(stored, outline, Parsed.Fingerprint)
+            && (!needsSameIndexes || Parsed.Type != SchemaTypes.Protobuf
+                || catalog.Parse(stored).CountsMapEntries == Parsed.CountsMapEntries));
     }
 
     /// <summary>Adds the metadata and rules that the previous version and the subject's config give to a new version.</summary>
@@ -56,28 +70,9 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
         };
     }
 
-    /// <summary>Finds what another registry has printed differently, and what was registered without normalization.</summary>
-    private bool IsSameWhenParsed(Catalog catalog, StoredSchema stored)
-    {
-        if (!HasSameReferences(stored)) return false;
-        try
-        {
-            ParsedSchema parsed = catalog.Parse(stored);
-            return ComparesNormalized ? parsed.NormalizedText == Parsed.NormalizedText : parsed.CanonicalText == Parsed.CanonicalText;
-        }
-        catch (InvalidSchemaException)
-        {
-            // A schema that cannot be parsed differs from one that can.
-            return false;
-        }
-    }
-
-    // The text of a .proto file and its descriptor, which other clients send, agree only when normalized.
-    private bool ComparesNormalized => IsNormalized || Content.Source.Type == SchemaTypes.Protobuf;
-
-    private bool HasSameReferences(StoredSchema stored) => ComparesNormalized
-        ? Sorted(stored.Content.Source.References).SequenceEqual(Sorted(Content.Source.References))
-        : stored.Content.Source.References.SequenceEqual(Content.Source.References);
+    // Only some serializers register Google's own files and reference them.
+    private static IEnumerable<SchemaReference> Significant(SchemaSource source) => Sorted(source.References).Where(reference =>
+        source.Type != SchemaTypes.Protobuf || !reference.Name.StartsWith("google/protobuf/", StringComparison.Ordinal));
 
     private static IEnumerable<SchemaReference> Sorted(IEnumerable<SchemaReference> references) =>
         references.Distinct().OrderBy(static reference => reference.Name, StringComparer.Ordinal);

@@ -1,16 +1,18 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Registry.Commands;
 
 /// <summary>One request's view of a state: finds subjects, versions and their settings, or throws the API's error.</summary>
 /// <param name="state">The state.</param>
 /// <param name="cache">Shared by all requests.</param>
-/// <param name="defaultLevel">The compatibility level where no config sets one.</param>
+/// <param name="settings">The broker's properties, which count where no config sets a value.</param>
 /// <param name="budget">Limits all parsing and comparing of the request.</param>
-internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string defaultLevel, WorkBudget budget)
+internal sealed class Catalog(RegistryState state, ParsedSchemas cache, RegistryConfig settings, WorkBudget budget)
 {
     /// <summary>In place of a version number.</summary>
     public const int Latest = -1;
@@ -18,6 +20,8 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
     public RegistryState State => state;
 
     public WorkBudget Budget => budget;
+
+    public RegistryConfig Settings => settings;
 
     /// <summary>The versions of a subject in ascending order; at least one.</summary>
     public List<StoredSchema> VersionsOf(string subject, bool includesDeleted) =>
@@ -41,7 +45,7 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
         StoredSchema? direct = state.IdsOf(context).Find(id);
         bool isAmbiguous = state.Contexts.Count > 1 && name.Length > 0 && name == subject;
         return (isAmbiguous ? state.Contexts.Values.SelectMany(ids => ids.VersionsOf(id)).FirstOrDefault(HasName) ?? direct : direct)
-            ?? throw new RegistryException(RegistryError.SchemaNotFound, $"Schema {id} not found");
+            ?? throw new RegistryException(RegistryError.SchemaNotFound, Invariant($"Schema {id} not found"));
 
         bool HasName(StoredSchema schema) => SubjectName.Split(schema.Subject).Name == name;
     }
@@ -57,7 +61,7 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
     /// <summary>The config in effect for a subject, or for the registry: each property comes from the closest config that has it.</summary>
     public JsonObject ConfigOf(string? subject)
     {
-        JsonObject config = new() { [ConfigCommands.LevelProperty] = defaultLevel };
+        JsonObject config = new() { [ConfigCommands.LevelProperty] = settings.DefaultLevel };
         foreach (string? scope in Enumerable.Reverse(ScopesOf(subject)))
         {
             foreach ((string name, JsonNode? value) in state.SettingsOf(new(RecordKey.Config, scope)) ?? [])
@@ -97,6 +101,25 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, string d
         budget.Charge();
         return cache.Get(schema.Content, reference => FindReferenced(reference, schema.Context), budget);
     }
+
+    /// <summary>Whether a stored schema has a meaning. It is parsed at most once for this, and only if it has the outline.</summary>
+    public bool HasMeaning(StoredSchema schema, int outline, string fingerprint)
+    {
+        budget.Charge();
+        try
+        {
+            if (schema.Outline == 0) schema.Outline = OutlineOf(schema.Content);
+            return schema.Outline == outline && (schema.Fingerprint ??= Parse(schema).Fingerprint) == fingerprint;
+        }
+        catch (InvalidSchemaException)
+        {
+            // A schema that cannot be parsed differs from one that can.
+            return false;
+        }
+    }
+
+    /// <summary>Never 0.</summary>
+    public int OutlineOf(SchemaContent content) => SchemaOutline.Of(content.Source, budget) | 1;
 
     /// <summary>Gives a referenced schema, with its own references qualified because it may be in another context.</summary>
     public SchemaSource? FindReferenced(SchemaReference reference, string context)

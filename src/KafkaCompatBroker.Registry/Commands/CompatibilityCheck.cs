@@ -16,6 +16,7 @@ internal static class CompatibilityCheck
     public static List<string> FindProblems(Catalog catalog, Candidate candidate, IEnumerable<StoredSchema> versions)
     {
         JsonObject config = catalog.ConfigOf(candidate.Subject);
+        if (FieldValidation.FindProblems(catalog, candidate, config) is [_, ..] reserved) return reserved;
         string level = config[ConfigCommands.LevelProperty]!.ToString();
         if (level == "NONE") return [];
         CompatibilityDirection direction = level.Replace(Transitive, "", StringComparison.Ordinal) switch

@@ -12,6 +12,7 @@ internal static class ConfigCommands
     public const string NormalizeProperty = "normalize";
     public const string GroupProperty = "compatibilityGroup";
     public const string PolicyProperty = "compatibilityPolicy";
+    public const string ValidateFieldsProperty = "validateFields";
 
     // The name of the level in a PUT request and its response.
     private const string SentLevelProperty = "compatibility";
@@ -39,8 +40,8 @@ internal static class ConfigCommands
             config[name == SentLevelProperty ? LevelProperty : name] = response[name]!.DeepClone();
         }
 
-        if (response.Count == 0) throw InvalidLevel();
         catalog.DemandWritable(subject);
+        if (response.Count == 0) return new(response);
         RegisterSchema.DemandCapacity(catalog.State);
         return new(response, catalog.State.Put(key, config));
     }
@@ -63,10 +64,10 @@ internal static class ConfigCommands
         SentLevelProperty or LevelProperty => RegistryConfig.ParseLevel((string)value!) ?? throw InvalidLevel(),
         PolicyProperty => ((string)value!).ToUpperInvariant() is ("STRICT" or "LENIENT") and var policy
             ? policy : throw Invalid($"{name} must be STRICT or LENIENT."),
-        NormalizeProperty => (bool)value,
+        NormalizeProperty or ValidateFieldsProperty => (bool)value,
         AliasProperty or GroupProperty => (string)value!,
         "defaultMetadata" or "overrideMetadata" or "defaultRuleSet" or "overrideRuleSet" => value.AsObject().DeepClone(),
-        "validateFields" or "validateRules" => (bool)value ? throw Invalid($"{name}=true is not supported.") : false,
+        "validateRules" => (bool)value ? throw Invalid($"{name}=true is not supported.") : false,
         _ => throw Invalid($"The config property {name} is not supported."),
     };
 

@@ -30,7 +30,7 @@ internal static class Deletions
         return new(deleted.ToJson(static schema => schema.Version), isPermanent ? Tombstones(state, all) :
         [
             state.Put(new(RecordKey.DeleteSubject, subject), new() { ["subject"] = subject, ["version"] = all[^1].Version }),
-            .. SettingsTombstones(state, subject),
+            .. state.Tombstones(new(RecordKey.Mode, subject)),
         ]);
     }
 
@@ -54,7 +54,7 @@ internal static class Deletions
         return new(schema.Version, isPermanent ? Tombstones(state, [schema]) :
         [
             state.Put(RecordKey.Of(schema), (schema with { IsDeleted = true }).ToRecordValue()),
-            .. isLast ? SettingsTombstones(state, subject) : [],
+            .. isLast ? state.Tombstones(new(RecordKey.Mode, subject)) : [],
         ]);
     }
 
@@ -78,8 +78,10 @@ internal static class Deletions
     [
         .. versions.Exists(schema => schema.Id == state.IdsOf(schema.Context).Highest) ? [state.PutHighestIds()] : (StoreRecord[])[],
         .. versions.SelectMany(schema => state.Tombstones(RecordKey.Of(schema))),
+        .. versions.Count == state.Subjects[versions[0].Subject].Count ? SettingsTombstones(state, versions[0].Subject) : [],
     ];
 
+    // The config outlives a soft deletion, because a producer may register the subject again at any time.
     private static IEnumerable<StoreRecord> SettingsTombstones(RegistryState state, string subject) =>
         state.Tombstones(new(RecordKey.Mode, subject)).Concat(state.Tombstones(new(RecordKey.Config, subject)));
 }

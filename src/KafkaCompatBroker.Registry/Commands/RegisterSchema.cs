@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
+using static System.FormattableString;
 
 namespace KafkaCompatBroker.Registry.Commands;
 
@@ -52,8 +53,13 @@ internal sealed record RegisterSchema(string Subject, SchemaContent Sent, bool N
 
     private StoredSchema? FindExisting(Catalog catalog, Candidate candidate)
     {
-        StoredSchema? found = candidate.FindVersion(catalog, includesDeleted: false)
-            ?? candidate.WithInherited(catalog).FindVersion(catalog, includesDeleted: false);
+        // Records name their message by its index, so a file that counts differently gets an id of its own where that is possible.
+        bool needsSameIndexes = !candidate.IsNormalized;
+        StoredSchema? found = candidate.FindVersion(catalog, includesDeleted: false, needsSameIndexes)
+            ?? candidate.WithInherited(catalog).FindVersion(catalog, includesDeleted: false, needsSameIndexes);
+
+        // The other registry may have had two ids for two spellings.
+        if (found is not null && (Id ?? found.Id) != found.Id && found.Content.Source.Text != candidate.Content.Source.Text) return null;
         if (found is null || (Version ?? found.Version) != found.Version) return null;
         return (Id ?? found.Id) == found.Id ? found : throw new RegistryException(
             RegistryError.IdDoesNotMatch, $"Schema already registered with id {found.Id} instead of input id {Id}");
@@ -67,7 +73,7 @@ internal sealed record RegisterSchema(string Subject, SchemaContent Sent, bool N
             if (catalog.State.Find(SubjectName.Qualify(reference.Subject, context), reference.Version) is not { IsDeleted: false })
             {
                 throw new InvalidSchemaException(
-                    $"Version {reference.Version} of the referenced subject '{reference.Subject}' is deleted.");
+                    Invariant($"Version {reference.Version} of the referenced subject '{reference.Subject}' is deleted."));
             }
         }
 

@@ -21,6 +21,12 @@ internal sealed record StoredSchema(string Subject, int Version, int Id, SchemaC
     /// <summary>The one in the record, if another registry has written one. Threads that race here compute the same value.</summary>
     public string Guid => _guid ??= JsonText.ObjectOf(OtherProperties)["guid"]?.ToString() ?? Content.ComputeGuid();
 
+    /// <summary>0 until a look-up needs it. Threads that race here compute the same value.</summary>
+    public int Outline { get; set; }
+
+    /// <summary>Null until a look-up needs it. Unlike the parsed schema it is small, so it is kept.</summary>
+    public string? Fingerprint { get; set; }
+
     /// <summary>Reads the value of a record, and removes the known properties from it.</summary>
     public static StoredSchema Read(string subject, int version, JsonObject value)
     {

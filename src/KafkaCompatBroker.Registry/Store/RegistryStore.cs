@@ -170,7 +170,7 @@ internal sealed class RegistryStore : IDisposable
     private Task<Outcome> DecideAsync(RegistryState state, StoreRequest request, CancellationToken cancellation) =>
         InTurnAsync(request, budget => request.Decide(CatalogOf(state, budget)), cancellation);
 
-    private Catalog CatalogOf(RegistryState state, WorkBudget budget) => new(state, _parsed, _node.Config.Registry.DefaultLevel, budget);
+    private Catalog CatalogOf(RegistryState state, WorkBudget budget) => new(state, _parsed, _node.Config.Registry, budget);
 
     private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation)
     {
