@@ -10,13 +10,15 @@ public sealed class FuzzTests
     {
         (string schema, string record) = Samples.Of(type);
         ParsedSchema sample = SchemaParser.Parse(type, schema);
-        Fuzz.Text(type == SchemaTypes.Protobuf ? [schema, Samples.Proto2] : [schema], text => Accepts(sample, record, text));
+        string[] texts = type == SchemaTypes.Protobuf ? [schema, Samples.Proto2, EditionTests.Of2023] : [schema];
+        Fuzz.Text(texts, text => Accepts(sample, record, text));
     }
 
     [Fact]
     public void Fuzz_descriptors()
     {
-        ParsedSchema[] samples = [.. ((string[])[Samples.Protobuf, Samples.Proto2]).Select(text => SchemaParser.Parse("PROTOBUF", text))];
+        string[] texts = [Samples.Protobuf, Samples.Proto2, EditionTests.Of2023, EditionTests.Of2024];
+        ParsedSchema[] samples = [.. texts.Select(text => SchemaParser.Parse("PROTOBUF", text))];
         Fuzz.Bytes(
             [.. samples.Select(static sample => Convert.FromBase64String(sample.SerializedText))],
             bytes => Accepts(samples[0], Samples.ProtobufRecord, Convert.ToBase64String(bytes)));
@@ -53,6 +55,8 @@ public sealed class FuzzTests
         ParsedSchema again = SchemaParser.Parse(sample.Type, schema.CanonicalText);
         Assert.Equal(schema.CanonicalText, again.CanonicalText);
         Assert.Equal(schema.NormalizedText, SchemaParser.Parse(sample.Type, schema.NormalizedText).NormalizedText);
+        Assert.Equal(
+            SchemaOutline.Of(new(sample.Type, schema.NormalizedText, [])), SchemaOutline.Of(new(sample.Type, schema.CanonicalText, [])));
         Assert.Empty(again.CompareWith(schema, CompatibilityDirection.Full));
         schema.CompareWith(sample, CompatibilityDirection.Full);
         Fuzz.RunsWithout<InvalidPayloadException>(() => schema.Decode(schema.Encode(record, JsonStyle.Readable), JsonStyle.Readable));

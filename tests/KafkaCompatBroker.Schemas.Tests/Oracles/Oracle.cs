@@ -12,8 +12,16 @@ internal static class Oracle
     public static int Pairs { get; } = int.TryParse(Environment.GetEnvironmentVariable("ORACLE_PAIRS"), out int pairs) ? pairs : 2000;
 
     // Debian's Python has Debian's packages, whatever other Python comes first on the PATH.
-    public static async Task<List<JsonNode>> GenerateAsync(string script) =>
-        [.. (await RunAsync("/usr/bin/python3", [PathOf(script), $"{Pairs}"])).Select(static line => JsonNode.Parse(line)!)];
+    public static async Task<List<JsonNode>> GenerateAsync(string script, int? count = null) =>
+        [.. (await RunAsync("/usr/bin/python3", [PathOf(script), $"{count ?? Pairs}"])).Select(static line => JsonNode.Parse(line)!)];
+
+    public static Task<string[]> RunAvroAsync(IEnumerable<string> lines)
+    {
+        string[] jars = ["avro", "jackson-core-asl", "jackson-mapper-asl", "slf4j-api"];
+        string classPath = Environment.GetEnvironmentVariable("AVRO_CLASSPATH")
+            ?? string.Join(':', jars.Select(static name => $"/usr/share/java/{name}.jar"));
+        return RunAsync("java", ["-cp", classPath, PathOf("AvroOracle.java")], string.Concat(lines));
+    }
 
     public static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Oracles", file);
 

@@ -13,10 +13,8 @@ public sealed class OracleTests(ITestOutputHelper output)
     public async Task Avro_verdicts_texts_and_records_are_those_of_Java_and_Python()
     {
         List<JsonNode> pairs = await Oracle.GenerateAsync("avro_pairs.py");
-        string classPath = Environment.GetEnvironmentVariable("AVRO_CLASSPATH") ?? string.Join(
-            ':', ((string[])["avro", "jackson-core-asl", "jackson-mapper-asl", "slf4j-api"]).Select(static name => $"{Jars}{name}.jar"));
-        string[] java = await Oracle.RunAsync("java", ["-cp", classPath, Oracle.PathOf("AvroOracle.java")], string.Concat(
-            pairs.Select(static pair => $"{pair["old"]}\t{pair["new"]}\t{string.Join('\t', pair["payloads"]!.AsArray())}\n")));
+        string[] java = await Oracle.RunAvroAsync(
+            pairs.Select(static pair => $"{pair["old"]}\t{pair["new"]}\t{string.Join('\t', pair["payloads"]!.AsArray())}\n"));
         Assert.Equal(Oracle.Pairs, java.Length);
 
         CheckAll(SchemaTypes.Avro, pairs, (index, pair, older, problems) =>
