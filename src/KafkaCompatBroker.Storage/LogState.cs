@@ -135,6 +135,9 @@ internal sealed class LogState
         set => Volatile.Write(ref _copiedEndOffset, value);
     }
 
+    /// <summary>The copies of local records below it were checked when those were due for deletion. Set like the copied end.</summary>
+    public long ProvedEndOffset { get; set; }
+
     /// <summary>Where the log ended when it was found empty or shorter than its checkpoints, or when it was last emptied.</summary>
     public long DoubtfulEndOffset
     {

@@ -110,11 +110,11 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     public bool DeleteCopiedSegment(TieredLogConfig tiering, long nowMs)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
-        LogConfig local =
-            log.Config with { IsDeleted = true, RetentionMs = tiering.LocalRetentionMs, RetentionBytes = tiering.LocalRetentionBytes };
-        if (!IsDue(all, 0, local, log.Segments.SizeBytes, nowMs)) return false;
+        LogConfig local = LocalConfig(log, tiering);
+        if (!IsDue(log, all, 0, local, log.Segments.SizeBytes, nowMs)) return false;
         if (all.Length == 1) appender.Roll(log.LogEndOffset, nowMs);
-        if (log.Segments.All[1].BaseOffset > Math.Max(log.CopiedEndOffset, log.LogStartOffset)) return false;
+        long provedEnd = Math.Min(log.CopiedEndOffset, log.ProvedEndOffset);
+        if (log.Segments.All[1].BaseOffset > Math.Max(provedEnd, log.LogStartOffset)) return false;
         Segment[] removed = log.Segments.RemoveFirst(1);
         log.Environment.CompleteOrFence(
             "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + local.FileDeleteDelayMs));
@@ -129,7 +129,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         LogConfig config = log.Config;
         long total = log.Segments.SizeBytes;
         int due = 0;
-        while (due < all.Length && IsDue(all, due, config, total, nowMs))
+        while (due < all.Length && IsDue(log, all, due, config, total, nowMs))
         {
             total -= all[due].SizeBytes;
             due++;
@@ -153,7 +153,21 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         return due;
     }
 
-    private bool IsDue(ReadOnlySpan<Segment> all, int at, LogConfig config, long totalBytes, long nowMs)
+    /// <summary>The offset up to which the local retention of a tiered log would delete full segments. It needs no lock.</summary>
+    public static long DueLocalEnd(LogState log, TieredLogConfig tiering, long nowMs)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        LogConfig local = LocalConfig(log, tiering);
+        long total = log.Segments.SizeBytes;
+        int due = 0;
+        while (due < all.Length - 1 && IsDue(log, all, due, local, total, nowMs)) total -= all[due++].SizeBytes;
+        return all[due].BaseOffset;
+    }
+
+    private static LogConfig LocalConfig(LogState log, TieredLogConfig tiering) =>
+        log.Config with { IsDeleted = true, RetentionMs = tiering.LocalRetentionMs, RetentionBytes = tiering.LocalRetentionBytes };
+
+    private static bool IsDue(LogState log, ReadOnlySpan<Segment> all, int at, LogConfig config, long totalBytes, long nowMs)
     {
         bool isActive = at == all.Length - 1;
         long upper = isActive ? log.LogEndOffset : all[at + 1].BaseOffset;

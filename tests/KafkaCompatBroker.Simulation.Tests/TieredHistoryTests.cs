@@ -12,7 +12,7 @@ public sealed class TieredHistoryTests
     [
         .. Mutant.In("Storage",
         [
-            new("deletes_a_local_segment_that_is_not_copied", "LogTrimmer.cs", "Math.Max(log.CopiedEndOffset, log.LogStartOffset)",
+            new("deletes_a_local_segment_that_is_not_copied", "LogTrimmer.cs", "Math.Max(provedEnd, log.LogStartOffset)",
                 "log.LogEndOffset"),
             new("forgets_the_producers_of_remote_records", "LogTrimmer.cs", "log.Producers.Found([head.NextOffset]);", ""),
             new("starts_a_tiered_log_at_its_first_local_segment", "LogRecovery.cs", "_config.Tiering is not null ? 0", "false ? 0"),

@@ -124,6 +124,28 @@ public sealed class DeletionTests : IAsyncLifetime, IDisposable
 
         await _partition.UntilOffsetAsync(EarliestLocal, 16);
         Assert.True(File.Exists(marker));
+
+        // Also if nothing more is copied.
+        await _partition.Broker.Server.StopAsync();
+        File.Delete(marker);
+        await _partition.Broker.RunAsync();
+        await UntilAsync(() => File.Exists(marker));
+    }
+
+    [Fact]
+    public async Task An_empty_mount_point_is_no_new_store_after_all_remote_segments_have_expired()
+    {
+        await DeleteRecordsAsync(12);
+        await UntilAsync(() => _store.Objects().Length == 0);
+        await _log.FindAsync("Deleted 3");
+        await _partition.Broker.Server.StopAsync();
+        Array.ForEach(Directory.GetDirectories(_store.Path), static path => Directory.Delete(path, recursive: true));
+        await _partition.Broker.RunAsync();
+
+        await _partition.ProduceAsync(13, 17);
+
+        Assert.Contains("Mount the volume", await _log.FindAsync("failed to copy segments"));
+        Assert.Empty(Directory.GetFileSystemEntries(_store.Path));
     }
 
     [Fact]

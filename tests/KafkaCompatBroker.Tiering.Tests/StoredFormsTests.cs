@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using KafkaCompatBroker.Broker.Tests.Observability;
+using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -129,6 +130,95 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
         for (int offset = 8; offset < 12; offset++) Assert.Equal(offset, (await _partition.ListAsync(StartMs + offset)).Offset);
     }
 
+    [Theory]
+    [InlineData("*.snapshot")]
+    [InlineData("*.txnindex")]
+    public async Task An_emptied_file_of_older_Kafka_lets_no_aborted_record_through(string pattern)
+    {
+        // Producer 1 is silent in the second segment, where producer 2 aborts. It aborts in the third.
+        await _partition.CreateAsync();
+        for (int offset = 0; offset < 17; offset++)
+        {
+            long producer = offset switch { 0 or 10 => 1, 4 or 5 => 2, _ => -1 };
+            RecordBatchOptions options = new() { ProducerId = producer, ProducerEpoch = 0, BaseSequence = 0, IsTransactional = true };
+            if (offset is 5 or 10) await EndTransactionAsync(producer, commits: false);
+            else await _partition.ProduceAsync(BatchAt(offset, producer < 0 ? new() : options));
+        }
+
+        await _partition.UntilOffsetAsync(EarliestLocal, 14);
+        await RewriteAsOlderKafkaAsync();
+        foreach (string path in _store.Objects(pattern)) File.WriteAllBytes(path, []);
+
+        string[] committed = [.. Values(1, 4), .. Values(6, 10), .. Values(11, 17)];
+        Assert.Equal(committed, Texts(await _partition.ConsumeAsync(0, 17, isCommitted: true, bytesMax: 1)));
+    }
+
+    [Fact]
+    public async Task A_segment_whose_indexes_are_missing_is_read_from_its_start()
+    {
+        await _partition.FillAsync();
+        Array.ForEach(_store.Objects("*index"), File.Delete);
+
+        await AssertEachOffsetAsync(0, 12);
+        Assert.Equal(6, (await _partition.ListAsync(StartMs + 6)).Offset);
+    }
+
+    [Theory]
+    [InlineData("*.log", false)]
+    [InlineData("*.index", false)]
+    [InlineData("*.log", true)]
+    public async Task A_copy_that_is_lost_or_damaged_when_its_segment_is_due_is_made_again(string pattern, bool isFlippedByOlderKafka)
+    {
+        await _partition.CreateAsync(null, ("local.retention.bytes", "-2"));
+        await _partition.ProduceAsync(0, 13);
+        await _partition.UntilOffsetAsync(LatestTiered, 11);
+        if (isFlippedByOlderKafka) await RewriteAsOlderKafkaAsync();
+        if (isFlippedByOlderKafka) Flip(_store.Objects(pattern)[1], position: 5000, bit: 1);
+        else File.Delete(_store.Objects(pattern)[1]);
+
+        await _partition.AlterAsync(("local.retention.bytes", "1"));
+
+        await _partition.UntilOffsetAsync(EarliestLocal, 12);
+        Assert.Equal(4, _store.Objects("*.snapshot").Length);
+        await _partition.AssertRecordsAsync(0, 13);
+    }
+
+    [Fact]
+    public async Task A_description_bypasses_damaged_indexes_and_refuses_a_damaged_last_offset()
+    {
+        await _partition.FillAsync();
+        Flip(_store.Objects("*.index")[0], position: 23, bit: 1);
+        File.WriteAllText(_store.Objects("*.leader_epoch_checkpoint")[1], "0\n1\n4 0\n");
+        Flip(_store.Objects("*.log")[2], position: (3 * BatchAt(8, new()).Length) + 7, bit: 4);
+        using var store = _store.Open();
+        var stored = await store.ListAsync(CancellationToken.None).OrderBy(static segment => segment.Key.StartOffset).ToArrayAsync();
+
+        Assert.Equal(3, (await store.DescribeAsync(stored[0], CancellationToken.None)).EndOffset);
+        Assert.Equal(0, (await store.DescribeAsync(stored[1], CancellationToken.None)).SegmentLeaderEpochs.Single().LeaderEpoch);
+        await Assert.ThrowsAsync<ObjectStoreException>(() => store.DescribeAsync(stored[2], CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task A_copy_whose_last_record_the_metadata_has_lost_is_kept_and_rebuilt()
+    {
+        await _partition.FillAsync();
+        await _partition.Broker.Server.StopAsync();
+        foreach (string log in Directory.GetFiles(Data, "*.log", SearchOption.AllDirectories).Where(IsOfMetadata))
+        {
+            byte[] bytes = File.ReadAllBytes(log);
+            if (RecordBatchView.TryRead(bytes, out RecordBatchView first) != RecordBatchStatus.Ok) continue;
+            File.WriteAllBytes(log, bytes[..first.SizeInBytes]);
+        }
+
+        await _partition.Broker.RunAsync();
+
+        await _log.FindAsync("tier rebuild");
+        await UntilAsync(() => _partition.Rebuild(_store.Open()).Contains("3 added", StringComparison.Ordinal));
+        await _partition.AssertRecordsAsync(0, 13);
+
+        static bool IsOfMetadata(string path) => path.Contains(RemoteLogRecords.Topic, StringComparison.Ordinal);
+    }
+
     private static void Flip(string path, int position, int bit)
     {
         byte[] bytes = File.ReadAllBytes(path);
@@ -169,13 +259,22 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
                 Assert.Equal(offset, await _partition.ProduceAsync(BatchAt(offset, options)));
             }
 
-            WriteTxnMarkersRequest.WritableTxnMarker marker =
-                new() { ProducerId = 1, TransactionResult = commits, Topics = [new() { Name = _partition.Topic, PartitionIndexes = [0] }] };
-            await _partition.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(new() { Markers = [marker] }, 1);
+            await EndTransactionAsync(producerId: 1, commits);
         }
 
         for (int offset = 13; offset < 21; offset++) await _partition.ProduceAsync(BatchAt(offset, new()));
         await _partition.UntilOffsetAsync(EarliestLocal, 19);
+    }
+
+    private async Task EndTransactionAsync(long producerId, bool commits)
+    {
+        WriteTxnMarkersRequest.WritableTxnMarker marker = new()
+        {
+            ProducerId = producerId,
+            TransactionResult = commits,
+            Topics = [new() { Name = _partition.Topic, PartitionIndexes = [0] }],
+        };
+        await _partition.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(new() { Markers = [marker] }, 1);
     }
 
     // Kafka's segment ids are random, and before version 4.0 its records did not say that a segment has no transaction index.

@@ -77,7 +77,8 @@ internal sealed class TestDownloads : TimeProvider
         _cache.DropIdle();
     }
 
-    public Task ReadIndexAsync(ulong segment) => _cache.ReadIndexAsync(KeyOf(new Uuid(2, segment)), SegmentIndexKind.Time, default);
+    public Task ReadIndexAsync(ulong segment) =>
+        _cache.ReadIndexOrNoneAsync(KeyOf(new Uuid(2, segment)), SegmentIndexKind.Time, default);
 
     /// <summary>Reads segments side by side, as a fetch of several partitions does, and moves their offsets on.</summary>
     /// <returns>Whether it had to wait for the store.</returns>

@@ -17,6 +17,9 @@ public sealed class RemoteCatalog
     /// <summary>The leader epoch of the last record that was applied; -1 before the first.</summary>
     public int LastEpoch { get; set; } = -1;
 
+    /// <summary>Whether a copy was ever begun by a broker that first puts the cluster's marker into the store.</summary>
+    public bool HasCopyAfterMarker { get; set; }
+
     public IReadOnlyDictionary<TopicIdPartition, RemoteSegments> Partitions => _partitions;
 
     public RemoteSegments GetOrAdd(TopicIdPartition id, string topic) =>
@@ -30,6 +33,7 @@ public sealed class RemoteCatalog
         {
             case RemoteLogSegmentMetadataRecord { RemoteLogSegmentId.TopicIdPartition: var owner } added:
                 GetOrAdd(new(owner.Id, owner.Partition), owner.Name).Add(RemoteSegment.Of(added));
+                HasCopyAfterMarker |= SegmentId.ChecksumIn(added.RemoteLogSegmentId.Id) is not null;
                 break;
             case RemoteLogSegmentMetadataUpdateRecord { RemoteLogSegmentId.TopicIdPartition: var owner } update:
                 _partitions.GetValueOrDefault(new(owner.Id, owner.Partition))

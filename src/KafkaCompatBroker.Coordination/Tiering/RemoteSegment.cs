@@ -57,6 +57,9 @@ public sealed class RemoteSegment
 
     public Presence Presence { get; set; }
 
+    /// <summary>Whether a full check has failed. Then it is not enough to find the objects.</summary>
+    public bool IsSuspect { get; set; }
+
     public TransactionFacts Transactions { get; set; } = TransactionFacts.None;
 
     public bool IsCopied => State == RemoteSegmentState.CopyFinished;

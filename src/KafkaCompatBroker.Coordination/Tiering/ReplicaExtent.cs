@@ -12,7 +12,7 @@ public sealed record ReplicaExtent(long LogStartOffset, long LocalStartOffset, E
     public long CopiedEndOffset(RemoteSegments segments) => EndOfCopies(segments, static _ => true);
 
     /// <summary>
-    /// The same for the copies that this broker has found in its store. Local segments below it may go, and copying continues there.
+    /// The same for the copies that this broker has found in its store. Copying continues there.
     /// </summary>
     public long FoundEndOffset(RemoteSegments segments) => EndOfCopies(segments, static segment => segment.Presence == Presence.Found);
 
@@ -23,6 +23,10 @@ public sealed record ReplicaExtent(long LogStartOffset, long LocalStartOffset, E
         return [.. segments.All.Where(segment =>
             segment is { IsCopied: true, Presence: not Presence.Found } && segment.NextOffset > found && IsWhole(segment))];
     }
+
+    /// <summary>Of the found copies that have an offset, the one that reaches furthest.</summary>
+    public RemoteSegment? FoundCopyOf(RemoteSegments segments, long offset) => segments.Covering(offset)
+        .Where(segment => segment.Presence == Presence.Found && IsWhole(segment)).MaxBy(static segment => segment.NextOffset);
 
     /// <summary>The first offset from the log start offset on that can be read from the store or from the disk.</summary>
     public long FirstReadableOffset(RemoteSegments segments)

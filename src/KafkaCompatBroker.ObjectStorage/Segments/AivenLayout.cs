@@ -93,7 +93,8 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
             throw ObjectStoreException.TooShort(KeyOf(key, SegmentObjects.LogSuffix), segment.LogBytes);
         }
 
-        RemoteLogSegmentMetadataRecord found = await SegmentInspection.DescribeAsync(this, segment, cancellation).ConfigureAwait(false);
+        RemoteLogSegmentMetadataRecord found = await SegmentInspection
+            .DescribeAsync(this, segment, manifest.Segment?.EndOffset, cancellation).ConfigureAwait(false);
         if (manifest.Segment is not { } stated) return found;
         found.BrokerId = stated.BrokerId;
         found.EventTimestampMs = stated.EventTimestampMs;

@@ -61,7 +61,7 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
     public Task<bool?> HasThisPrefixAsync(StoredSegment segment, CancellationToken cancellation) => Task.FromResult<bool?>(true);
 
     public Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation) =>
-        SegmentInspection.DescribeAsync(this, segment, cancellation);
+        SegmentInspection.DescribeAsync(this, segment, statedEndOffset: null, cancellation);
 
     public void Dispose() => store.Dispose();
 

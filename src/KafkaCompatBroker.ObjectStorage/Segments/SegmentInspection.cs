@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -9,23 +9,47 @@ using KafkaCompatBroker.Storage.Remote;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
-/// <summary>Reconstructs the record of a segment from its indexes and its last batches.</summary>
+/// <summary>
+/// Reconstructs the record of a segment from its indexes and its last batches. No checksum covers the indexes, or a batch's offset and
+/// epoch, so each counts only where something else bears it out.
+/// </summary>
 internal static class SegmentInspection
 {
+    private const int BlockBytes = 4 * 1024 * 1024;
+
+    /// <param name="statedEndOffset">The last offset according to a manifest, if the layout has one.</param>
     public static async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(
-        IRemoteSegmentStore store, StoredSegment segment, CancellationToken cancellation)
+        IRemoteSegmentStore store, StoredSegment segment, long? statedEndOffset, CancellationToken cancellation)
     {
         RemoteSegmentKey key = segment.Key;
         if (segment.LogBytes is <= 0 or > int.MaxValue) throw Malformed(key, $"its log has {segment.LogBytes} bytes");
-        (long endOffset, long tailTimestampMs) = await ReadTailAsync(store, key, (int)segment.LogBytes, cancellation).ConfigureAwait(false);
+        byte[] index = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
+        byte[] checkpoint = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
+        List<EpochStart> epochs = EpochCheckpoint.Parse(checkpoint);
+
+        // From the entry before the last, so that the last batch is seen to follow another.
+        long lastIndexed = RemoteIndexes.FindPosition(index, key.StartOffset, long.MaxValue).LastOffset;
+        int position = RemoteIndexes.FindPosition(index, key.StartOffset, lastIndexed - 1).Position;
+        bool hasOneEpoch = epochs is [.., var last] && last.StartOffset <= key.StartOffset;
+        Batches? tail = hasOneEpoch && position > 0 && position < segment.LogBytes
+            ? await ReadAsync(store, segment, position, epochs, cancellation).ConfigureAwait(false) : null;
+        if (tail is not { FitEpochs: true }) tail = await ReadAsync(store, segment, 0, epochs, cancellation).ConfigureAwait(false);
+        if (tail is null) throw Malformed(key, "its log has a wrong batch");
+        long endOffset = tail.NextOffset - 1;
+        if (tail.EndsAfterGap && endOffset != lastIndexed && endOffset != statedEndOffset
+            && !await store.ListAsync(key.Topic, new(key.TopicId, key.Partition), cancellation)
+                .AnyAsync(next => next.Key.StartOffset == tail.NextOffset, cancellation).ConfigureAwait(false))
+        {
+            throw Malformed(key, "the offset of its last batch follows from nothing else");
+        }
 
         // Retention goes by this timestamp, so a damaged index must not make the segment older than its last batches.
-        byte[] times = await store.ReadIndexAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
-        long maxTimestampMs = Math.Max(tailTimestampMs, RemoteIndexes.FindLargestTimestamp(times));
+        byte[] times = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+        long maxTimestampMs = Math.Max(tail.MaxTimestampMs, RemoteIndexes.FindLargestTimestamp(times));
 
-        byte[] checkpoint = await store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
-        List<EpochStart> epochs = EpochCheckpoint.Parse(checkpoint).FindAll(epoch => epoch.StartOffset <= endOffset);
+        epochs = tail.FitEpochs ? epochs.FindAll(epoch => epoch.StartOffset <= endOffset) : tail.Epochs;
         if (epochs.Count == 0) throw Malformed(key, "it has no leader epoch");
+        if (epochs.Zip(epochs.Skip(1)).Any(static pair => pair.First.Epoch >= pair.Second.Epoch)) throw Malformed(key, "its epochs fall");
         int first = Math.Max(0, epochs.FindLastIndex(epoch => epoch.StartOffset <= key.StartOffset));
         return new RemoteLogSegmentMetadataRecord
         {
@@ -45,27 +69,13 @@ internal static class SegmentInspection
         };
     }
 
-    // The last offset, and the largest timestamp of the batches from the last index entry on.
-    private static async Task<(long EndOffset, long TimestampMs)> ReadTailAsync(
-        IRemoteSegmentStore store, RemoteSegmentKey key, int logBytes, CancellationToken cancellation)
+    private static async Task<Batches?> ReadAsync(
+        IRemoteSegmentStore store, StoredSegment segment, int position, List<EpochStart> epochs, CancellationToken cancellation)
     {
-        byte[] index = await store.ReadIndexAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
-        long position = (uint)RemoteIndexes.FindPosition(index, key.StartOffset, long.MaxValue).Position;
-        (long EndOffset, long TimestampMs) tail = (-1, -1);
-        while (position + RecordBatchLayout.Overhead <= logBytes)
-        {
-            byte[] header = new byte[RecordBatchLayout.Overhead];
-            await store.ReadAsync(key, (int)position, header, cancellation).ConfigureAwait(false);
-            long size = (long)RecordBatchLayout.Overhead + BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(RecordBatchLayout.Length));
-            if (size <= RecordBatchLayout.Overhead || size > Math.Min(logBytes - position, SegmentObjects.IndexBytesMax)) break;
-            byte[] bytes = new byte[size];
-            await store.ReadAsync(key, (int)position, bytes, cancellation).ConfigureAwait(false);
-            if (RecordBatchView.TryRead(bytes, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid()) break;
-            tail = (batch.LastOffset, Math.Max(tail.TimestampMs, batch.MaxTimestamp));
-            position += size;
-        }
-
-        return position == logBytes && tail.EndOffset >= key.StartOffset ? tail : throw Malformed(key, "its log does not end with a batch");
+        Batches batches = new(segment.Key.StartOffset, epochs);
+        bool isIntact = await store.ScanAsync(segment.Key, (position, (int)segment.LogBytes), BlockBytes, batches.Accept, cancellation)
+            .ConfigureAwait(false);
+        return isIntact ? batches : null;
     }
 
     private static async Task<bool> HasNoAbortedTransactionsAsync(
@@ -73,14 +83,48 @@ internal static class SegmentInspection
     {
         try
         {
-            return (await store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false)).Length == 0;
+            await store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
+            return false;
         }
-        catch (ObjectStoreException missing) when (missing.Error == ObjectStoreError.NotFound)
+        catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {
-            return true;
+            // An empty index has the checksum 0.
+            return failure.Error == ObjectStoreError.NotFound && SegmentId.ChecksumIn(key.SegmentId) is null or 0;
         }
     }
 
     private static ObjectStoreException Malformed(RemoteSegmentKey key, string reason) =>
         new(ObjectStoreError.Corrupt, $"The {key} is damaged: {reason}.");
+
+    /// <summary>What the batches up to the end of a segment say.</summary>
+    private sealed class Batches(long startOffset, List<EpochStart> checkpoint)
+    {
+        public long NextOffset { get; private set; } = startOffset;
+
+        public long MaxTimestampMs { get; private set; } = -1;
+
+        public bool EndsAfterGap { get; private set; }
+
+        /// <summary>Whether each batch has the epoch that the checkpoint gives its offset.</summary>
+        public bool FitEpochs { get; private set; } = true;
+
+        public List<EpochStart> Epochs { get; } = [];
+
+        public bool Accept(in RecordBatchView batch, ReadOnlySpan<byte> following)
+        {
+            if (batch.BaseOffset < NextOffset || !batch.IsCrcValid()) return false;
+            (int epoch, long offset) = (batch.PartitionLeaderEpoch, batch.BaseOffset);
+            if (epoch >= 0)
+            {
+                int at = checkpoint.FindLastIndex(entry => entry.StartOffset <= offset);
+                FitEpochs &= at >= 0 && checkpoint[at].Epoch == epoch;
+                if (Epochs is [] || Epochs[^1].Epoch != epoch) Epochs.Add(new(epoch, NextOffset));
+            }
+
+            EndsAfterGap = offset > NextOffset;
+            NextOffset = batch.NextOffset;
+            MaxTimestampMs = Math.Max(MaxTimestampMs, batch.MaxTimestamp);
+            return true;
+        }
+    }
 }

@@ -26,6 +26,9 @@ public readonly struct LogTier
     /// <inheritdoc cref="LogState.CopiedEndOffset"/>
     public long CopiedEndOffset => _log.CopiedEndOffset;
 
+    /// <inheritdoc cref="LogState.ProvedEndOffset"/>
+    public long ProvedEndOffset => Math.Min(_log.CopiedEndOffset, _log.ProvedEndOffset);
+
     /// <summary>Whether the log is empty or has lost records, and got none since. The remote store may then have later ones.</summary>
     public bool MayEndTooEarly => _log.LogEndOffset is var end && (end == 0 || end == _log.DoubtfulEndOffset);
 
@@ -43,6 +46,9 @@ public readonly struct LogTier
         return found;
     }
 
+    /// <summary>The offset up to which the local retention would delete segments. It may wait for the disk.</summary>
+    public long DueLocalEnd(long nowMs) => _log.Config.Tiering is { } tiering ? LogTrimmer.DueLocalEnd(_log, tiering, nowMs) : 0;
+
     /// <summary>The timestamp by which a segment ages. It may wait for the disk.</summary>
     public long TimestampOf(LocalSegment segment) => Find(segment).RetentionTimestampMs();
 
@@ -51,8 +57,9 @@ public readonly struct LogTier
     /// disk: the producer snapshots, the epochs and the log start offset must be durable before the records that they replace are gone.
     /// </summary>
     /// <param name="endOffset">The new <see cref="CopiedEndOffset"/>.</param>
-    /// <param name="truncations">The value of <see cref="PartitionLog.Truncations"/> from which it was computed.</param>
-    public void NoteCopied(long endOffset, int truncations)
+    /// <param name="provedEndOffset">The new <see cref="ProvedEndOffset"/>.</param>
+    /// <param name="truncations">The value of <see cref="PartitionLog.Truncations"/> from which they were computed.</param>
+    public void NoteCopied(long endOffset, long provedEndOffset, int truncations)
     {
         if (endOffset > _log.CopiedEndOffset)
         {
@@ -62,7 +69,9 @@ public readonly struct LogTier
 
         lock (_log.MemoryLock)
         {
-            if (_log.Truncations == truncations && _log.Config.Tiering is not null) _log.CopiedEndOffset = endOffset;
+            if (_log.Truncations != truncations || _log.Config.Tiering is null) return;
+            _log.ProvedEndOffset = provedEndOffset;
+            _log.CopiedEndOffset = endOffset;
         }
     }
 

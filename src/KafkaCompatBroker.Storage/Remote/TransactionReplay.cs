@@ -9,18 +9,21 @@ public sealed class TransactionReplay
 {
     private readonly ProducerStates _states = new();
     private readonly TransactionIndex _index = new();
+    private readonly List<AbortedTransaction> _stored = [];
     private readonly long _startOffset;
+    private readonly bool _knowsOpenTransactions;
 
     /// <param name="startOffset">Batches below it are skipped.</param>
     /// <param name="producers">The snapshot at that offset; empty if there is none.</param>
-    /// <param name="storedIndex">The index in the store. It only tells where transactions began whose producers the snapshot lacks.</param>
+    /// <param name="storedIndex">The index in the store. It only tells what a snapshot that lacks producers cannot.</param>
     public TransactionReplay(long startOffset, ProducerRecord[] producers, byte[] storedIndex)
     {
         _startOffset = startOffset;
-        List<AbortedTransaction> begunEarlier = [];
-        TransactionIndex.TryParse(0, long.MaxValue, storedIndex)?.Collect(startOffset, startOffset, begunEarlier);
+        _knowsOpenTransactions = producers.Length > 0 || startOffset == 0;
+        TransactionIndex.TryParse(0, long.MaxValue, storedIndex)?.Collect(startOffset, long.MaxValue, _stored);
         HashSet<long> known = [.. producers.Select(static producer => producer.ProducerId)];
-        IEnumerable<ProducerRecord> unknown = begunEarlier.Where(aborted => !known.Contains(aborted.ProducerId))
+        IEnumerable<ProducerRecord> unknown = _stored
+            .Where(aborted => aborted.FirstOffset < startOffset && !known.Contains(aborted.ProducerId))
             .Select(static aborted => new ProducerRecord(aborted.ProducerId, 0, -1, -1, 0, 0, -1, aborted.FirstOffset));
         _states.Restore(producers.Concat(unknown), startOffset, nowMs: 0, expirationMs: long.MaxValue);
     }
@@ -31,5 +34,21 @@ public sealed class TransactionReplay
     }
 
     /// <summary>The index in the format of its file.</summary>
-    public byte[] ToBytes() => _index.ToBytes();
+    public byte[] ToBytes()
+    {
+        if (_knowsOpenTransactions) return _index.ToBytes();
+
+        // A transaction may be open of which this segment has no batch. A last stable offset that is too high would end a search early.
+        var storedStable = _stored.ToDictionary(static entry => entry.LastOffset, static entry => entry.LastStableOffset);
+        List<AbortedTransaction> replayed = [];
+        _index.Collect(_startOffset, long.MaxValue, replayed);
+        TransactionIndex careful = new();
+        foreach (AbortedTransaction entry in replayed)
+        {
+            long stable = Math.Min(entry.LastStableOffset, storedStable.GetValueOrDefault(entry.LastOffset));
+            careful.Append(entry with { LastStableOffset = stable });
+        }
+
+        return careful.ToBytes();
+    }
 }

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Tiering.Metadata;
 /// </summary>
 internal static class CatalogCheckpoint
 {
-    private const int Version = 1;
+    private const int Version = 2;
 
     private static readonly RemoteSegment BeforeFirst = new() { Id = Uuid.Zero };
 
@@ -27,6 +27,7 @@ internal static class CatalogCheckpoint
         Write(writer, metadataTopicId);
         writer.Write(catalog.NextOffset);
         writer.Write(catalog.LastEpoch);
+        writer.Write(catalog.HasCopyAfterMarker);
         foreach ((TopicIdPartition id, RemoteSegments segments) in catalog.Partitions)
         {
             Write(writer, id.TopicId);
@@ -51,13 +52,12 @@ internal static class CatalogCheckpoint
     {
         if (bytes is not { Length: > 2 * sizeof(int) }) return null;
         using BinaryReader reader = new(new MemoryStream(bytes));
-        if (reader.ReadUInt32() != Crc32C.Compute(bytes.AsSpan(sizeof(uint))) || reader.ReadInt32() != Version
-            || ReadId(reader) != metadataTopicId)
-        {
-            return null;
-        }
+        if (reader.ReadUInt32() != Crc32C.Compute(bytes.AsSpan(sizeof(uint)))) return null;
+        int version = reader.ReadInt32();
+        if (version is not (1 or Version) || ReadId(reader) != metadataTopicId) return null;
 
         RemoteCatalog catalog = new() { NextOffset = reader.ReadInt64(), LastEpoch = reader.ReadInt32() };
+        catalog.HasCopyAfterMarker = version > 1 && reader.ReadBoolean();
         while (reader.BaseStream.Position < bytes.Length)
         {
             RemoteSegments segments = catalog.GetOrAdd(new(ReadId(reader), reader.ReadInt32()), reader.ReadString());

@@ -26,6 +26,9 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     private long _startedRounds;
     private long _finishedRound;
 
+    /// <inheritdoc cref="RemoteCatalog.HasCopyAfterMarker"/>
+    public bool HasCopyAfterMarker => _catalog.HasCopyAfterMarker;
+
     /// <summary>Looks at a partition's segments under the lock. The result must not refer to the collection.</summary>
     public T Query<T>(TopicIdPartition id, Func<RemoteSegments, T> query)
     {

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Coordination.Tiering;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Records;
@@ -49,7 +48,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
     private async Task<long> FindFirstOpenOffsetAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
     {
         if (segment.Transactions.FirstOpenOffset is { } known) return known;
-        byte[] snapshot = await cache.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+        byte[] snapshot = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
 
         // Kafka writes snapshots without producers for old segments that have none.
         long first = ProducerSnapshot.Parse(snapshot) is { Length: > 0 } producers
@@ -61,10 +60,13 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
     private async Task<byte[]> LoadAsync(PartitionLog log, MetadataFeed feed, RemoteSegment segment, CancellationToken cancellation)
     {
         RemoteSegmentKey key = log.KeyOf(segment);
-        byte[] stored = await ReadStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+        byte[]? found = await ReadStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+        byte[] stored = found ?? [];
         uint checksum = Crc32C.Compute(stored);
         uint? expected = segment.Transactions.IndexChecksum ?? SegmentId.ChecksumIn(segment.Id);
-        if (checksum != (expected ?? 0))
+
+        // Kafka stores no empty index, so such a file may have lost its contents.
+        if (expected is null ? found is not null : checksum != expected)
         {
             byte[] replayed = await ReplayAsync(log, feed, segment, stored, cancellation).ConfigureAwait(false);
             if (!replayed.AsSpan().SequenceEqual(stored))
@@ -79,7 +81,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         return stored;
     }
 
-    private async Task<byte[]> ReadStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
+    private async Task<byte[]?> ReadStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
     {
         try
         {
@@ -88,7 +90,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
         {
             if (!await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false)) throw;
-            return [];
+            return null;
         }
         catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.Corrupt)
         {
@@ -105,46 +107,19 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         RemoteSegment? previous = feed.Query(log.Id(), segments => segments.Covering(segment.StartOffset - 1).Where(replica.IsWhole)
             .MinBy(static other => (other.Presence == Presence.Missing, other.NextOffset)));
         byte[] snapshot = previous is null ? [] : await context.Store
-            .ReadIndexAsync(log.KeyOf(previous), SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
-        ProducerRecord[] producers = snapshot.Length == 0 ? [] : ProducerSnapshot.Parse(snapshot)
-            ?? throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The producer snapshot of {log.KeyOf(previous!)} is malformed.");
-        TransactionReplay replay = new(previous?.NextOffset ?? segment.StartOffset, producers, stored);
+            .ReadIndexOrNoneAsync(log.KeyOf(previous), SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+        TransactionReplay replay = new(previous?.NextOffset ?? segment.StartOffset, ProducerSnapshot.Parse(snapshot) ?? [], stored);
         BatchCheck check = new(segment, segment.StartOffset);
         RemoteSegmentKey key = log.KeyOf(segment);
-        byte[] buffer = new byte[Math.Min(context.Options.BlockBytes, segment.SizeBytes)];
-        for (int position = 0; position < segment.SizeBytes;)
+        bool isIntact = await context.Store.ScanAsync(key, (0, segment.SizeBytes), context.Options.BlockBytes, Apply, cancellation)
+            .ConfigureAwait(false);
+        return isIntact ? replay.ToBytes() : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The {key} has wrong bytes.");
+
+        bool Apply(in RecordBatchView batch, ReadOnlySpan<byte> following)
         {
-            int left = segment.SizeBytes - position;
-            Memory<byte> bytes = buffer.AsMemory(0, Math.Min(buffer.Length, left));
-            await context.Store.ReadAsync(key, position, bytes, cancellation).ConfigureAwait(false);
-            int taken = Apply(bytes.Span, isLast: bytes.Length == left, check, replay);
-            if (taken < 0 || (taken == 0 && bytes.Length == left))
-            {
-                throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store returned wrong bytes after byte {position} of {key}.");
-            }
-
-            if (taken == 0) buffer = new byte[Math.Min(2L * buffer.Length, left)];
-            position += taken;
-        }
-
-        return replay.ToBytes();
-    }
-
-    // Returns the size of the batches that are whole and followed by the prefix of the next; -1 if one is wrong.
-    private static int Apply(ReadOnlySpan<byte> bytes, bool isLast, BatchCheck check, TransactionReplay replay)
-    {
-        int taken = 0;
-        RecordBatchStatus status;
-        while ((status = RecordBatchView.TryRead(bytes[taken..], out RecordBatchView batch)) == RecordBatchStatus.Ok)
-        {
-            ReadOnlySpan<byte> following = bytes[(taken + batch.SizeInBytes)..];
-            if (!isLast && following.Length < BatchCheck.PrefixBytes) break;
-            if (!check.Accept(batch, following)) return -1;
+            if (!check.Accept(batch, following)) return false;
             replay.Apply(batch);
-            BulkWork.Advance(batch.SizeInBytes);
-            taken += batch.SizeInBytes;
+            return true;
         }
-
-        return status == RecordBatchStatus.Corrupt ? -1 : taken;
     }
 }

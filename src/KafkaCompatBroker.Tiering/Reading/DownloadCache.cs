@@ -50,8 +50,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     }
 
     /// <summary>Reads an index, which the caller must not change.</summary>
-    public Task<byte[]> ReadIndexAsync(RemoteSegmentKey key, SegmentIndexKind kind, CancellationToken cancellation) =>
-        ReadIndexAsync(key, kind, token => context.Store.ReadIndexAsync(key, kind, token), cancellation);
+    public Task<byte[]> ReadIndexOrNoneAsync(RemoteSegmentKey key, SegmentIndexKind kind, CancellationToken cancellation) =>
+        ReadIndexAsync(key, kind, token => context.Store.ReadIndexOrNoneAsync(key, kind, token), cancellation);
 
     /// <summary>The same with another way to get an index that is not cached. That must not use the cache.</summary>
     public async Task<byte[]> ReadIndexAsync(

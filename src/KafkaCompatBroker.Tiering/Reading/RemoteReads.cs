@@ -139,7 +139,7 @@ public sealed class RemoteReads
             if (part.Segment.Presence == Presence.Missing) part.Segment.Presence = Presence.Unknown;
             return read;
         }
-        catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
+        catch (ObjectStoreException cause) when (cause.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {
             // The next read takes another copy if there is one.
             part.Segment.Presence = Presence.Missing;
@@ -178,7 +178,7 @@ public sealed class RemoteReads
         if (Find(log, offset) is { } known) return known;
         await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
         return Find(log, offset) ?? throw new MetadataUnavailableException(
-            $"{RemoteLogRecords.Topic} lists no segment with offset {offset}.",
+            $"{RemoteLogRecords.Topic} lists no segment with offset {offset}. If it has lost records, run kafka-broker tier rebuild.",
             isBrief: offset < _metadata.Require(log.Id()).Query(log.Id(), static segments => segments.DeletedEndOffset));
     }
 
@@ -222,7 +222,7 @@ public sealed class RemoteReads
         PartitionLog log, RemotePart part, long startOffset, long timestampMs, CancellationToken cancellation)
     {
         RemoteSegment segment = part.Segment;
-        byte[] index = await _cache.ReadIndexAsync(log.KeyOf(segment), SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+        byte[] index = await _cache.ReadIndexOrNoneAsync(log.KeyOf(segment), SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
         long offset = Math.Max(startOffset, RemoteIndexes.FindOffset(index, segment.StartOffset, segment.NextOffset, timestampMs));
         while (offset < part.EndOffset)
         {

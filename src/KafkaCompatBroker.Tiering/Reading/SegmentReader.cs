@@ -85,7 +85,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 
         Cursor start = new(0, segment.StartOffset);
         if (offset <= segment.StartOffset) return start;
-        byte[] index = await cache.ReadIndexAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
+        byte[] index = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
         (int position, long lastOffset) = RemoteIndexes.FindPosition(index, segment.StartOffset, offset);
         return position <= 0 || position >= segment.SizeBytes || lastOffset < segment.StartOffset
             ? start : new Cursor(position, NextOffset: -1, lastOffset);

@@ -53,9 +53,7 @@ public sealed class LogRestore
 
         // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
         LogHead? head = last is null ? null : await ReadHeadAsync(log, last, log.LogStartOffset, cancellation).ConfigureAwait(false);
-        int aborted = 0;
-        bool hasResumed = await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
-        if (hasResumed && head is not null) TieringLog.ResumedAfterRemote(_context.Logger, log.TopicPartition, head.NextOffset, aborted);
+        await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
 
         void Restore(PartitionLog current)
         {
@@ -63,7 +61,10 @@ public sealed class LogRestore
             else if (deletedEnd > current.LogEndOffset) current.TruncateFullyAndStartAt(deletedEnd, _context.NowMs);
             else return;
             current.BeginEpoch(leader.Epoch);
-            aborted = AbortOpenTransactions(current, leader.Epoch);
+            int aborted = AbortOpenTransactions(current, leader.Epoch);
+
+            // Not after the wait: resuming changes the replica's role, which cancels this run.
+            if (head is not null) TieringLog.ResumedAfterRemote(_context.Logger, log.TopicPartition, head.NextOffset, aborted);
         }
     }
 

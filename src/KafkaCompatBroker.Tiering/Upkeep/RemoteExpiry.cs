@@ -52,7 +52,7 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
         if (first > deletedEnd && await FindUnlistedAsync(log, feed, first, cancellation).ConfigureAwait(false) is { } unlisted)
         {
             throw new IOException(
-                $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list. "
+                $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list as copied. "
                 + "Restore the metadata with kafka-broker tier rebuild.");
         }
 
@@ -68,11 +68,13 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
             .ConfigureAwait(false))
         {
             RemoteSegmentKey key = stored.Key;
-            if (key.StartOffset < endOffset
-                && feed.Query(log.Id(), segments => key.StartOffset >= segments.DeletedEndOffset && segments.Find(key.SegmentId) is null))
-            {
-                return key;
-            }
+            if (key.StartOffset >= endOffset) continue;
+            (long deletedEnd, RemoteSegmentState? state) =
+                feed.Query(log.Id(), segments => (segments.DeletedEndOffset, segments.Find(key.SegmentId)?.State));
+
+            // The metadata may have lost only the record that finishes a copy.
+            bool isUnlisted = state is null || (state == RemoteSegmentState.CopyStarted && stored.IsComplete);
+            if (isUnlisted && key.StartOffset >= deletedEnd) return key;
         }
 
         return null;

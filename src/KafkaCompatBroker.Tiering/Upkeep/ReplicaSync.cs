@@ -1,7 +1,10 @@
 using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Tiering.Metadata;
+using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
@@ -27,8 +30,8 @@ internal sealed class ReplicaSync(TieringContext context)
     }
 
     /// <summary>
-    /// Lets the log delete the local segments whose copies this broker finds in its store. The metadata alone is no proof: the broker that
-    /// copied them may have another store.
+    /// Tells the log which copies this broker finds in its store, and lets it delete the due segments whose copies pass a check now. The
+    /// metadata alone is no proof: the broker that copied them may have another store, and objects may have been lost since.
     /// </summary>
     /// <returns>A listed copy that the store lacks, if it holds the next local segment back.</returns>
     public async Task<RemoteSegment?> PublishCopiedEndAsync(PartitionLog log, MetadataFeed feed, CancellationToken cancellation)
@@ -39,15 +42,27 @@ internal sealed class ReplicaSync(TieringContext context)
         foreach (RemoteSegment segment in listed)
         {
             using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).ConfigureAwait(false);
-            await context.IsStoredAsync(log.KeyOf(segment), segment, cancellation).ConfigureAwait(false);
+            RemoteSegmentKey key = log.KeyOf(segment);
+            await (segment.IsSuspect ? CheckAsync(key, segment, cancellation) : context.IsStoredAsync(key, segment, cancellation))
+                .ConfigureAwait(false);
+        }
+
+        long dueEnd = await log.OnDiskAsync(() => log.Tier.DueLocalEnd(context.NowMs), cancellation).ConfigureAwait(false);
+        long proved = Math.Max(replica.LocalStartOffset, log.Tier.ProvedEndOffset);
+        while (proved < dueEnd && feed.Query(log.Id(), segments => replica.FoundCopyOf(segments, proved)) is { } copy)
+        {
+            using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).ConfigureAwait(false);
+            if (await CheckAsync(log.KeyOf(copy), copy, cancellation).ConfigureAwait(false)) proved = copy.NextOffset;
+            else listed = [.. listed, copy];
         }
 
         long end = feed.Query(log.Id(), replica.FoundEndOffset);
-        if (end != log.Tier.CopiedEndOffset)
+        proved = Math.Min(end, Math.Min(proved, dueEnd));
+        if (end != log.Tier.CopiedEndOffset || proved != log.Tier.ProvedEndOffset)
         {
             // On a single node, a power loss must not take the record of a copy whose local segment is gone.
             await feed.FlushAsync(cancellation).ConfigureAwait(false);
-            await log.OnDiskAsync(() => log.Tier.NoteCopied(end, truncations), cancellation).ConfigureAwait(false);
+            await log.OnDiskAsync(() => log.Tier.NoteCopied(end, proved, truncations), cancellation).ConfigureAwait(false);
         }
 
         long next = Math.Max(end, replica.LocalStartOffset);
@@ -56,5 +71,33 @@ internal sealed class ReplicaSync(TieringContext context)
         // It may just have expired.
         await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
         return missing.IsCopied ? missing : null;
+    }
+
+    // Reads all indexes. The batches are read too if Apache Kafka or release 0.2.0 wrote them, which did not verify their uploads.
+    private async Task<bool> CheckAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
+    {
+        uint? checksum = SegmentId.ChecksumIn(segment.Id);
+        bool isIntact;
+        try
+        {
+            foreach (SegmentIndexKind kind in Enum.GetValues<SegmentIndexKind>())
+            {
+                if (kind == SegmentIndexKind.Transaction && checksum is null or 0) continue;
+                await context.Store.ReadIndexAsync(key, kind, cancellation).ConfigureAwait(false);
+            }
+
+            BatchCheck check = new(segment, segment.StartOffset);
+            int from = checksum is null || segment.IsSuspect ? 0 : segment.SizeBytes;
+            isIntact = await context.Store.ScanAsync(key, (from, segment.SizeBytes), context.Options.BlockBytes, check.Accept, cancellation)
+                .ConfigureAwait(false) && await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+        }
+        catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
+        {
+            isIntact = false;
+        }
+
+        segment.IsSuspect = !isIntact;
+        if (!isIntact) segment.Presence = Presence.Missing;
+        return isIntact;
     }
 }

@@ -15,10 +15,11 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
 
     private readonly AsyncGate _searching = new(static () => 1);
     private long _nextSearchMs = long.MinValue;
+    private volatile bool _wasConfirmed;
 
     private enum Evidence
     {
-        /// <summary>The cluster has no remote segments.</summary>
+        /// <summary>The cluster has no remote segments, and is not known to have marked a store.</summary>
         None,
         SegmentFound,
         SegmentsMissing,
@@ -35,11 +36,17 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
         if (await TryConfirmAsync(mayBeNew, cancellation).ConfigureAwait(false)) return;
         throw new IOException(
             $"{context.Store.Location} has neither this cluster's marker nor its segments, so nothing is copied or deleted. Mount the "
-            + "volume, or correct the bucket and key.prefix. If the segments are lost for good, create an empty object there named "
+            + "volume, or correct the bucket and key.prefix. If this is the right store, create an empty object there named "
             + Markers.KeyOf(context.Host.ClusterId));
     }
 
-    /// <summary>The same, with false for a store that is not this cluster's.</summary>
+    /// <summary>Marks a store that has segments of this cluster, unless that was seen to be done.</summary>
+    public async Task MarkOnceAsync(CancellationToken cancellation)
+    {
+        if (!_wasConfirmed) _wasConfirmed = await TryConfirmAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Like <see cref="RequireAsync"/>, with false for a store that is not this cluster's.</summary>
     public async Task<bool> TryConfirmAsync(bool mayBeNew, CancellationToken cancellation)
     {
         string clusterId = context.Host.ClusterId;
@@ -68,6 +75,9 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
         cancellation.ThrowIfCancellationRequested();
         evidence = await SearchListedAsync(cancellation).ConfigureAwait(false);
         if (evidence == Evidence.SegmentFound) return evidence;
+
+        // All segments have expired, but the store to which they were copied has a marker.
+        if (metadata.All().Any(static feed => feed.HasCopyAfterMarker)) evidence = Evidence.SegmentsMissing;
 
         // The metadata may be lost.
         foreach (PartitionLog log in context.Host.TieredReplicas.Select(static replica => replica.Log).Where(HasRemotePart)

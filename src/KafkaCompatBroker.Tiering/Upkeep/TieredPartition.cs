@@ -118,6 +118,12 @@ internal sealed class TieredPartition
             await ReportMissingAsync(leader, log, missing, cancellation).ConfigureAwait(false);
         }
 
+        // Another cluster's tier.garbage=delete must see the marker, also if this one copies nothing.
+        if (feed.Query(log.Id(), static segments => segments.CopiedCount > 0))
+        {
+            await _services.Marker.MarkOnceAsync(cancellation).ConfigureAwait(false);
+        }
+
         while (leader is not null && await FindDueAsync(log, cancellation).ConfigureAwait(false) is { } due)
         {
             await _services.Copier.CopyAsync(leader, feed, due, cancellation).ConfigureAwait(false);
@@ -134,7 +140,8 @@ internal sealed class TieredPartition
         {
             throw new IOException(
                 $"{store} lacks the {log.KeyOf(missing)}, which broker {missing.BrokerId} has copied, so the local segments stay. All "
-                + "brokers must have the same store. If the objects are lost, let this broker lead the partition: it copies them again.");
+                + "brokers must have the same store. If the objects are lost or damaged, let this broker lead the partition: it copies "
+                + "them again.");
         }
 
         if (leader.ReportedMissing != missing) TieringLog.CopyMissing(_services.Context.Logger, store, log.KeyOf(missing));

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tiering.Metadata;
 
@@ -75,7 +76,8 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         await foreach (StoredSegment stored in context.Store.ListAsync(Log.TopicPartition.Topic, Log.Id(), cancellation)
             .ConfigureAwait(false))
         {
-            if (stored.IsComplete && feed?.Query(Log.Id(), segments => segments.Find(stored.Key.SegmentId)) is null) unlisted.Add(stored);
+            RemoteSegmentState? state = feed?.Query(Log.Id(), segments => segments.Find(stored.Key.SegmentId)?.State);
+            if (stored.IsComplete && state is null or RemoteSegmentState.CopyStarted) unlisted.Add(stored);
         }
 
         return unlisted;

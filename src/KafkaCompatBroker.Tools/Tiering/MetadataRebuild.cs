@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -9,13 +10,14 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Tools.Tiering;
 
 /// <summary>
-/// Writes the records of the complete segments in the store that __remote_log_metadata does not mention. It changes no object, and it can
-/// be repeated and run while brokers copy and delete.
+/// Writes the records of the complete segments in the store that __remote_log_metadata does not list as copied. It changes no object,
+/// and it can be repeated and run while brokers copy and delete.
 /// </summary>
 internal sealed class MetadataRebuild(ToolContext context, ClusterClient client, IRemoteSegmentStore store, bool isDryRun)
 {
     private const string Topic = RemoteLogRecords.Topic;
     private const int SegmentsPerBatch = 64;
+    private const long EarliestLocal = -4;
     private const int TimeoutMs = 30_000;
     private const short LastProduceVersionWithNames = 12;
 
@@ -32,9 +34,10 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
             throw new ToolFailure($"{Topic} does not exist. A broker creates it when it leads a tiered partition; start one first.");
         }
 
-        HashSet<Uuid> listed = ReadSegmentIds(metadata);
+        (HashSet<Uuid> mentioned, RemoteCatalog catalog) = ReadMetadata(metadata);
         HashSet<Uuid> topics = [.. client.Metadata("listTopics").Topics.Select(static topic => topic.TopicId)];
-        List<StoredSegment> unlisted = stored.FindAll(segment => !listed.Contains(segment.Key.SegmentId));
+        List<StoredSegment> unlisted = stored.FindAll(segment => !mentioned.Contains(segment.Key.SegmentId)
+            || (segment.IsComplete && topics.Contains(segment.Key.TopicId) && HasLostItsFinish(segment.Key, catalog)));
         List<StoredSegment> ours = unlisted.FindAll(segment => topics.Contains(segment.Key.TopicId));
         int added = ours.Where(static segment => segment.IsComplete)
             .GroupBy(static segment => new TopicIdPartition(segment.Key.TopicId, segment.Key.Partition))
@@ -46,9 +49,18 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         return _unusable == 0;
     }
 
-    private HashSet<Uuid> ReadSegmentIds(List<TopicPartition> partitions)
+    // A broker that is still copying has the records locally, and only it can tell whether its copy is good.
+    private bool HasLostItsFinish(RemoteSegmentKey key, RemoteCatalog catalog) =>
+        catalog.Partitions.TryGetValue(new(key.TopicId, key.Partition), out RemoteSegments? segments)
+        && segments.Find(key.SegmentId) is { State: RemoteSegmentState.CopyStarted } started
+        && started.NextOffset > segments.DeletedEndOffset
+        && !(segments.Covering(started.StartOffset).Any() && segments.Covering(started.NextOffset - 1).Any())
+        && started.StartOffset < List(new(key.Topic, key.Partition), EarliestLocal).Offset;
+
+    private (HashSet<Uuid> Mentioned, RemoteCatalog Catalog) ReadMetadata(List<TopicPartition> partitions)
     {
         HashSet<Uuid> ids = [];
+        RemoteCatalog catalog = new();
         Dictionary<TopicPartition, long> ends = PartitionOffsets.Find(client, partitions, PartitionOffsets.Latest);
         RecordFetcher fetcher = new(client, new FetcherSettings { MayCreateTopic = false, ResetTo = PartitionOffsets.Earliest });
         fetcher.Seek(partitions, PartitionOffsets.Earliest);
@@ -57,11 +69,13 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
             fetcher.Poll(waitMs: 500, Visit, unread);
         }
 
-        return ids;
+        return (ids, catalog);
 
         bool Visit(TopicPartition partition, RecordBatchView batch, RecordView record)
         {
-            if (TryRead(record) is RemoteLogSegmentMetadataRecord segment) ids.Add(segment.RemoteLogSegmentId.Id);
+            if (TryRead(record) is not { } message) return true;
+            if (message is RemoteLogSegmentMetadataRecord segment) ids.Add(segment.RemoteLogSegmentId.Id);
+            catalog.Apply(message);
             return true;
         }
     }
@@ -127,7 +141,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         }
     }
 
-    // Both records of a segment are in one batch: alone, the first would mark an abandoned copy, whose objects brokers delete.
+    // Both records of a segment are in one batch: alone, the first would mark an abandoned copy.
     private byte[] Batch(RemoteLogSegmentMetadataRecord[] segments)
     {
         RecordBatchBuilder batch = new(new RecordBatchOptions());

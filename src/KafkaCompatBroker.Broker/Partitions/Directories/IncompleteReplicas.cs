@@ -64,7 +64,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
 
     [LoggerMessage(268, LogLevel.Error,
         "The log of {Partition} has lost records: it ends at offset {EndOffset}, but had reached {FormerEndOffset}. The partition has no "
-        + "other replica, so new records get these offsets again.")]
+        + "other replica, so new records get these offsets again, unless tiered storage has them.")]
     private static partial void OnlyReplicaIncomplete(ILogger logger, TopicPartition partition, long endOffset, long formerEndOffset);
 
     [LoggerMessage(269, LogLevel.Warning,
