@@ -65,19 +65,47 @@ public sealed class TopicTests
     }
 
     [Fact]
-    public async Task A_record_that_redefines_an_id_is_not_obeyed_and_the_record_that_it_replaced_is_written_again()
+    public async Task A_record_that_redefines_an_id_is_reported_and_no_read_writes_against_it()
     {
-        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        await using TestBroker broker = await TestBroker.StartAsync(Properties(("http.listener", "127.0.0.1:0")));
         using RegistryCaller registry = new(broker);
         await registry.RegisterAsync("s", "\"int\"");
-        (string Key, string? Value) original = Assert.Single(await registry.FetchAsync());
-        const string Redefining = """{"id":1,"schema":"\"string\""}""";
-        await registry.ProduceAsync(Key.Replace("\"s\"", "\"t\"", StringComparison.Ordinal), Redefining);
-        await registry.ProduceAsync(Key, Redefining);
+        await registry.ProduceAsync(Key, """{"id":1,"schema":"\"string\""}""");
 
-        await registry.ExpectAsync("\"int\"", "GET /subjects/s/versions/1/schema");
-        await registry.ExpectAsync("\"int\"", "GET /schemas/ids/1/schema");
-        await Eventually.UntilAsync(async () => (await registry.FetchAsync())[^1] == original);
+        await registry.ExpectAsync("\"string\"", "GET /subjects/s/versions/1/schema");
+        await registry.ExpectAsync("\"string\"", "GET /schemas/ids/1/schema");
+        string metrics = await registry.Http.GetStringAsync($"http://{broker.Server.HttpEndpoint}/metrics");
+        Assert.Matches(@"kafka_schema_registry_bad_records(\{.*\})? 1", metrics);
+        Assert.Equal(2, (await registry.FetchAsync()).Count);
+    }
+
+    [Fact]
+    public void Brokers_agree_on_versions_and_ids_wherever_compaction_overtakes_them()
+    {
+        for (int seed = 0; seed < 300; seed++)
+        {
+            Random random = new(seed);
+            StoreRecord[] log = [.. Enumerable.Range(0, 8).Select(_ => RandomRecord(random))];
+            int read = random.Next(log.Length);
+            IEnumerable<StoreRecord> compacted = log[read..].AsEnumerable().Reverse()
+                .DistinctBy(static record => Convert.ToHexString(record.Key)).Reverse();
+            Assert.Equal((seed, Served(log)), (seed, Served(log[..read].Concat(compacted))));
+        }
+
+        static StoreRecord RandomRecord(Random random)
+        {
+            SchemaContent content = new(new("AVRO", $"text {random.Next(3)}", []), null, null);
+            StoredSchema version = new($"s{random.Next(3)}", 1, random.Next(1, 3), content) { IsDeleted = random.Next(2) == 0 };
+            return new(RecordKey.Of(version).ToBytes(), random.Next(4) == 0 ? null : version.ToRecordValue().Bytes());
+        }
+
+        static string Served(IEnumerable<StoreRecord> records)
+        {
+            RegistryState state = records.Aggregate(RegistryState.Empty, static (before, record) => before.Apply(record, []));
+            SchemaIds ids = state.IdsOf(SubjectName.DefaultContext);
+            return string.Join(' ', state.AllVersions(includesDeleted: true).Append(ids.Find(1)).Append(ids.Find(2))
+                .Select(static version => version?.ToRecordValue().Text()));
+        }
     }
 
     [Fact]

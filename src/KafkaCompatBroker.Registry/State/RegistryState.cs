@@ -26,9 +26,6 @@ internal sealed record RegistryState
 
     public bool HasRedpandaKeys { get; private init; }
 
-    /// <summary>Versions whose latest record tried to redefine their id. Compaction would keep only that record.</summary>
-    public ImmutableHashSet<RecordKey> Overwritten { get; private init; } = [];
-
     /// <summary>Confluent's registry writes CLEAR_SUBJECT before an import, which may then reuse the ids of soft deleted schemas.</summary>
     private bool HasClearedSubjects { get; init; }
 
@@ -130,11 +127,10 @@ internal sealed record RegistryState
         }
         else if (sameId is not null && !(sameId.IsDeleted && HasClearedSubjects))
         {
-            problems.Add($"The record gives id {schema.Id} to another schema in subject {schema.Subject}. The id keeps the schema that it "
-                + $"has in subject {sameId.Subject}. Check who has Write on the topic.");
-            bool isOverwritten = Find(schema.Subject, schema.Version)?.Id == schema.Id;
-            if (isOverwritten) state = state with { Overwritten = state.Overwritten.Add(RecordKey.Of(schema)) };
-            schema = schema with { Content = sameId.Content };
+            // Compaction removes the tombstone before an import, and moves a soft deleted version behind later ones. So a broker that
+            // refused this record would differ from one that reads the topic later.
+            problems.Add($"Id {schema.Id} now has the schema of this record, in subject {schema.Subject}. It had another in subject "
+                + $"{sameId.Subject}. Unless that was deleted permanently and the id imported again, check who has Write on the topic.");
         }
 
         return state.With(schema, ids.Add(schema)) with { Size = state.Size + SizeOf(schema) };
@@ -153,7 +149,6 @@ internal sealed record RegistryState
             ? Subjects.SetItem(schema.Subject, rest) : Subjects.Remove(schema.Subject),
         Contexts = Contexts.SetItem(schema.Context, IdsOf(schema.Context).Remove(schema)),
         Size = Size - SizeOf(schema),
-        Overwritten = Overwritten.Remove(RecordKey.Of(schema)),
     };
 
     private RegistryState SoftDelete(string subject, int lastVersion) => VersionsOf(subject, includesDeleted: false)

@@ -17,7 +17,7 @@ internal sealed record SchemaIds
     /// <summary>The versions that have an id, in the order in which they were written.</summary>
     public ImmutableList<StoredSchema> VersionsOf(int id) => ById.GetValueOrDefault(id, []);
 
-    /// <summary>The version that was written last. It differs from the others only if an import has reused the id.</summary>
+    /// <summary>The version that was written last. It decides if the topic gives the id to different schemas.</summary>
     public StoredSchema? Find(int id) => VersionsOf(id) is [.., var last] ? last : null;
 
     public int? IdOf(SchemaContent content) =>
