@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Coordination.Controller;
 
 /// <summary>
 /// Decides IncrementalAlterConfigs (KIP-339) and the older AlterConfigs, which replaces all properties of a resource.
-/// Each resource is decided on its own.
+/// Each resource is decided on its own, but topic rules see the changes of those before it.
 /// </summary>
 internal static class AlterConfigsCommand
 {
@@ -26,9 +26,11 @@ internal static class AlterConfigsCommand
         {
             IncrementalAlterConfigsRequest.AlterConfigsResource resource = request.Resources[index];
             var target = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
+            int decided = records.Count;
             CommandError? error = repeated.Contains((resource.ResourceType, resource.ResourceName))
                 ? RepeatedResource()
                 : DecideIncremental(context, target, resource.Configs, records);
+            context = After(context, records[decided..]);
             responses[index] = new IncrementalAlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = error?.Code ?? ErrorCode.None,
@@ -52,9 +54,11 @@ internal static class AlterConfigsCommand
         {
             AlterConfigsRequest.AlterConfigsResource resource = request.Resources[index];
             var target = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
+            int decided = records.Count;
             CommandError? error = repeated.Contains((resource.ResourceType, resource.ResourceName))
                 ? RepeatedResource()
                 : DecideReplacement(context, target, resource.Configs, records);
+            context = After(context, records[decided..]);
             responses[index] = new AlterConfigsResponse.AlterConfigsResourceResponse
             {
                 ErrorCode = error?.Code ?? ErrorCode.None,
@@ -65,6 +69,15 @@ internal static class AlterConfigsCommand
         }
 
         return new Decision<AlterConfigsResponse>(request.ValidateOnly ? [] : records, new AlterConfigsResponse { Responses = responses });
+    }
+
+    // Two changes that each keep a rule may break it together. Without rules, all resources are decided on one image, as in Kafka.
+    private static ControllerContext After(ControllerContext context, List<IMessage> records)
+    {
+        if (context.Rules.IsEmpty || records.Count == 0) return context;
+        MetadataDelta delta = new(context.Image);
+        foreach (ConfigRecord record in records.OfType<ConfigRecord>()) delta.Apply(record);
+        return context with { Image = delta.ToImage(context.Image.Offset, context.Image.Epoch) };
     }
 
     private static HashSet<(sbyte, string)> Repeated(IEnumerable<(sbyte, string)> resources)
@@ -267,16 +280,22 @@ internal static class AlterConfigsCommand
         return resource.Type switch
         {
             ConfigResourceType.Topic => context.DynamicOfBrokers.Select(CheckTopic).OfType<string>().FirstOrDefault(),
-            ConfigResourceType.Broker => context.Rules.CheckDefaults(context.Image, context.Principal, With(before), With(after)),
+            ConfigResourceType.Broker when resource.Name.Length > 0 => CheckDefaults(context.Dynamic),
+            ConfigResourceType.Broker => context.DynamicOfBrokers.Where(static dynamic => dynamic.OfBroker.Count > 0)
+                .Prepend(DynamicBrokerConfigs.None).Select(CheckDefaults).OfType<string>().FirstOrDefault(),
             _ => null,
         };
 
         string? CheckTopic(DynamicBrokerConfigs dynamic) => context.Rules.CheckConfigs(
             resource.Name, context.Principal, context.Resolver.TopicValues(before, dynamic), context.Resolver.TopicValues(after, dynamic));
 
-        Func<IReadOnlyDictionary<string, string>, ConfigValues> With(ImmutableSortedDictionary<string, string> defaults) =>
-            own => context.Resolver.TopicValues(own, resource.Name.Length > 0
-                ? context.Dynamic with { OfBroker = defaults } : DynamicBrokerConfigs.None with { OfCluster = defaults });
+        string? CheckDefaults(DynamicBrokerConfigs dynamic) =>
+            context.Rules.CheckDefaults(context.Image, context.Principal, With(dynamic, before), With(dynamic, after));
+
+        Func<IReadOnlyDictionary<string, string>, ConfigValues> With(
+            DynamicBrokerConfigs dynamic, ImmutableSortedDictionary<string, string> defaults) =>
+            own => context.Resolver.TopicValues(
+                own, resource.Name.Length > 0 ? dynamic with { OfBroker = defaults } : dynamic with { OfCluster = defaults });
     }
 
     private static ConfigRecord Record(ConfigResource resource, string name, string? value) =>

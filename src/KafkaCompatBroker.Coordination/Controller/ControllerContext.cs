@@ -28,6 +28,18 @@ internal sealed record ControllerContext(
     public IEnumerable<DynamicBrokerConfigs> DynamicOfBrokers => Image.Brokers.Keys.Select(Image.DynamicConfigsOf)
         .DistinctBy(static dynamic => dynamic.OfBroker.Count == 0 ? null : dynamic.OfBroker).DefaultIfEmpty(Dynamic);
 
+    /// <summary>The rule that replicas on these brokers would break by their defaults, unlike a partition that exists; or null.</summary>
+    public string? CheckNewReplicas(string topic, PartitionImage existing, IEnumerable<int> brokers)
+    {
+        if (Rules.IsEmpty) return null;
+        return brokers.Except(existing.Replicas)
+            .Select(added => Rules.CheckConfigs(topic, Principal, ValuesOn(existing.Replicas[0]), ValuesOn(added)))
+            .OfType<string>().FirstOrDefault();
+
+        ConfigValues ValuesOn(int broker) =>
+            Resolver.TopicValues(Image.ConfigsOf(ConfigResource.Topic(topic)), Image.DynamicConfigsOf(broker));
+    }
+
     /// <summary>min.insync.replicas of a topic, not above its replication factor.</summary>
     public int MinInSyncReplicas(string topic, int replicationFactor) =>
         MinInSyncReplicas(Image.ConfigsOf(ConfigResource.Topic(topic)), replicationFactor);

@@ -66,6 +66,7 @@ internal static class CreatePartitionsCommand
         }
 
         CommandError? error = Place(context, topic, request, additional, out int[][] replicas);
+        error ??= CommandError.OfRule(context.CheckNewReplicas(topic.Name, topic.Partitions[0], replicas.SelectMany(static ids => ids)));
         var added = new List<IMessage>(additional);
         int minInSyncReplicas = context.MinInSyncReplicas(topic.Name, topic.Partitions[0].Replicas.Length);
         for (int index = 0; error is null && index < additional; index++)

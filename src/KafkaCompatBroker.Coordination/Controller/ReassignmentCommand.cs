@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -65,21 +64,9 @@ internal static class ReassignmentCommand
             error = CommandError.OfRule(context.Rules.CheckReplicationFactor(topicName, context.Principal, factor));
         }
 
-        error ??= CommandError.OfRule(CheckInherited(context, topicName, partition, request.Replicas ?? []));
+        error ??= CommandError.OfRule(context.CheckNewReplicas(topicName, partition, request.Replicas ?? []));
         if (error is null && transition.Build() is { } record) records.Add(record);
         return error;
-    }
-
-    // A new replica applies the defaults of its own broker, which may keep less.
-    private static string? CheckInherited(ControllerContext context, string topic, PartitionImage partition, int[] target)
-    {
-        if (context.Rules.IsEmpty) return null;
-        return target.Except(partition.Replicas)
-            .Select(added => context.Rules.CheckConfigs(topic, context.Principal, ValuesOn(partition.Replicas[0]), ValuesOn(added)))
-            .OfType<string>().FirstOrDefault();
-
-        ConfigValues ValuesOn(int broker) =>
-            context.Resolver.TopicValues(context.Image.ConfigsOf(ConfigResource.Topic(topic)), context.Image.DynamicConfigsOf(broker));
     }
 
     // Replicas of an ongoing reassignment are treated like any others: those in the ISR stay until the new ones have joined it.

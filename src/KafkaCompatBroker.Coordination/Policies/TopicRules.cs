@@ -15,6 +15,7 @@ public sealed class TopicRules
 {
     private const string MessagePrefix = "Rule '";
     private const string Tiering = "remote.storage.enable";
+    private const string CleanupPolicy = "cleanup.policy";
     private const string LocalPrefix = "local.";
 
     private readonly TopicRule[] _rules;
@@ -89,7 +90,7 @@ public sealed class TopicRules
             ?? onEachBroker.Select(values => Check(topic, principal, name => ValueOf(values, name))).OfType<string>().FirstOrDefault();
     }
 
-    /// <summary>Checks only the values that change, so that a topic that already breaks a rule can be changed in other ways.</summary>
+    /// <summary>Checks only the values that change or take effect, so that a topic that breaks a rule can still be changed.</summary>
     internal string? CheckConfigs(string topic, string? principal, ConfigValues before, ConfigValues after) =>
         Check(topic, principal, name => ChangedValue(before, after, name))
         ?? (before.Boolean(Tiering) && !after.Boolean(Tiering) ? CheckRemoteDeletion(topic, principal) : null);
@@ -120,6 +121,7 @@ public sealed class TopicRules
                let value = newDefaults.Printed(name)
                where value != oldDefaults.Printed(name) && (value == "-2" || !requirement.Holds(value))
                select name,
+            .. newDefaults.Printed(CleanupPolicy) == oldDefaults.Printed(CleanupPolicy) ? [] : (string[])[CleanupPolicy],
         ];
         if (harmful.Length == 0) return null;
         return (from topic in image.TopicsByName.Keys.Order(StringComparer.Ordinal)
@@ -140,7 +142,17 @@ public sealed class TopicRules
         values.Printed(values.Printed(name) == "-2" || !values.Boolean(Tiering) ? TotalOf(name) : name);
 
     private static string? ChangedValue(ConfigValues before, ConfigValues after, string name) =>
-        ValueOf(after, name) is var value && value != ValueOf(before, name) ? value : null;
+        ValueOf(after, name) is var value && (value != ValueOf(before, name) || (IsApplied(after, name) && !IsApplied(before, name)))
+            ? value : null;
+
+    // A value that the cleanup policy has left idle takes effect when the policy changes.
+    private static bool IsApplied(ConfigValues values, string name) => TotalOf(name) switch
+    {
+        "retention.ms" or "retention.bytes" => values.List(CleanupPolicy).Contains("delete"),
+        "delete.retention.ms" or "min.compaction.lag.ms" or "max.compaction.lag.ms" or "min.cleanable.dirty.ratio" =>
+            values.List(CleanupPolicy).Contains("compact"),
+        _ => true,
+    };
 
     /// <param name="valueOf">The value that a property would have; null for one that is not to be checked.</param>
     private string? Check(string topic, string? principal, Func<string, string?> valueOf)

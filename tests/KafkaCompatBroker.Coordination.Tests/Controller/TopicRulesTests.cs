@@ -165,6 +165,53 @@ public sealed class TopicRulesTests
         var moved = _cluster.Run(_cluster.Controller.AlterPartitionReassignments(
             new() { Topics = [new() { Name = "prod.single", Partitions = [new() { Replicas = [1, 2, 3] }] }] }));
         Assert.Equal(ErrorCode.PolicyViolation, moved.Responses[0].Partitions[0].ErrorCode);
+        var grown = _cluster.Run(_cluster.Controller.CreatePartitions(
+            new() { Topics = [new() { Name = "prod.single", Count = 4, Assignments = null }] }));
+        Assert.Equal(ErrorCode.PolicyViolation, grown.Results[0].ErrorCode);
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void Two_changes_in_one_request_do_not_break_a_rule_together(bool isIncremental, bool isTopicFirst)
+    {
+        Assert.Equal(ErrorCode.None, Alter("prod.orders", "retention.ms", Set, "1000"));
+        AlterConfigsRequest.AlterConfigsResource[] replaced =
+        [
+            new() { ResourceType = 2, ResourceName = "prod.orders" },
+            new() { ResourceType = 4, ResourceName = "", Configs = [new() { Name = "log.retention.ms", Value = "-1" }] },
+        ];
+        IncrementalAlterConfigsRequest.AlterConfigsResource[] changed =
+        [
+            new() { ResourceType = 2, ResourceName = "prod.orders", Configs = [new() { Name = "retention.ms", ConfigOperation = Delete }] },
+            new() { ResourceType = 4, ResourceName = "", Configs = [new() { Name = "log.retention.ms", Value = "-1" }] },
+        ];
+        if (!isTopicFirst) Array.Reverse(replaced);
+        if (!isTopicFirst) Array.Reverse(changed);
+        IEnumerable<ErrorCode> errors = isIncremental
+            ? _cluster.Run(_cluster.Controller.IncrementalAlterConfigs(new() { Resources = changed })).Responses
+                .Select(one => one.ErrorCode)
+            : _cluster.Run(_cluster.Controller.AlterConfigs(new() { Resources = replaced })).Responses.Select(one => one.ErrorCode);
+        Assert.Equal([ErrorCode.None, ErrorCode.PolicyViolation], errors);
+    }
+
+    [Theory]
+    [InlineData("compact", "delete", "retention.ms")]
+    [InlineData("delete", "compact", "min.compaction.lag.ms")]
+    public void A_new_cleanup_policy_does_not_put_a_forbidden_value_into_effect(string before, string after, string property)
+    {
+        SetRule("policy.prod.require", "");
+        SetRule("log.cleanup.policy", before);
+        Assert.Null(Create("test.a", partitions: 1, factor: 1, [(property, "10")]));
+        SetRule("policy.idle.topics", "test.a");
+        SetRule("policy.idle.require", $"{property}>=1000");
+
+        Assert.Equal(ErrorCode.PolicyViolation, Alter("test.a", "cleanup.policy", Set, after));
+        Assert.Contains($"{property}=10", _cluster.Alter(ConfigResource.AllBrokers, "log.cleanup.policy", Set, after).ErrorMessage);
+        Assert.Equal(ErrorCode.None, Alter("test.a", property, Set, "1000"));
+        Assert.Equal(ErrorCode.None, Alter("test.a", "cleanup.policy", Set, after));
     }
 
     [Fact]
