@@ -38,11 +38,40 @@ public sealed class JsonSchemaTests
     [InlineData(Modern + "'unevaluatedProperties':false", Modern + "'unevaluatedProperties':false,'properties':{'a':{}}", null)]
     [InlineData("'if':{'type':'string'},'then':{'maxLength':1}", "'if':{'type':'string'},'then':{'maxLength':2}", null)]
     [InlineData("'if':true,'then':{'maxLength':2}", "'if':true,'then':{'maxLength':1}", "MAX_LENGTH_NARROWED #/then/maxLength")]
+    [InlineData("'contains':{},'maxContains':1", Modern + "'contains':{},'maxContains':1", "NOT_COMPARABLE #/contains")]
     [InlineData("'type':'string','not':{'const':'a'}", "'type':'string','not':{'const':'b'}", "NOT_COMPARABLE #/not")]
     public void The_new_schema_must_accept_every_old_document(string older, string newer, string? expected) => Assert.Equal(
         expected,
         Parse($"{{{newer}}}").CompareWith(Parse($"{{{older}}}"), CompatibilityDirection.Backward)
             .Select(static problem => $"{problem.ErrorType} {problem.Path}").SingleOrDefault());
+
+    [Theory]
+    [InlineData("'anyOf':[A,B],'allOf':[{'oneOf':[X,Y]}]", "'oneOf':[A,B],'allOf':[{'oneOf':[X,Y]}]", true)]
+    [InlineData("'oneOf':[{'anyOf':[A,B]},S]", "'oneOf':[{'oneOf':[A,B]},S]", true)]
+    [InlineData("'oneOf':[{'anyOf':[A,B]},S]", "'oneOf':[A,B,S]", true)]
+    [InlineData("'anyOf':[{'oneOf':[A,S]},{'oneOf':[B,N]}]", "'oneOf':[{'oneOf':[A,S]},{'oneOf':[B,N]}]", true)]
+    [InlineData("'oneOf':[" + Cat + "," + Dog + "]", "'oneOf':[{'type':'object','required':['kind']}," + Dog + "]", true)]
+    [InlineData("'oneOf':[A,B]", "'oneOf':[{'type':'object'},B]", true)]
+    [InlineData("'oneOf':[A,B]", "'oneOf':[X,{'type':'object'},B]", true)]
+    [InlineData("'type':'object'", "'type':'object','oneOf':[{},B]", true)]
+    [InlineData("'oneOf':[A,B]", "'oneOf':[X,B,A]", false)]
+    [InlineData("'oneOf':[A,B,S]", "'oneOf':[A,B,{'type':['string','null']},X]", false)]
+    [InlineData("'oneOf':[S,{'oneOf':[A,B]}]", "'oneOf':[S,{'oneOf':[A,B,X]}]", false)]
+    [InlineData("'anyOf':[" + Cat + "," + Dog + "]", "'oneOf':[" + Cat + "," + Dog + "]", false)]
+    public void Only_a_branch_that_is_added_to_a_oneOf_may_overlap(string older, string newer, bool isRefused)
+    {
+        IEnumerable<string> errorTypes =
+            Expand(newer).CompareWith(Expand(older), CompatibilityDirection.Backward).Select(static problem => problem.ErrorType);
+        Assert.Equal(isRefused ? ["ONE_OF_OVERLAPS"] : [], errorTypes.Distinct());
+
+        static ParsedSchema Expand(string keywords) => Parse(string.Concat($"{{{keywords}}}".Select(static letter => letter switch
+        {
+            'A' or 'B' or 'X' or 'Y' => $"{{'type':'object','required':['{letter}']}}",
+            'S' => "{'type':'string'}",
+            'N' => "{'type':'null'}",
+            _ => $"{letter}",
+        })));
+    }
 
     [Fact]
     public void The_lenient_policy_allows_a_new_optional_property_as_the_refusal_says()

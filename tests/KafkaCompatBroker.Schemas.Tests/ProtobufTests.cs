@@ -89,6 +89,22 @@ public sealed class ProtobufTests
             ("m.proto", $"{Head} package {package}; message Money {{ {type} cents = 1; }}"));
     }
 
+    [Theory]
+    [InlineData("l.Order.Id")]
+    [InlineData("k.Customer.Id")]
+    public void Another_imported_message_of_the_same_name_is_another_type(string type)
+    {
+        Assert.Equal(
+            "FIELD_NAMED_TYPE_CHANGED",
+            Assert.Single(With(type).CompareWith(With("l.Customer.Id"), CompatibilityDirection.Backward)).ErrorType);
+
+        static ParsedSchema With(string type) => Samples.Parse(
+            SchemaTypes.Protobuf,
+            $"{Head} import 'l.proto'; import 'k.proto'; message M {{ {type} id = 1; }}",
+            ("l.proto", Head + "package l; message Customer { message Id {} } message Order { message Id {} }"),
+            ("k.proto", Head + "package k; message Customer { message Id {} }"));
+    }
+
     [Fact]
     public void The_culture_of_the_host_does_not_reach_texts_or_records()
     {

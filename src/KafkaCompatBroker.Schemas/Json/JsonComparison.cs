@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Schemas.Json;
 
 /// <summary>
 /// Whether a reader's schema accepts every document of a writer's. The question is undecidable in practice, so whatever cannot be shown
-/// to be accepted is reported. The one exception is that of Confluent's registry: the branches of a oneOf are taken to exclude each other.
+/// to be accepted is reported. The one exception is that of Confluent's registry: a branch may be added to a oneOf.
 /// </summary>
 internal sealed class JsonComparison(Comparison comparison)
 {
@@ -30,6 +30,9 @@ internal sealed class JsonComparison(Comparison comparison)
 
     private bool _isLenient = comparison.Policy == CompatibilityPolicy.Lenient;
     private int _depth;
+
+    private OneOfOverlap OneOfOverlap =>
+        field ??= new(comparison, _overlap, _equivalence, (reader, writer) => Try(() => Compare(reader, [writer], "#")).Count == 0);
 
     public IReadOnlyList<Incompatibility> Check(SchemaNode reader, SchemaNode writer)
     {
@@ -320,10 +323,7 @@ internal sealed class JsonComparison(Comparison comparison)
         }
 
         _lastMatches[branches] = match;
-
-        // The branches of an anyOf were never meant to exclude each other.
-        if (keyword == "oneOf" && written.Nodes.Any(node => node.AnyOf.Count > 1) && written.Nodes.All(node => node.OneOf.Count == 0)
-            && branches.Exists(other => other != branches[match] && MayMatch(other)))
+        if (keyword == "oneOf" && OneOfOverlap.MayMatchAnother(branches, branches[match], written, _isLenient))
         {
             string change = $"A document of the {comparison.Writer} schema may match several branches of the {comparison.Reader}";
             Report("ONE_OF_OVERLAPS", Join(path, keyword), change, "Use anyOf, or give each branch a required property with its own const");

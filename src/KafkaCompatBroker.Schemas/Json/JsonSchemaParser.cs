@@ -96,6 +96,7 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
         ReadObjectKeywords(source);
         ReadApplicators(source);
         node.Assertions += string.Concat(AssertionKeywords.Where(keyword => json[keyword] is not null)
+            .Where(keyword => source.Resource.IsModern || keyword is not ("minContains" or "maxContains"))
             .Select(keyword => $"{keyword}={SchemaNode.KeyOf(json[keyword]!)};"));
         budget.Charge(node.Assertions.Length / 2);
         source.Scope.Count(node.Assertions.Length / 64);

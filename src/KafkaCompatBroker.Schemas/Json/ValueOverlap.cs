@@ -8,6 +8,8 @@ internal sealed class ValueOverlap(Comparison comparison)
     private readonly JsonValidator _validator = new(comparison.Count);
     private readonly Dictionary<(SchemaNode, JsonTree), bool> _validity = [];
 
+    private delegate IEnumerable<WrittenValues> Splitter(IEnumerable<SchemaNode> schemas, Comparison comparison);
+
     public bool Accepts(SchemaNode node, JsonTree value)
     {
         Count(1);
@@ -25,19 +27,26 @@ internal sealed class ValueOverlap(Comparison comparison)
 
     /// <summary>Whether no written value can match a branch: by its type, its constants, or a property that one side requires.</summary>
     public bool IsDisjoint(SchemaNode branch, WrittenValues written, bool isLenient) =>
-        WrittenValues.ByType([branch], comparison).TrueForAll(other => AreDisjoint(written, other)
-            || (written.Type == JsonTypes.Object && written.Nodes.Concat(other.Nodes).SelectMany(static node => node.Required)
-                .Any(name => IsDisjointIn(name, written, other, isLenient))));
+        IsDisjoint(branch, written, isLenient, WrittenValues.ByType);
+
+    /// <summary>The same, but it also looks into the choices of the branch and of its properties, which can take long.</summary>
+    public bool IsDisjointInAllBranches(SchemaNode branch, WrittenValues written, bool isLenient) =>
+        IsDisjoint(branch, written, isLenient) || IsDisjoint(branch, written, isLenient, WrittenValues.Split);
 
     private void Count(int steps) => comparison.Count(steps);
 
-    private bool IsDisjointIn(string name, WrittenValues written, WrittenValues other, bool isLenient)
+    private bool IsDisjoint(SchemaNode branch, WrittenValues written, bool isLenient, Splitter split) =>
+        split([branch], comparison).All(other => AreDisjoint(written, other)
+            || (written.Type == JsonTypes.Object && written.Nodes.Concat(other.Nodes).SelectMany(static node => node.Required)
+                .Any(name => IsDisjointIn(name, written, other, isLenient, split))));
+
+    private bool IsDisjointIn(string name, WrittenValues written, WrittenValues other, bool isLenient, Splitter split)
     {
         Count((written.Nodes.Count + other.Nodes.Count) * (1 + name.Length / 64));
         List<SchemaNode> writers = written.SchemasOf(name, Count);
         if (isLenient && writers.Count == 0 && !written.Requires(name)) return true;
-        List<WrittenValues> others = WrittenValues.ByType(other.SchemasOf(name, Count), comparison);
-        return WrittenValues.ByType(writers, comparison).TrueForAll(left => others.TrueForAll(right => AreDisjoint(left, right)));
+        IEnumerable<WrittenValues> others = split(other.SchemasOf(name, Count), comparison);
+        return split(writers, comparison).All(left => others.All(right => AreDisjoint(left, right)));
     }
 
     private bool AreDisjoint(WrittenValues left, WrittenValues right)

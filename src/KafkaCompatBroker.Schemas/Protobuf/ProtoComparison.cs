@@ -4,13 +4,15 @@ namespace KafkaCompatBroker.Schemas.Protobuf;
 /// Whether a reader's messages can read a writer's. Messages are matched by name, and fields by number. An imported message may
 /// move to another package.
 /// </summary>
-internal sealed class ProtoComparison(Comparison comparison, ProtoFile readerFile, ProtoFile writerFile)
+internal sealed class ProtoComparison(
+    Comparison comparison, ProtoFile readerFile, ProtoFile writerFile, IReadOnlyDictionary<string, ProtoMessage> readerMessages,
+    IReadOnlyDictionary<string, ProtoMessage> writerMessages)
 {
     private readonly List<Incompatibility> _found = [];
     private readonly HashSet<(ProtoMessage, ProtoMessage)> _seen = [];
     private readonly Queue<(ProtoMessage Reader, ProtoMessage Writer)> _pending = [];
 
-    public IReadOnlyList<Incompatibility> Check(IReadOnlyDictionary<string, ProtoMessage> reader, List<ProtoMessage> written)
+    public IReadOnlyList<Incompatibility> Check(List<ProtoMessage> written)
     {
         (string readerPackage, string writerPackage) = (readerFile.Descriptor.Package, writerFile.Descriptor.Package);
         if (readerPackage != writerPackage)
@@ -22,7 +24,7 @@ internal sealed class ProtoComparison(Comparison comparison, ProtoFile readerFil
 
         foreach (ProtoMessage message in written.Where(static message => !message.IsMapEntry))
         {
-            if (reader.GetValueOrDefault(message.FullName) is { } counterpart) Enqueue(counterpart, message);
+            if (readerMessages.GetValueOrDefault(message.FullName) is { } counterpart) Enqueue(counterpart, message);
             else ReportMissing(message);
         }
 
@@ -102,8 +104,15 @@ internal sealed class ProtoComparison(Comparison comparison, ProtoFile readerFil
         }
     }
 
-    private bool AreCounterparts(ProtoMessage reader, ProtoMessage writer) => reader.FullName == writer.FullName
-        || (reader.Descriptor.Name == writer.Descriptor.Name && reader.File != readerFile && writer.File != writerFile);
+    private bool AreCounterparts(ProtoMessage reader, ProtoMessage writer) =>
+        reader.FullName == writer.FullName || HasMoved(reader, writer);
+
+    // If both schemas have both messages, the field has changed from one to the other.
+    private bool HasMoved(ProtoMessage reader, ProtoMessage writer) =>
+        reader.File != readerFile && writer.File != writerFile && NameInPackage(reader) == NameInPackage(writer)
+        && !(readerMessages.ContainsKey(writer.FullName) && writerMessages.ContainsKey(reader.FullName));
+
+    private static string NameInPackage(ProtoMessage message) => message.FullName[message.File.Descriptor.Package.Length..].TrimStart('.');
 
     private void CompareOneofs(ProtoMessage reader, ProtoMessage writer)
     {

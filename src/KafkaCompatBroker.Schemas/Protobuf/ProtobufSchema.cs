@@ -114,7 +114,7 @@ internal sealed class ProtobufSchema : ParsedSchema
     private protected override IReadOnlyList<Incompatibility> Read(ParsedSchema writer, Comparison comparison)
     {
         ProtobufSchema other = (ProtobufSchema)writer;
-        return new ProtoComparison(comparison, _file, other._file).Check(_messagesByName, other._messages);
+        return new ProtoComparison(comparison, _file, other._file, _messagesByName, other._messagesByName).Check(other._messages);
     }
 
     private static ProtoFile Read(string text, WorkBudget budget) => ReadDescriptor(text, budget) ?? ProtoParser.Parse(text, budget);
