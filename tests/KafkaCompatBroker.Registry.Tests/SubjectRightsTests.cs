@@ -40,6 +40,45 @@ public sealed class SubjectRightsTests
     }
 
     [Fact]
+    public async Task Rights_on_one_subject_neither_choose_an_id_nor_show_the_names_and_texts_of_others()
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(Listener);
+        using RegistryCaller root = new(broker), ann = new(broker);
+        await root.As("root").RegisterAsync("secret", AvroRecord("Secret", "salary"));
+        await root.ReadAsync("POST /subjects/own/versions", Referring("Own", "Secret", "secret"));
+        await root.ReadAsync("POST /subjects/:.hidden:plan/versions", Referring("Plan", "Own", ":.:own"));
+        await broker.AllowAsync("User:ann", AclOperation.All, AclResourceType.Topic, "_schemas/own");
+        await Eventually.UntilAsync(async () => await ann.As("ann").CallAsync("GET /subjects") == """["own"]""");
+
+        await ann.ExpectAsync("""["."]""", "GET /contexts");
+        await root.ExpectAsync("""[".",".hidden"]""", "GET /contexts");
+        await ann.ExpectAsync("[]", "GET /subjects/own/versions/1/referencedby");
+        Assert.Matches("42206.*first: versions of subjects that you may not read", (await ann.SendAsync("DELETE /subjects/own")).Body);
+        await ann.ExpectAsync(Denied, "GET /subjects/own/versions/1?format=resolved");
+        await ann.ExpectAsync(Denied, "GET /schemas/ids/2/schema?format=resolved");
+        await ann.ExpectAsync(Denied, "POST /compatibility/subjects/own/versions", Referring("Other", "Own", "own"));
+
+        await ann.ExpectAsync(Denied, "PUT /mode/own?force=true", new { mode = "import" });
+        await root.ReadAsync("PUT /mode/own?force=true", new { mode = "IMPORT" });
+        await ann.ExpectAsync(Denied, "POST /subjects/own/versions", new { schema = "\"int\"", id = int.MaxValue });
+        await root.ExpectAsync("""{"id":9}""", "POST /subjects/own/versions", new { schema = "\"int\"", id = 9 });
+    }
+
+    [Fact]
+    public async Task A_name_that_looks_like_a_context_stands_for_no_other_subject()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await registry.RegisterAsync("secret", AvroRecord("Secret", "salary"));
+        await registry.RegisterAsync(":.::.:secret", AvroRecord("Secret", "own"));
+        await registry.ReadAsync("POST /subjects/a/versions", Referring("A", "Secret", ":.::.:secret"));
+        await registry.ReadAsync("POST /subjects/:.other:b/versions", Referring("B", "A", ":.:a"));
+
+        string resolved = await registry.CallAsync("GET /subjects/:.other:b/versions/1/schema?format=resolved");
+        Assert.Contains(AvroRecord("Secret", "own"), resolved, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_denial_wins_and_a_subject_without_acls_does_not_open_a_protected_topic()
     {
         await using TestBroker broker = await SecuredBroker.StartAsync(Listener, ("allow.everyone.if.no.acl.found", "true"));
@@ -95,4 +134,10 @@ public sealed class SubjectRightsTests
             ],
             lines);
     }
+
+    private static object Referring(string name, string type, string subject) => new
+    {
+        schema = $$"""{"type":"record","name":"{{name}}","fields":[{"name":"a","type":"{{type}}"}]}""",
+        references = new[] { new { name = type, subject, version = 1 } },
+    };
 }

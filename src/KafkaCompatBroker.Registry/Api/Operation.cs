@@ -56,7 +56,7 @@ internal sealed record Operation(AclOperation Permission, Func<Catalog, Outcome>
                 [Query(catalog => subjects.Compare(catalog, name, version))],
             ["config"] or ["config", _] => OfConfig(request, request.ScopeOf(request.Path.ElementAtOrDefault(1) ?? "")),
             ["mode"] or ["mode", _] => OfMode(request, request.ScopeOf(request.Path.ElementAtOrDefault(1) ?? "")),
-            ["contexts"] => [Get(catalog => request.Page(catalog.State.Contexts.Keys, static context => context))],
+            ["contexts"] => [Get(subjects.ListContexts)],
 
             // Serializers fall back to the subject TOPIC-value only if the topic has no associations.
             ["associations", "resources", _, _] => [Constant(new JsonArray())],

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Schemas;
 
 namespace KafkaCompatBroker.Registry.Api;
 
@@ -26,7 +27,7 @@ internal sealed class RequestAccess(RegistryRequest request, AclOperation permis
         Demand(Subject ?? SubjectRights.Registry);
     }
 
-    /// <summary>Refuses a request that reaches another subject by an id, an alias or a reference.</summary>
+    /// <summary>Refuses a request that reaches another subject by an id, an import, an alias or a reference.</summary>
     public void Demand(Catalog catalog)
     {
         if (request.Path is ["schemas", "ids", var id, ..])
@@ -36,11 +37,19 @@ internal sealed class RequestAccess(RegistryRequest request, AclOperation permis
             throw new RegistryException(RegistryError.Forbidden, $"This needs Read on one of the subjects that have schema {found.Id}.");
         }
 
+        // An import chooses ids, which all subjects share.
+        bool beginsImport = request is { Method: "PUT", Path: ["mode", ..] }
+            && Modes.Import.Equals(ReadOrDefault(static body => (string?)body["mode"]), StringComparison.OrdinalIgnoreCase);
+        if (beginsImport) Demand(SubjectRights.Registry);
         if (request.Path is not ["subjects" or "compatibility", ..] || Subject is not { } named) return;
         string subject = catalog.Resolve(named);
         Demand(subject);
         if (request.Method != "POST") return;
-        foreach (string referenced in ReadReferences().Select(name => SubjectName.Qualify(name, SubjectName.ContextOf(subject))))
+        bool imports = permission == AclOperation.Write && ReadOrDefault(static body => (int?)body["id"]) > 0
+            && catalog.ModeOf(subject) == Modes.Import;
+        if (imports) Demand(SubjectRights.Registry);
+        IEnumerable<SchemaReference> references = ReadOrDefault(SchemaContent.Read)?.Source.References ?? [];
+        foreach (string referenced in catalog.SubjectsReachedBy(references, SubjectName.ContextOf(subject)))
         {
             if (request.MayRead(referenced) || rights.Allows(AclOperation.Write, referenced)) continue;
             throw new RegistryException(RegistryError.Forbidden, rights.Explain(AclOperation.Read, referenced));
@@ -65,17 +74,16 @@ internal sealed class RequestAccess(RegistryRequest request, AclOperation permis
         if (!rights.Allows(permission, subject)) throw new RegistryException(RegistryError.Forbidden, rights.Explain(permission, subject));
     }
 
-    private List<string> ReadReferences()
+    private T? ReadOrDefault<T>(Func<JsonObject, T> read)
     {
         try
         {
-            return request.Read(static body =>
-                (body["references"] as JsonArray ?? []).Select(static reference => (string?)reference?["subject"] ?? "").ToList());
+            return request.Read(read);
         }
         catch (RegistryException)
         {
             // The operation refuses a malformed body, after its own errors.
-            return [];
+            return default;
         }
     }
 }

@@ -61,7 +61,13 @@ internal sealed class SchemaResources(RegistryRequest request)
         return response;
     }
 
-    public string TextOf(Catalog catalog, StoredSchema schema) => _text.Of(catalog, schema);
+    public string TextOf(Catalog catalog, StoredSchema schema)
+    {
+        IEnumerable<SchemaReference> included = _text.IsResolved(schema.Content.Source) ? schema.Content.Source.References : [];
+        return catalog.SubjectsReachedBy(included, schema.Context).FirstOrDefault(subject => !request.MayRead(subject)) is { } hidden
+            ? throw new RegistryException(RegistryError.Forbidden, $"format=resolved needs Read on the referenced subject {hidden}.")
+            : _text.Of(catalog, schema);
+    }
 
     private JsonObject Complete(Catalog catalog, StoredSchema schema, JsonObject response)
     {

@@ -19,6 +19,15 @@ internal sealed class SubjectResources(RegistryRequest request)
             static subject => subject);
     }
 
+    public Outcome ListContexts(Catalog catalog)
+    {
+        HashSet<string> visible =
+            [SubjectName.DefaultContext, .. catalog.State.Subjects.Keys.Where(request.MayRead.Invoke).Select(SubjectName.ContextOf)];
+        return request.Page(
+            catalog.State.Contexts.Keys.Where(context => visible.Contains(context) || request.MayRead(SubjectName.Join(context, ""))),
+            static context => context);
+    }
+
     public Outcome ListVersions(Catalog catalog, string name)
     {
         bool listsLive = !request.Flag("deletedOnly");
@@ -33,7 +42,8 @@ internal sealed class SubjectResources(RegistryRequest request)
     public Outcome Text(Catalog catalog, string name, string version) => new(Schemas.TextOf(catalog, Find(catalog, name, version)), []);
 
     public Outcome ListReferrers(Catalog catalog, string name, string version) => request.Page(
-        catalog.ReferrersOf([Find(catalog, name, version)], includesDeleted: false).Select(static schema => schema.Id).Distinct().Order(),
+        catalog.ReferrersOf([Find(catalog, name, version)], includesDeleted: false).Where(schema => request.MayRead(schema.Subject))
+            .Select(static schema => schema.Id).Distinct().Order(),
         static id => id);
 
     /// <summary>The latest version whose metadata has all the pairs of key and value in the query.</summary>
@@ -84,10 +94,10 @@ internal sealed class SubjectResources(RegistryRequest request)
     }
 
     public Outcome Delete(Catalog catalog, string name) =>
-        Deletions.DeleteSubject(catalog, SubjectOf(catalog, name), request.Flag("permanent"));
+        Deletions.DeleteSubject(catalog, SubjectOf(catalog, name), request.Flag("permanent"), request.MayRead);
 
-    public Outcome Delete(Catalog catalog, string name, string version) =>
-        Deletions.DeleteVersion(catalog, SubjectOf(catalog, name), RegistryRequest.VersionOf(version), request.Flag("permanent"));
+    public Outcome Delete(Catalog catalog, string name, string version) => Deletions.DeleteVersion(
+        catalog, SubjectOf(catalog, name), RegistryRequest.VersionOf(version), request.Flag("permanent"), request.MayRead);
 
     private string SubjectOf(Catalog catalog, string name) => catalog.Resolve(request.Qualified(name));
 

@@ -58,6 +58,23 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, Registry
             keys.Contains(new(RecordKey.Schema, SubjectName.Qualify(reference.Subject, schema.Context), reference.Version))));
     }
 
+    /// <summary>The subjects of some references, of their references, and so on.</summary>
+    public IEnumerable<string> SubjectsReachedBy(IEnumerable<SchemaReference> references, string context)
+    {
+        HashSet<(string, int)> seen = [];
+        Queue<(SchemaReference Reference, string Context)> pending = new(references.Select(reference => (reference, context)));
+        while (pending.TryDequeue(out (SchemaReference Reference, string Context) next))
+        {
+            budget.Charge();
+            (string subject, int version) = (SubjectName.Qualify(next.Reference.Subject, next.Context), next.Reference.Version);
+            if (!seen.Add((subject, version))) continue;
+            yield return subject;
+            StoredSchema? found =
+                version == Latest ? state.VersionsOf(subject, includesDeleted: false).LastOrDefault() : state.Find(subject, version);
+            foreach (SchemaReference indirect in found?.Content.Source.References ?? []) pending.Enqueue((indirect, found!.Context));
+        }
+    }
+
     /// <summary>The config in effect for a subject, or for the registry: each property comes from the closest config that has it.</summary>
     public JsonObject ConfigOf(string? subject)
     {
@@ -128,11 +145,8 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, Registry
         SchemaSource source = found.Content.Source;
         return found.Context == context ? source : source with { References = source.References.ToArray(Qualified) };
 
-        SchemaReference Qualified(SchemaReference indirect)
-        {
-            (string ownContext, string name) = SubjectName.Split(SubjectName.Qualify(indirect.Subject, found.Context));
-            return indirect with { Subject = $":{ownContext}:{name}" };
-        }
+        SchemaReference Qualified(SchemaReference indirect) =>
+            indirect with { Subject = SubjectName.WithContext(SubjectName.Qualify(indirect.Subject, found.Context)) };
     }
 
     // From the closest to the widest.

@@ -7,7 +7,7 @@ internal static class Deletions
 {
     private const int ReferrersNamedMax = 10;
 
-    public static Outcome DeleteSubject(Catalog catalog, string subject, bool isPermanent)
+    public static Outcome DeleteSubject(Catalog catalog, string subject, bool isPermanent, Predicate<string> mayRead)
     {
         List<StoredSchema> all = catalog.VersionsOf(subject, includesDeleted: true);
         List<StoredSchema> live = all.FindAll(static schema => !schema.IsDeleted);
@@ -25,7 +25,7 @@ internal static class Deletions
         }
 
         List<StoredSchema> deleted = isPermanent ? all : live;
-        DemandUnreferenced(catalog, deleted, isPermanent);
+        DemandUnreferenced(catalog, deleted, isPermanent, mayRead);
         RegistryState state = catalog.State;
         return new(deleted.ToJson(static schema => schema.Version), isPermanent ? Tombstones(state, all) :
         [
@@ -34,7 +34,7 @@ internal static class Deletions
         ]);
     }
 
-    public static Outcome DeleteVersion(Catalog catalog, string subject, int version, bool isPermanent)
+    public static Outcome DeleteVersion(Catalog catalog, string subject, int version, bool isPermanent, Predicate<string> mayRead)
     {
         StoredSchema schema = catalog.VersionOf(subject, version, includesDeleted: isPermanent || version != Catalog.Latest);
         catalog.DemandWritable(subject);
@@ -48,7 +48,7 @@ internal static class Deletions
                     RegistryError.VersionSoftDeleted, $"{name} was soft deleted. Set permanent=true to delete permanently");
         }
 
-        DemandUnreferenced(catalog, [schema], isPermanent);
+        DemandUnreferenced(catalog, [schema], isPermanent, mayRead);
         RegistryState state = catalog.State;
         bool isLast = state.VersionsOf(subject, includesDeleted: false).Count() == 1;
         return new(schema.Version, isPermanent ? Tombstones(state, [schema]) :
@@ -59,13 +59,14 @@ internal static class Deletions
     }
 
     // A soft deleted schema still decodes records, so it keeps what it references from being deleted permanently.
-    private static void DemandUnreferenced(Catalog catalog, List<StoredSchema> versions, bool isPermanent)
+    private static void DemandUnreferenced(Catalog catalog, List<StoredSchema> versions, bool isPermanent, Predicate<string> mayRead)
     {
         List<string> referrers =
         [
             .. catalog.ReferrersOf(versions, includesDeleted: isPermanent)
                 .Where(referrer => !versions.Contains(referrer, ReferenceEqualityComparer.Instance))
-                .Take(ReferrersNamedMax).Select(static referrer => $"{referrer.Subject} version {referrer.Version}"),
+                .Take(ReferrersNamedMax).Select(referrer => mayRead(referrer.Subject)
+                    ? $"{referrer.Subject} version {referrer.Version}" : "versions of subjects that you may not read").Distinct(),
         ];
         if (referrers.Count == 0) return;
         throw new RegistryException(

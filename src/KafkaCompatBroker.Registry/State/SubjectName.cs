@@ -23,6 +23,9 @@ internal static class SubjectName
     /// <summary>Puts a subject into a context, unless it names its own.</summary>
     public static string Qualify(string subject, string context) => IsQualified(subject) ? Normalize(subject) : Join(context, subject);
 
+    /// <summary>How any context names a subject of the topic. A name in the default context may itself look like a context.</summary>
+    public static string WithContext(string stored) => ContextOf(stored) == DefaultContext ? $":{DefaultContext}:{stored}" : stored;
+
     public static string Join(string context, string name) => context == DefaultContext ? name : $":{context}:{name}";
 
     public static (string Context, string Name) Split(string subject) => !IsQualified(subject) ? (DefaultContext, subject)
