@@ -47,8 +47,9 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
                 return operation.Decide(catalog);
             }
 
-            StoreRequest authorized = new(Decide, IsLookUp(request) ? null : user.Name)
+            StoreRequest authorized = new(Decide, user.Name)
             {
+                IsLookUp = IsLookUp(request),
                 MayBeStale = parsed.Method is "GET" or "POST",
                 OnChange = (outcome, isCommitted) => user.Audit(
                     access.Describe(request.Target, ("response", outcome.Response)),

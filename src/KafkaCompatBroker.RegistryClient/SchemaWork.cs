@@ -27,7 +27,8 @@ public sealed class SchemaWork(TimeProvider time)
 
     private readonly SemaphoreSlim _turns = new(TurnsAtOnce);
     private readonly SemaphoreSlim _lookUpTurn = new(1);
-    private readonly SemaphoreSlim[] _senders = [.. Enumerable.Range(0, SenderSlots).Select(static _ => new SemaphoreSlim(1))];
+    private readonly SemaphoreSlim[] _senders = NewSlots();
+    private readonly SemaphoreSlim[] _lookUpSenders = NewSlots();
 
     /// <summary>By how much one turn may grow the heap: a quarter of what the process may use, and at most 256 MiB.</summary>
     public long BytesMax { get; init; } = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, 256 * 1024 * 1024);
@@ -36,12 +37,12 @@ public sealed class SchemaWork(TimeProvider time)
     /// <exception cref="WorkBudgetException">The work, or the wait for its turn, exceeds a limit.</exception>
     /// <exception cref="OperationCanceledException">The sender has left.</exception>
     public Task<T> RunAsync<T>(string sender, Func<WorkBudget, T> work, CancellationToken cancellation) => InTurnAsync(
-        _senders[(uint)StringComparer.Ordinal.GetHashCode(sender) % SenderSlots],
+        _senders[SlotOf(sender)],
         () => InTurnAsync(_turns, () => Task.FromResult(Run(work, cancellation)), cancellation),
         cancellation);
 
     /// <summary>The same for a look-up, which consumers wait for. It needs no turn unless it parses, and then has one of its own.</summary>
-    public async Task<T> LookUpAsync<T>(Func<WorkBudget, T> work, CancellationToken cancellation)
+    public async Task<T> LookUpAsync<T>(string sender, Func<WorkBudget, T> work, CancellationToken cancellation)
     {
         try
         {
@@ -49,9 +50,16 @@ public sealed class SchemaWork(TimeProvider time)
         }
         catch (WorkBudgetException)
         {
-            return await InTurnAsync(_lookUpTurn, () => Task.FromResult(Run(work, cancellation)), cancellation).ConfigureAwait(false);
+            return await InTurnAsync(
+                _lookUpSenders[SlotOf(sender)],
+                () => InTurnAsync(_lookUpTurn, () => Task.FromResult(Run(work, cancellation)), cancellation),
+                cancellation).ConfigureAwait(false);
         }
     }
+
+    private static SemaphoreSlim[] NewSlots() => [.. Enumerable.Range(0, SenderSlots).Select(static _ => new SemaphoreSlim(1))];
+
+    private static uint SlotOf(string sender) => (uint)StringComparer.Ordinal.GetHashCode(sender) % SenderSlots;
 
     private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellation)
     {

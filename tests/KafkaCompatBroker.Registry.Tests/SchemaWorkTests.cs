@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Testing;
@@ -15,7 +16,7 @@ public sealed class SchemaWorkTests
         Task[] endless = [.. Enumerable.Range(0, 10).Select(sender => Task.Run(() => work.RunAsync($"{sender}", Endless, leaving.Token)))];
         await Eventually.UntilAsync(() => Volatile.Read(ref running) == 2);
 
-        Assert.Equal(5, await work.LookUpAsync(Parse, CancellationToken.None));
+        Assert.Equal(5, await work.LookUpAsync("0", Parse, CancellationToken.None));
         Assert.Equal(2, running);
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<Exception>(() => Task.WhenAll(endless));
@@ -36,6 +37,43 @@ public sealed class SchemaWorkTests
             budget.Charge(5);
             return budget.Steps;
         }
+    }
+
+    [Fact]
+    public async Task The_look_ups_of_one_sender_do_not_all_come_before_that_of_another()
+    {
+        SchemaWork work = new(new StoppedClock());
+        List<string> order = [];
+        List<Task> waiting = [];
+        await work.LookUpAsync("ann", QueueOthers, CancellationToken.None);
+        await Task.WhenAll(waiting);
+        Assert.NotEqual("ann", order[0]);
+
+        // Several others, because a sender may share its slot with ann.
+        int QueueOthers(WorkBudget budget)
+        {
+            budget.Charge();
+            foreach (string sender in (string[])["ann", "ann", "b", "c", "d", "e", "f"])
+            {
+                waiting.Add(work.LookUpAsync(sender, own => Note(sender, own), CancellationToken.None));
+            }
+
+            return 0;
+        }
+
+        int Note(string sender, WorkBudget budget)
+        {
+            budget.Charge();
+            order.Add(sender);
+            return 0;
+        }
+    }
+
+    [Fact]
+    public void Reading_metadata_is_charged_by_its_size()
+    {
+        SchemaContent content = new(new("AVRO", "\"int\"", []), $$$"""{"properties":{"a":"{{{new string('x', 10_000)}}}"}}""", null);
+        Assert.Throws<WorkBudgetException>(() => content.ReadMetadataProperties(new(stepsMax: 1_000)));
     }
 
     [Fact]

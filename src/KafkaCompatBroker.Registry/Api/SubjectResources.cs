@@ -50,9 +50,14 @@ internal sealed class SubjectResources(RegistryRequest request)
     public Outcome FindByMetadata(Catalog catalog, string name)
     {
         List<(string Key, string Value)> wanted = [.. request.Texts("key").Zip(request.Texts("value"))];
-        StoredSchema? found = catalog.VersionsOf(SubjectOf(catalog, name), request.IncludesDeleted)
-            .FindLast(schema => wanted.TrueForAll(pair => schema.Content.MetadataProperty(pair.Key) == pair.Value));
+        StoredSchema? found = catalog.VersionsOf(SubjectOf(catalog, name), request.IncludesDeleted).FindLast(HasWanted);
         return new(Schemas.DescribeVersion(catalog, found ?? throw SchemaNotFound()));
+
+        bool HasWanted(StoredSchema schema)
+        {
+            JsonObject properties = schema.Content.ReadMetadataProperties(catalog.Budget);
+            return wanted.TrueForAll(pair => properties[pair.Key]?.ToString() == pair.Value);
+        }
     }
 
     public Outcome Register(Catalog catalog, string name)

@@ -27,9 +27,10 @@ internal static class CompatibilityCheck
         };
         CompatibilityPolicy policy =
             config[ConfigCommands.PolicyProperty]?.ToString() == "LENIENT" ? CompatibilityPolicy.Lenient : CompatibilityPolicy.Strict;
-        if (config[ConfigCommands.GroupProperty]?.ToString() is { } property && candidate.Content.MetadataProperty(property) is { } group)
+        if (config[ConfigCommands.GroupProperty]?.ToString() is { } property
+            && candidate.Content.ReadMetadataProperties(catalog.Budget)[property]?.ToString() is { } group)
         {
-            versions = versions.Where(version => version.Content.MetadataProperty(property) == group);
+            versions = versions.Where(version => version.Content.ReadMetadataProperties(catalog.Budget)[property]?.ToString() == group);
         }
 
         foreach (StoredSchema version in versions.Reverse().Take(level.EndsWith(Transitive, StringComparison.Ordinal) ? int.MaxValue : 1))

@@ -20,7 +20,8 @@ internal static class FieldValidation
             throw new InvalidSchemaException($"The property '{name}' begins with $$. Rename it, or set validateFields to false.");
         }
 
-        string[] reserved = candidate.Content.MetadataProperty(ReservedProperty)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        string[] reserved = candidate.Content.ReadMetadataProperties(catalog.Budget)[ReservedProperty]?.ToString()
+            .Split(',', StringSplitOptions.TrimEntries) ?? [];
         return [.. candidate.Parsed.FieldNames.Intersect(reserved).Take(SchemaLimits.Incompatibilities).Select(Describe)];
     }
 

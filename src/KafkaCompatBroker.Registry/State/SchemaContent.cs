@@ -39,7 +39,12 @@ internal sealed record SchemaContent(SchemaSource Source, string? Metadata, stri
         return json;
     }
 
-    public string? MetadataProperty(string name) => (JsonText.ObjectOf(Metadata)["properties"] as JsonObject)?[name]?.ToString();
+    /// <summary>Parses the metadata at every call.</summary>
+    public JsonObject ReadMetadataProperties(WorkBudget budget)
+    {
+        budget.Charge(1 + (Metadata?.Length ?? 0) / 4);
+        return JsonText.ObjectOf(Metadata)["properties"] as JsonObject ?? [];
+    }
 
     /// <summary>A GUID is an MD5 of the content, so that every node derives the same one. It is no protection against forgery.</summary>
     public string ComputeGuid()

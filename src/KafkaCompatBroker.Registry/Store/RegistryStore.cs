@@ -178,5 +178,6 @@ internal sealed class RegistryStore : IDisposable
     }
 
     private Task<T> InTurnAsync<T>(StoreRequest request, Func<WorkBudget, T> work, CancellationToken cancellation) =>
-        request.Sender is { } sender ? _node.Work.RunAsync(sender, work, cancellation) : _node.Work.LookUpAsync(work, cancellation);
+        request.IsLookUp
+            ? _node.Work.LookUpAsync(request.Sender, work, cancellation) : _node.Work.RunAsync(request.Sender, work, cancellation);
 }
