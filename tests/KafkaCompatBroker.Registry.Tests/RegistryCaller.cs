@@ -67,7 +67,7 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
 
     /// <summary>Writes to the schemas topic as another registry would; with an end offset, as a conditional append.</summary>
     public async Task<ErrorCode> ProduceAsync(
-        string key, string? value, long? endOffset = null, string clientId = ConditionalAppend.ClientId)
+        string key, string? value, long? endOffset = null, string clientId = ConditionalAppend.ClientId, int partition = 0)
     {
         RecordBatchBuilder builder = new(new RecordBatchOptions());
         long nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
@@ -80,7 +80,7 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
         {
             Acks = -1,
             TimeoutMs = 20_000,
-            TopicData = [new() { Name = "_schemas", PartitionData = [new() { Records = batch }] }],
+            TopicData = [new() { Name = "_schemas", PartitionData = [new() { Index = partition, Records = batch }] }],
         };
         return await Eventually.UntilAsync(
             async () => (await client.CallAsync<ProduceRequest, ProduceResponse>(request, 9)).Responses[0].PartitionResponses[0].ErrorCode,

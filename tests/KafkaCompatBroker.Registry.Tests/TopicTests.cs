@@ -119,6 +119,21 @@ public sealed class TopicTests
         Assert.Contains("--add-config cleanup.policy=compact", body, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Only_a_record_of_a_registry_keeps_the_topic_of_a_client_from_being_adopted(int partition)
+    {
+        foreach ((string key, string expected) in ((string, string)[])[("junk", """{"id":1}"""), (Key, "500 50001")])
+        {
+            await using TestBroker broker = await TestBroker.StartAsync(Properties());
+            using RegistryCaller registry = new(broker);
+            await broker.CreateTopicAsync("_schemas", partitions: 3);
+            await registry.ProduceAsync(key, Value, partition: partition);
+            await registry.ExpectAsync(expected, "POST /subjects/t/versions", new { schema = "\"long\"" });
+        }
+    }
+
     [Fact]
     public async Task A_conditional_append_succeeds_only_at_the_end_of_the_log_and_only_with_its_client_id()
     {

@@ -17,7 +17,10 @@ namespace KafkaCompatBroker.Registry.Store;
 /// <param name="Epoch">The leader epoch.</param>
 /// <param name="TombstoneMs">The topic's delete.retention.ms.</param>
 /// <param name="IsCompacted">False while the topic only inherits a policy that deletes records.</param>
-internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long TombstoneMs, bool IsCompacted);
+internal sealed record TopicLeader(Uuid TopicId, int Id, int Epoch, long TombstoneMs, bool IsCompacted)
+{
+    public int Partition { get; init; }
+}
 
 /// <summary>
 /// The Kafka requests for the schemas topic. Nothing is retried here. A failure that may pass throws an exception for which
@@ -75,7 +78,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         RegistryLog.TopicCreated(node.Logger, Name, Describe().ReplicationFactor);
     }
 
-    /// <summary>Gives the settings of the registry to an empty topic that a client has created without any.</summary>
+    /// <summary>Gives the settings of the registry to an unused topic that a client has created without any.</summary>
     public async Task AdoptAsync()
     {
         var own = node.Image().ConfigsOf(ConfigResource.Topic(Name));
@@ -95,12 +98,13 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     }
 
     /// <summary>Only the first partition is used. Ids in another one would be given again.</summary>
-    public async Task DemandOtherPartitionsEmptyAsync()
+    public async Task DemandOtherPartitionsUnusedAsync(TopicLeader first)
     {
         foreach ((int index, PartitionImage partition) in (node.Image().Topic(Name)?.Partitions ?? []).Index().Skip(1))
         {
             if (partition.Leader == PartitionImage.NoLeader) throw new IOException($"Partition {index} of topic {Name} has no leader.");
-            if (await FindOffsetAsync(index, partition.Leader, partition.LeaderEpoch, OffsetListing.Latest).ConfigureAwait(false) > 0)
+            TopicLeader leader = first with { Partition = index, Id = partition.Leader, Epoch = partition.LeaderEpoch };
+            if (await IsUsedAsync(leader).ConfigureAwait(false))
             {
                 throw Failure($"Partition {index} of topic {Name} has records, but all must be in partition 0. Copy them to a topic with "
                     + "one partition, and name that in kafkastore.topic.");
@@ -108,32 +112,52 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         }
     }
 
+    /// <summary>Whether a partition has a record of a registry, or has lost records that may have been such.</summary>
+    public async Task<bool> IsUsedAsync(TopicLeader leader)
+    {
+        long end = await FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
+        bool isUsed = end > 0 && await FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false) > 0;
+        for (long offset = 0; offset < end && !isUsed;) offset = await FetchAsync(leader, offset, Look).ConfigureAwait(false);
+        return isUsed;
+
+        void Look(long offset, StoreRecord record) =>
+            isUsed |= !ReferenceEquals(RegistryState.Empty.Apply(record, []), RegistryState.Empty);
+    }
+
     public RegistryException NotCompacted() => Failure(
         $"Topic {Name} would lose schemas, because its cleanup.policy is not compact. Run: kafka-configs.sh "
         + $"--bootstrap-server HOST:PORT --alter --topic {Name} --add-config cleanup.policy=compact");
 
     /// <summary>The first offset, or the high watermark. A new leader refuses until its high watermark has caught up (KIP-207).</summary>
-    public Task<long> FindOffsetAsync(TopicLeader leader, long timestamp) => FindOffsetAsync(0, leader.Id, leader.Epoch, timestamp);
+    public async Task<long> FindOffsetAsync(TopicLeader leader, long timestamp)
+    {
+        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = leader.Epoch }.Request([new(Name, leader.Partition)], timestamp);
+        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).ConfigureAwait(false);
+        ListedOffset listed = OffsetListing.Results(response).Single();
+        ThrowIfError(listed.Error);
+        return listed.Offset;
+    }
 
-    /// <summary>Fetches once from an offset on. Returns the offset at which to continue; the same one if no record follows.</summary>
+    /// <summary>Fetches once from an offset on. Returns the offset at which to continue. It throws if no record follows.</summary>
     public async Task<long> FetchAsync(TopicLeader leader, long offset, Action<long, StoreRecord> apply)
     {
         FetchRequest.FetchPartition wanted =
-            new() { CurrentLeaderEpoch = leader.Epoch, FetchOffset = offset, PartitionMaxBytes = FetchBytes };
+            new() { Partition = leader.Partition, CurrentLeaderEpoch = leader.Epoch, FetchOffset = offset, PartitionMaxBytes = FetchBytes };
         FetchRequest request = new() { Topics = [new() { Topic = Name, TopicId = leader.TopicId, Partitions = [wanted] }] };
         FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(_reading, leader.Id, request).ConfigureAwait(false);
         ThrowIfError(response.ErrorCode);
         if (response.Responses is not [{ Partitions: [var data] }]) throw new IOException($"Fetches of topic {Name} are throttled.");
         ThrowIfError(data.ErrorCode);
+        long next = offset;
         for (ReadOnlySpan<byte> bytes = data.Records.GetValueOrDefault().Span;
             RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok;
             bytes = bytes[batch.SizeInBytes..])
         {
-            if (!batch.IsControl) Read(batch, offset, apply);
-            offset = Math.Max(offset, batch.NextOffset);
+            if (!batch.IsControl) Read(batch, next, apply);
+            next = Math.Max(next, batch.NextOffset);
         }
 
-        return offset;
+        return next > offset ? next : throw new IOException($"Broker {leader.Id} has no records at offset {offset} yet.");
     }
 
     /// <summary>Appends the records in one batch and waits until they are committed. False if the log ends at another offset.</summary>
@@ -171,15 +195,6 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     {
         _reading.Dispose();
         _writing.Dispose();
-    }
-
-    private async Task<long> FindOffsetAsync(int partition, int leader, int epoch, long timestamp)
-    {
-        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = epoch }.Request([new(Name, partition)], timestamp);
-        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader, request).ConfigureAwait(false);
-        ListedOffset listed = OffsetListing.Results(response).Single();
-        ThrowIfError(listed.Error);
-        return listed.Offset;
     }
 
     // A damaged batch is never skipped: its ids would be given again.

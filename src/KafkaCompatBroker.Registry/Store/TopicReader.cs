@@ -52,19 +52,14 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
         }
 
         long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
-        if (!leader.IsCompacted && end > 0) throw topic.NotCompacted();
-        if (_latest?.Leader != leader) await topic.DemandOtherPartitionsEmptyAsync().ConfigureAwait(false);
+        if (!leader.IsCompacted && await topic.IsUsedAsync(leader).ConfigureAwait(false)) throw topic.NotCompacted();
+        if (_latest?.Leader != leader) await topic.DemandOtherPartitionsUnusedAsync(leader).ConfigureAwait(false);
         (RegistryState state, long offset, int badRecords) = _latest is { } known && CanContinue(known, leader, end)
             ? (known.State, known.EndOffset, known.BadRecords)
             : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false), 0);
         List<string> problems = [];
         int logged = 0;
-        while (offset < end)
-        {
-            long next = await topic.FetchAsync(leader, offset, Apply).ConfigureAwait(false);
-            offset = next > offset ? next : throw new IOException($"Broker {leader.Id} has no records at offset {offset} yet.");
-        }
-
+        while (offset < end) offset = await topic.FetchAsync(leader, offset, Apply).ConfigureAwait(false);
         if (state.HasRedpandaKeys && _latest?.State.HasRedpandaKeys != true)
         {
             RegistryLog.RedpandaKeys(node.Logger, node.Config.Registry.Topic);
