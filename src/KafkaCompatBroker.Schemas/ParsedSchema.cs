@@ -15,6 +15,9 @@ public abstract class ParsedSchema
     /// <summary>The text for <c>normalize=true</c>, in which everything whose order has no meaning is sorted.</summary>
     public abstract string NormalizedText { get; }
 
+    /// <summary>The normalized text of release 0.2.0, under which the schema may have an id already.</summary>
+    public virtual string FormerNormalizedText => NormalizedText;
+
     /// <summary>The text for <c>format=serialized</c>: Protobuf's descriptor in Base64, and otherwise the canonical text.</summary>
     public virtual string SerializedText => CanonicalText;
 

@@ -42,6 +42,28 @@ public sealed class TakeOverTests
     }
 
     [Fact]
+    public async Task A_schema_that_the_last_release_normalized_keeps_its_id_in_a_new_subject()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        await broker.CreateTopicAsync("_schemas", 1, ("cleanup.policy", "compact"));
+        (string Type, string Stored, string Sent)[] schemas =
+        [
+            ("AVRO", """{"name":"n.R","type":"record","fields":[{"name":"a","type":"int","order":"ASCENDING"}]}""", AvroRecord("n.R", "a")),
+            ("PROTOBUF", "syntax = \"proto2\";\n\nmessage M {\n  optional double d = 1 [default = 1e3];\n}\n",
+                "message M { optional double d = 1 [default = 1e3]; }"),
+        ];
+        foreach ((int index, (string schemaType, string stored, string schema)) in schemas.Index())
+        {
+            StoredSchema version = new($"s{index}", 1, 10 + index, new(new(schemaType, stored, []), null, null));
+            await registry.ProduceAsync(
+                System.Text.Encoding.UTF8.GetString(RecordKey.Of(version).ToBytes()), version.ToRecordValue().Text());
+            await registry.ExpectAsync(
+                $$"""{"id":{{version.Id}}}""", $"POST /subjects/t{index}/versions?normalize=true", new { schemaType, schema });
+        }
+    }
+
+    [Fact]
     public async Task A_descriptor_finds_its_text_and_gets_an_id_of_its_own_only_to_keep_its_message_indexes()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Properties());

@@ -54,6 +54,14 @@ internal sealed record Candidate(string Subject, SchemaContent Content, ParsedSc
                 || catalog.Parse(stored).CountsMapEntries == Parsed.CountsMapEntries));
     }
 
+    /// <summary>The content to store. A schema that release 0.2.0 has normalized keeps that text, and so its id.</summary>
+    public SchemaContent ContentAmong(SchemaIds ids)
+    {
+        if (!IsNormalized) return Content;
+        SchemaContent former = Content with { Source = Content.Source with { Text = Parsed.FormerNormalizedText } };
+        return ids.IdOf(former) is null ? Content : former;
+    }
+
     /// <summary>Adds the metadata and rules that the previous version and the subject's config give to a new version.</summary>
     public Candidate WithInherited(Catalog catalog)
     {

@@ -93,12 +93,15 @@ internal sealed record RegisterSchema(string Subject, SchemaContent Sent, bool N
         }
 
         SchemaIds ids = catalog.State.IdsOf(context);
-        return new(Subject, version, ids.IdOf(candidate.Content) ?? After(ids.Highest, "id"), candidate.Content);
+        SchemaContent content = candidate.ContentAmong(ids);
+        return new(Subject, version, ids.IdOf(content) ?? After(ids.Highest, "id"), content);
     }
 
     private StoredSchema Import(Catalog catalog, Candidate candidate, int id)
     {
-        if (catalog.State.IdsOf(SubjectName.ContextOf(Subject)).Find(id) is { } taken && !taken.Content.Equals(candidate.Content))
+        SchemaIds ids = catalog.State.IdsOf(SubjectName.ContextOf(Subject));
+        StoredSchema? taken = ids.Find(id);
+        if (taken is not null && !taken.Content.Equals(candidate.Content) && !taken.Content.Equals(candidate.ContentAmong(ids)))
         {
             throw NotPermitted($"Overwrite new schema with id {id} is not permitted: subject {taken.Subject} has it for another schema.");
         }
@@ -106,7 +109,7 @@ internal sealed record RegisterSchema(string Subject, SchemaContent Sent, bool N
         int version = Version ?? NextVersion(catalog);
         return catalog.State.Find(Subject, version) is { } other && other.Id != id
             ? throw NotPermitted($"Version {version} of subject {Subject} exists with id {other.Id}. Permanently delete it first.")
-            : new(Subject, version, id, candidate.Content);
+            : new(Subject, version, id, taken?.Content ?? candidate.Content);
     }
 
     private int NextVersion(Catalog catalog) =>

@@ -6,9 +6,10 @@ namespace KafkaCompatBroker.Schemas.Avro;
 
 /// <summary>
 /// Prints a schema as Avro for Java does. The normalized text also sorts aliases and properties. A named type is printed in full at its
-/// first use; later uses, and the types of referenced schemas, are printed by name.
+/// first use; later uses, and the types of referenced schemas, are printed by name. The former normalized text has full names and another
+/// order of keys.
 /// </summary>
-internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNormalized)
+internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNormalized, bool isFormer)
 {
     /// <summary>With the referenced types in full, a text can be deeper than any of its sources.</summary>
     private const int DepthMax = 3 * SchemaLimits.Depth;
@@ -18,9 +19,9 @@ internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNor
     private int _depth;
 
     /// <summary>Without <paramref name="referenced"/>, the text defines all its types.</summary>
-    public static string Print(AvroType root, IReadOnlySet<AvroType>? referenced, bool isNormalized)
+    public static string Print(AvroType root, IReadOnlySet<AvroType>? referenced, bool isNormalized, bool isFormer = false)
     {
-        AvroPrinter printer = new(referenced, isNormalized);
+        AvroPrinter printer = new(referenced, isNormalized, isFormer);
         try
         {
             printer.Type(root, "");
@@ -50,7 +51,8 @@ internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNor
         }
         else if (type.Name is { } name)
         {
-            if (referenced?.Contains(type) == true || !_printed.Add(name)) _output.String(name.RelativeTo(space));
+            if (referenced?.Contains(type) == true || !_printed.Add(name)) _output.String(isFormer ? name.Full : name.RelativeTo(space));
+            else if (isFormer) FormerNamed(type, name, space);
             else Named(type, name, space);
         }
         else if (type.Element is null && type.Properties.Count == 0)
@@ -85,6 +87,19 @@ internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNor
         _output.Close('}');
     }
 
+    private void FormerNamed(AvroType type, AvroName name, string space)
+    {
+        _output.Open('{').Name("name").String(name.Full);
+        Optional("namespace", name.Namespace.Length == 0 && space.Length > 0 ? "" : null);
+        _output.Name("type").String(type.Keyword);
+        Content(type);
+        Optional("doc", type.Doc is "" ? null : type.Doc);
+        Aliases(type.Aliases.Select(alias => alias.Namespace.Length > 0 ? alias.Full : AliasText(alias, name)));
+        Optional("default", type.DefaultSymbol);
+        Properties(type.Properties);
+        _output.Close('}');
+    }
+
     /// <summary>An alias in the null namespace keeps its leading dot, or it would move into the namespace of its type.</summary>
     private static string AliasText(AvroName alias, AvroName owner) =>
         alias.Namespace.Length == 0 && owner.Namespace.Length > 0 ? $".{alias.Simple}" : alias.RelativeTo(owner.Namespace);
@@ -103,10 +118,21 @@ internal sealed class AvroPrinter(IReadOnlySet<AvroType>? referenced, bool isNor
     {
         _output.Open('{').Name("name").String(field.Name).Name("type");
         Type(field.Type, space);
-        Optional("doc", field.Doc);
-        Value("default", field.Default);
-        Optional("order", field.Order == AvroField.DefaultOrder ? null : field.Order);
-        Aliases(field.Aliases);
+        if (isFormer)
+        {
+            Optional("order", field.Order.ToUpperInvariant());
+            Optional("doc", field.Doc);
+            Aliases(field.Aliases);
+            Value("default", field.Default);
+        }
+        else
+        {
+            Optional("doc", field.Doc);
+            Value("default", field.Default);
+            Optional("order", field.Order == AvroField.DefaultOrder ? null : field.Order);
+            Aliases(field.Aliases);
+        }
+
         Properties(field.Properties);
         _output.Close('}');
     }

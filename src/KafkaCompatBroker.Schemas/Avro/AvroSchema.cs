@@ -22,6 +22,8 @@ internal sealed class AvroSchema : ParsedSchema
 
     public override string NormalizedText => field ??= AvroPrinter.Print(_root, _referenced, isNormalized: true);
 
+    public override string FormerNormalizedText => AvroPrinter.Print(_root, _referenced, isNormalized: true, isFormer: true);
+
     public override string ResolvedText => field ??= AvroPrinter.Print(_root, referenced: null, isNormalized: false);
 
     public override string? InvalidDefault { get; }

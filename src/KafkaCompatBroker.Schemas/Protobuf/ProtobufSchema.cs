@@ -32,6 +32,7 @@ internal sealed class ProtobufSchema : ParsedSchema
             CanonicalText = new ProtoPrinter(_file, pool, _file.OptionsOf, isNormalized: false).Print();
             Func<object, IReadOnlyList<ProtoOption>> optionsOf = CompleteDescriptor(pool);
             NormalizedText = new ProtoPrinter(_file, pool, optionsOf, isNormalized: true).Print();
+            FormerNormalizedText = _file.IsProto2 || CountsMapEntries ? PrintFormer(pool, optionsOf) : NormalizedText;
             Meaning = _file.Edition is null ? NormalizedText
                 : new ProtoPrinter(_file, pool, element => [.. ProtoEditions.Compiled(optionsOf(element))], isNormalized: true).Print();
             _messagesByName = pool.ListMessages();
@@ -50,6 +51,8 @@ internal sealed class ProtobufSchema : ParsedSchema
     public override string CanonicalText { get; }
 
     public override string NormalizedText { get; }
+
+    public override string FormerNormalizedText { get; }
 
     public override string SerializedText => field ??= _file.Descriptor.ToByteString().ToBase64();
 
@@ -143,6 +146,16 @@ internal sealed class ProtobufSchema : ParsedSchema
         pool.Add(descriptor, SchemaOrigin.Stored);
         OptionCodec codec = new(pool);
         return new ProtoPrinter(descriptor, pool, element => codec.Decode((IMessage)element), isNormalized: false).Print();
+    }
+
+    /// <summary>Release 0.2.0 kept the indexes of nested messages, and the spelling of a default such as 1e3.</summary>
+    private string PrintFormer(ProtoPool pool, Func<object, IReadOnlyList<ProtoOption>> optionsOf)
+    {
+        return new ProtoPrinter(_file, pool, FormerOptionsOf, isNormalized: true) { KeepsIndexes = true }.Print();
+
+        IReadOnlyList<ProtoOption> FormerOptionsOf(object element) => optionsOf(element).ToArray(option =>
+            option.Name == "default" && element is FieldDescriptorProto { Type: FieldType.Float or FieldType.Double } real
+                ? option with { Value = new OptionValue.Word(real.DefaultValue) } : option);
     }
 
     /// <summary>Makes the descriptor what the compiler would write, and returns the options that its elements then have.</summary>

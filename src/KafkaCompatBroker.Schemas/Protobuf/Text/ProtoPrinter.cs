@@ -12,6 +12,9 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoPool pool, Func<object, 
 {
     private readonly ProtoLines _lines = new(pool.Budget);
 
+    /// <summary>Whether a map entry that precedes a declared message stays a message of its own.</summary>
+    public bool KeepsIndexes { get; init; } = !isNormalized;
+
     public string Print()
     {
         FileDescriptorProto descriptor = file.Descriptor;
@@ -181,12 +184,12 @@ internal sealed class ProtoPrinter(ProtoFile file, ProtoPool pool, Func<object, 
     }
 
     /// <summary>
-    /// The nested messages that are printed as part of their field: groups, and map entries. Unless the text is normalized, an entry that
-    /// precedes a declared message stays a message of its own, because it counts in the index of that message.
+    /// The nested messages that are printed as part of their field: groups, and map entries. An entry that precedes a declared message
+    /// counts in the index of that message.
     /// </summary>
     private HashSet<DescriptorProto> InlineTypes(DescriptorProto message, string name)
     {
-        int lastDeclared = isNormalized ? -1 : message.NestedType.ToList().FindLastIndex(static nested => nested.Options?.MapEntry != true);
+        int lastDeclared = KeepsIndexes ? message.NestedType.ToList().FindLastIndex(static nested => nested.Options?.MapEntry != true) : -1;
         HashSet<DescriptorProto> inline = new(ReferenceEqualityComparer.Instance);
         foreach (FieldDescriptorProto declared in message.Field)
         {
