@@ -21,6 +21,9 @@ internal static partial class HttpExposure
         {
             NamesExposed(node.Logger, reachable, ObservationConfig.MetricsAuthenticationProperty);
         }
+
+        if (node.Config.Observation.MetricsRequireAuthentication != true) return;
+        WarnOfLocalUsers(node, "the metrics", endpoints.Append(metricsOnly).OfType<IPEndPoint>());
     }
 
     /// <param name="node">The node, with its listeners bound.</param>
@@ -35,6 +38,18 @@ internal static partial class HttpExposure
         {
             if (isReachable && listener.Sasl!.AcceptsUnsignedTokens) UnsignedTokens(node.Logger, listener.Name, endpoint);
             if (!takesCertificates && listener.Tls is { RequiresCertificates: true }) UsersRefused(node.Logger, listener.Name, endpoint);
+        }
+
+        WarnOfLocalUsers(node, "the Schema Registry", [endpoint]);
+    }
+
+    // These users are not refused, because a node whose listeners are all behind a proxy on its machine has no others.
+    private static void WarnOfLocalUsers(IConsoleNode node, string service, IEnumerable<IPEndPoint> endpoints)
+    {
+        if (Reachable(endpoints) is not { Length: > 0 } reachable) return;
+        foreach (ListenerIdentity listener in HttpAuthenticator.SaslListenersOf(node))
+        {
+            if (IPAddress.IsLoopback(node.Endpoints[listener.Name].Address)) LocalUsers(node.Logger, listener.Name, service, reachable);
         }
     }
 
@@ -70,4 +85,10 @@ internal static partial class HttpExposure
         "Listener {Listener} requires client certificates, so the Schema Registry at {Endpoint} refuses its passwords and tokens. Use "
         + "https with listener.name.schemaregistry.ssl.client.auth=requested")]
     private static partial void UsersRefused(ILogger logger, string listener, IPEndPoint endpoint);
+
+    [LoggerMessage(
+        666, LogLevel.Warning,
+        "Listener {Listener} is on loopback, but other machines can log in to {Service} at {Endpoints} with the credentials of its users. "
+        + "Give them strong passwords, or bind that address to 127.0.0.1")]
+    private static partial void LocalUsers(ILogger logger, string listener, string service, string endpoints);
 }

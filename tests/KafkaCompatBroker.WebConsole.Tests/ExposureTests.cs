@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Tests.Observability;
+using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Audit;
@@ -80,7 +81,34 @@ public sealed class ExposureTests
         Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Schema Registry without logging in")));
     }
 
-    /// <summary>A node with one plain listener that opens no socket, so the test need not listen beyond loopback.</summary>
+    [Theory]
+    [InlineData("127.0.0.1", "192.0.2.1", 2)]
+    [InlineData("127.0.0.1", "127.0.0.1", 0)]
+    [InlineData("0.0.0.0", "192.0.2.1", 0)]
+    public void The_start_warns_if_the_users_of_a_listener_on_loopback_can_log_in_from_elsewhere(string kafka, string http, int warnings)
+    {
+        BrokerConfig config = BrokerConfig.From(new Dictionary<string, string>
+        {
+            ["process.roles"] = "broker",
+            ["node.id"] = "1",
+            ["listeners"] = $"PLAINTEXT://{kafka}:9092",
+            ["advertised.listeners"] = "PLAINTEXT://localhost:9092",
+            ["controller.listener.names"] = "CONTROLLER",
+            ["controller.quorum.voters"] = "2@localhost:9093",
+            ["metrics.login.required"] = "true",
+            ["sasl.enabled.mechanisms"] = "PLAIN",
+            ["listener.name.plaintext.plain.sasl.jaas.config"] = SecuredBroker.Users,
+        });
+        ListenerProperties properties = new("PLAINTEXT", config.Resolver, static () => MetadataImage.Empty.DynamicConfigsOf(1));
+        using LineLog log = new();
+        UnboundNode node =
+            new(config, false, log) { Sasl = new(properties, static () => MetadataImage.Empty, TimeProvider.System, Assert.Fail) };
+        HttpExposure.Warn(node, [new(IPAddress.Parse(http), 9404)]);
+        HttpExposure.WarnOfRegistry(node, new(IPAddress.Parse(http), 8081), isOpen: false, takesCertificates: false);
+        Assert.Equal(warnings, log.Lines.Count(static line => line.Contains("Listener PLAINTEXT is on loopback")));
+    }
+
+    /// <summary>A node with one listener that opens no socket, so the test need not listen beyond loopback.</summary>
     private sealed record UnboundNode(BrokerConfig Config, bool HasAuthorizer, ILogger Logger) : IConsoleNode
     {
         public AclAuthorizer? Authorizer => HasAuthorizer ? new(new HashSet<string>(), false) : null;
@@ -88,7 +116,9 @@ public sealed class ExposureTests
         public IReadOnlyDictionary<string, IPEndPoint> Endpoints => Config.Listeners.ToDictionary(
             static listener => listener.Name, static listener => new IPEndPoint(IPAddress.Parse(listener.Host), listener.Port));
 
-        public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT")];
+        public IEnumerable<ListenerIdentity> Listeners => [new("PLAINTEXT", ApiListeners.Broker, "PLAINTEXT") { Sasl = Sasl }];
+
+        public SaslListener? Sasl { get; init; }
 
         public ListenerIdentity? Https => null;
 
