@@ -65,18 +65,23 @@ public sealed class TopicTests
     }
 
     [Fact]
-    public async Task A_record_that_redefines_an_id_is_reported_and_no_read_writes_against_it()
+    public async Task A_record_that_redefines_an_id_is_reported_and_not_obeyed_even_after_a_restart()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Properties(("http.listener", "127.0.0.1:0")));
         using RegistryCaller registry = new(broker);
         await registry.RegisterAsync("s", "\"int\"");
         await registry.ProduceAsync(Key, """{"id":1,"schema":"\"string\""}""");
 
-        await registry.ExpectAsync("\"string\"", "GET /subjects/s/versions/1/schema");
-        await registry.ExpectAsync("\"string\"", "GET /schemas/ids/1/schema");
+        await registry.ExpectAsync("\"int\"", "GET /subjects/s/versions/1/schema");
+        await registry.ExpectAsync("\"int\"", "GET /schemas/ids/1/schema");
         string metrics = await registry.Http.GetStringAsync($"http://{broker.Server.HttpEndpoint}/metrics");
         Assert.Matches(@"kafka_schema_registry_bad_records(\{.*\})? 1", metrics);
-        Assert.Equal(2, (await registry.FetchAsync()).Count);
+        await Eventually.UntilAsync(async () => (await registry.FetchAsync()).Count == 3);
+
+        await broker.RestartAsync();
+        using RegistryCaller restarted = new(broker);
+        await restarted.ExpectAsync("\"int\"", "GET /subjects/s/versions/1/schema");
+        Assert.Equal(3, (await restarted.FetchAsync()).Count);
     }
 
     [Fact]

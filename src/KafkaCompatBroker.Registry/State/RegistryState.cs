@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Registry.State;
 /// <summary>The result of applying the records of the schemas topic in order. Immutable, so requests read it without a lock.</summary>
 internal sealed record RegistryState
 {
+    private const string RestoredProperty = "restored";
     private const string HighestIdsProperty = "highestIds";
 
     // A rough size of a version's objects and index entries.
@@ -25,6 +26,9 @@ internal sealed record RegistryState
     public long Size { get; private init; }
 
     public bool HasRedpandaKeys { get; private init; }
+
+    /// <summary>Versions whose latest record was not obeyed. They are written again, or compaction would keep only that record.</summary>
+    public ImmutableHashSet<RecordKey> Overwritten { get; private init; } = [];
 
     /// <summary>Confluent's registry writes CLEAR_SUBJECT before an import, which may then reuse the ids of soft deleted schemas.</summary>
     private bool HasClearedSubjects { get; init; }
@@ -52,6 +56,14 @@ internal sealed record RegistryState
     /// <summary>A record for a key, spelled as the topic has it, so that compaction removes the earlier record.</summary>
     public StoreRecord Put(RecordKey key, JsonObject value) => new(Spellings.GetValueOrDefault(key)?[^1] ?? key.ToBytes(), value.Bytes());
 
+    /// <summary>Writes an overwritten version again. Every broker obeys such a record, so no two write against each other.</summary>
+    public StoreRecord Restore(RecordKey key)
+    {
+        JsonObject value = Find(key.Subject!, key.Version)!.ToRecordValue();
+        value[RestoredProperty] = true;
+        return Put(key, value);
+    }
+
     /// <summary>A tombstone for every spelling of a key. With fewer, compaction would bring the value back.</summary>
     public IEnumerable<StoreRecord> Tombstones(RecordKey key) =>
         Spellings.GetValueOrDefault(key, []).Select(static spelling => new StoreRecord(spelling, null));
@@ -68,7 +80,11 @@ internal sealed record RegistryState
     /// <summary>Applies a record. One that cannot be parsed is skipped, because any client may write to the topic.</summary>
     /// <param name="record">The next record.</param>
     /// <param name="problems">Receives what the operator should know.</param>
-    public RegistryState Apply(StoreRecord record, ICollection<string> problems)
+    /// <param name="guardsIds">
+    /// Whether the record is new, and this state has seen every record before it. Only then is it certain that an id was not deleted
+    /// permanently and imported again, so only then is a record that redefines one not obeyed.
+    /// </param>
+    public RegistryState Apply(StoreRecord record, ICollection<string> problems, bool guardsIds = false)
     {
         try
         {
@@ -79,7 +95,7 @@ internal sealed record RegistryState
             return key.Type switch
             {
                 RecordKey.Schema or RecordKey.Config or RecordKey.Mode when record.Value is null => state.Forget(key, record.Key),
-                RecordKey.Schema => state.Remember(key, record.Key).Add(StoredSchema.Read(key.Subject!, key.Version, Value()), problems),
+                RecordKey.Schema => state.Remember(key, record.Key).Add(key, Value(), problems, guardsIds),
                 RecordKey.Config or RecordKey.Mode => state.Remember(key, record.Key).Set(key, Value().Text()),
                 _ when record.Value is null or [] => state,
                 RecordKey.DeleteSubject or RecordKey.ClearSubject => state.SoftDelete(key.Subject ?? "", (int?)Value()["version"] ?? 0),
@@ -115,22 +131,30 @@ internal sealed record RegistryState
         Size = Size + SizeOf(json) - SizeOf(Settings.GetValueOrDefault(key)),
     };
 
-    private RegistryState Add(StoredSchema schema, ICollection<string> problems)
+    private RegistryState Add(RecordKey key, JsonObject value, ICollection<string> problems, bool guardsIds)
     {
+        bool isRestored = value.Remove(RestoredProperty);
+        StoredSchema schema = StoredSchema.Read(key.Subject!, key.Version, value);
         RegistryState state = Remove(Find(schema.Subject, schema.Version));
         SchemaIds ids = state.IdsOf(schema.Context);
         StoredSchema? sameId = IdsOf(schema.Context).Find(schema.Id);
+        bool isRedefined = sameId is not null && !isRestored && !(sameId.IsDeleted && HasClearedSubjects);
         if (schema.Content.Equals(sameId?.Content))
         {
             // The text is held once, however many subjects have it.
             schema = schema with { Content = sameId.Content };
         }
-        else if (sameId is not null && !(sameId.IsDeleted && HasClearedSubjects))
+        else if (isRedefined && guardsIds)
         {
-            // Compaction removes the tombstone before an import, and moves a soft deleted version behind later ones. So a broker that
-            // refused this record would differ from one that reads the topic later.
+            problems.Add($"The record gives id {schema.Id} to another schema in subject {schema.Subject}. The id keeps the schema that it "
+                + $"has in subject {sameId!.Subject}. Check who has Write on the topic.");
+            state = state with { Overwritten = state.Overwritten.Add(key) };
+            schema = schema with { Content = sameId.Content };
+        }
+        else if (isRedefined)
+        {
             problems.Add($"Id {schema.Id} now has the schema of this record, in subject {schema.Subject}. It had another in subject "
-                + $"{sameId.Subject}. Unless that was deleted permanently and the id imported again, check who has Write on the topic.");
+                + $"{sameId!.Subject}. Unless that was deleted permanently and the id imported again, check who has Write on the topic.");
         }
 
         return state.With(schema, ids.Add(schema)) with { Size = state.Size + SizeOf(schema) };
@@ -149,6 +173,7 @@ internal sealed record RegistryState
             ? Subjects.SetItem(schema.Subject, rest) : Subjects.Remove(schema.Subject),
         Contexts = Contexts.SetItem(schema.Context, IdsOf(schema.Context).Remove(schema)),
         Size = Size - SizeOf(schema),
+        Overwritten = Overwritten.Remove(RecordKey.Of(schema)),
     };
 
     private RegistryState SoftDelete(string subject, int lastVersion) => VersionsOf(subject, includesDeleted: false)

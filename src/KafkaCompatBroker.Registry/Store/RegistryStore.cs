@@ -30,6 +30,7 @@ internal sealed class RegistryStore : IDisposable
     private volatile string? _lastFailure;
     private volatile bool _isDisposed;
     private long _changes;
+    private long _restoredAtOffset;
 
     public RegistryStore(RegistryNode node)
     {
@@ -76,6 +77,7 @@ internal sealed class RegistryStore : IDisposable
             Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(token), token);
             if (request.MayBeStale && await ReadStaleIfLateAsync(reading, request, token).ConfigureAwait(false) is { } stale) return stale;
             Snapshot snapshot = await reading.WaitAsync(token).ConfigureAwait(false);
+            RestoreOverwritten(snapshot);
             Outcome outcome = await DecideAsync(snapshot.State, request, token).ConfigureAwait(false);
             return outcome.Records.Count == 0 ? outcome.Response
                 : await WriteAsync(snapshot.State, outcome, request, beganTicks, token).WaitAsync(token).ConfigureAwait(false);
@@ -98,6 +100,16 @@ internal sealed class RegistryStore : IDisposable
         _isDisposed = true;
         _topic.Dispose();
         _others.Dispose();
+    }
+
+    // Tried once for each end of the topic. Nobody waits for it, and the record that caused it has been logged.
+    private void RestoreOverwritten(Snapshot snapshot)
+    {
+        if (snapshot.State.Overwritten.IsEmpty) return;
+        if (Interlocked.Exchange(ref _restoredAtOffset, snapshot.EndOffset) == snapshot.EndOffset) return;
+        _ = RunAsync(new(Restore, Sender: ""), CancellationToken.None);
+
+        static Outcome Restore(Catalog catalog) => new("", [.. catalog.State.Overwritten.Select(catalog.State.Restore)]);
     }
 
     /// <summary>An outdated state may confirm what it has. It never causes an error, which clients would take as final.</summary>

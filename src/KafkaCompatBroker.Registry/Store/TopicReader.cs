@@ -59,6 +59,8 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
             : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false), 0);
         List<string> problems = [];
         int logged = 0;
+        long expected = offset;
+        bool hasReadAll = offset > 0 && ReferenceEquals(state, _latest?.State);
         while (offset < end) offset = await topic.FetchAsync(leader, offset, Apply).ConfigureAwait(false);
         if (state.HasRedpandaKeys && _latest?.State.HasRedpandaKeys != true)
         {
@@ -68,7 +70,8 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
 
         void Apply(long recordOffset, StoreRecord record)
         {
-            state = state.Apply(record, problems);
+            hasReadAll &= recordOffset == expected++;
+            state = state.Apply(record, problems, guardsIds: hasReadAll);
             if (problems is [var problem] && logged++ < LoggedProblemsMax)
             {
                 RegistryLog.BadRecord(node.Logger, recordOffset, node.Config.Registry.Topic, problem);
