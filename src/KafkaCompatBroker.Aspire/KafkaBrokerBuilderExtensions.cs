@@ -31,6 +31,30 @@ public static class KafkaBrokerBuilderExtensions
             .ExcludeFromManifest();
     }
 
+    /// <summary>
+    /// Makes the broker serve a Schema Registry, and adds a resource whose connection string is the registry's URL. That resource runs
+    /// once the broker is healthy. It is left out when the application is published.
+    /// </summary>
+    /// <param name="builder">The broker.</param>
+    /// <param name="name">The resource's name, which is also the name of the connection string.</param>
+    /// <param name="port">The registry's port; null for a free port.</param>
+    /// <exception cref="InvalidOperationException">The broker has a registry already.</exception>
+    public static IResourceBuilder<ConnectionStringResource> AddSchemaRegistry(
+        this IResourceBuilder<KafkaBrokerResource> builder, [ResourceName] string name, int? port = null)
+    {
+        KafkaBrokerResource broker = builder.Resource;
+        if (broker.SchemaRegistryEndpoint is not null)
+        {
+            throw new InvalidOperationException($"The broker {broker.Name} has a Schema Registry already. Reference that one.");
+        }
+
+        builder.WithHttpEndpoint(port, name: KafkaBrokerResource.SchemaRegistryEndpointName);
+        broker.SchemaRegistryEndpoint = builder.GetEndpoint(KafkaBrokerResource.SchemaRegistryEndpointName);
+        return builder.ApplicationBuilder.AddConnectionString(name, ReferenceExpression.Create($"{broker.SchemaRegistryEndpoint}"))
+            .WaitFor(builder)
+            .ExcludeFromManifest();
+    }
+
     /// <summary>Creates a topic when the broker starts, unless it exists.</summary>
     /// <param name="builder">The broker.</param>
     /// <param name="name">The topic's name.</param>
@@ -88,6 +112,7 @@ public static class KafkaBrokerBuilderExtensions
         Override($"controller.quorum.bootstrap.servers=127.0.0.1:0");
         Override($"http.listener=localhost:{TargetPort(broker.ConsoleEndpoint)}");
         Override($"log.dirs={directory}");
+        if (broker.SchemaRegistryEndpoint is { } registry) Override($"schema.registry.listeners=http://localhost:{TargetPort(registry)}");
         if (broker.Topics.Count > 0) Override($"create.topics={string.Join(',', broker.Topics)}");
         foreach ((string name, string value) in broker.Properties) context.Args.Add($"--override={name}={value}");
 

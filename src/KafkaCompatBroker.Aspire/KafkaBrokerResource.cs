@@ -7,6 +7,7 @@ public sealed class KafkaBrokerResource : ExecutableResource, IResourceWithConne
 {
     internal const string KafkaEndpointName = "tcp";
     internal const string ConsoleEndpointName = "console";
+    internal const string SchemaRegistryEndpointName = "schema-registry";
 
     internal KafkaBrokerResource(string name, string command, string workingDirectory)
         : base(name, command, workingDirectory)
@@ -27,6 +28,9 @@ public sealed class KafkaBrokerResource : ExecutableResource, IResourceWithConne
 
     /// <summary>Entries of the property create.topics.</summary>
     internal List<string> Topics { get; } = [];
+
+    /// <summary>Null while the registry is off.</summary>
+    internal EndpointReference? SchemaRegistryEndpoint { get; set; }
 
     /// <summary>Null for a temporary directory.</summary>
     internal string? DataDirectory { get; set; }

@@ -6,5 +6,8 @@ var kafka = builder.AddKafkaBroker("kafka")
     .WithTopic("invoices", compacted: true)
     .WithProperty("auto.create.topics.enable", "false");
 if (builder.Configuration["Data"] is { } directory) kafka.WithDataDirectory(directory);
-builder.AddProject<Projects.Shop>("shop", launchProfileName: "http").WithReference(kafka).WaitFor(kafka);
+var schemas = kafka.AddSchemaRegistry("schemas");
+builder.AddProject<Projects.Shop>("shop", launchProfileName: "http")
+    .WithReference(kafka).WaitFor(kafka)
+    .WithReference(schemas).WaitFor(schemas);
 builder.Build().Run();

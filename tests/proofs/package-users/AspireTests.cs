@@ -34,6 +34,19 @@ public sealed class AspireTests : IDisposable
     }
 
     [Fact]
+    public async Task A_service_registers_a_schema()
+    {
+        await using DistributedApplication app = await StartAsync();
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("shop", Token);
+
+        using HttpResponseMessage response = await app.CreateHttpClient("shop", "http").PostAsync("/schema", null, Token);
+
+        Assert.Contains("\"id\":1", await response.Content.ReadAsStringAsync(Token));
+        using HttpClient http = new();
+        Assert.Equal("""["orders-value"]""", await http.GetStringAsync($"{await app.GetConnectionStringAsync("schemas", Token)}/subjects"));
+    }
+
+    [Fact]
     public async Task The_dashboard_gets_logs_metrics_and_a_link_and_temporary_data_is_deleted()
     {
         string directory;

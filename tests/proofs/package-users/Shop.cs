@@ -8,6 +8,12 @@ builder.Services.AddHostedService<Billing>();
 WebApplication app = builder.Build();
 app.MapPost("/orders/{id}", async (string id, IProducer<string, string> producer) =>
     (await producer.ProduceAsync("orders", new() { Key = id, Value = "placed" })).Offset.Value);
+app.MapPost("/schema", async (IConfiguration configuration) =>
+{
+    using HttpClient registry = new() { BaseAddress = new(configuration.GetConnectionString("schemas")!) };
+    using HttpResponseMessage response = await registry.PostAsJsonAsync("subjects/orders-value/versions", new { schema = "\"string\"" });
+    return await response.Content.ReadAsStringAsync();
+});
 app.Run();
 
 internal sealed class Billing(IConfiguration configuration, IProducer<string, string> producer) : BackgroundService
