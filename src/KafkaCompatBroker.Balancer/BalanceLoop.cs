@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Balancer;
@@ -19,7 +20,7 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
 
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopping = new();
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _changed = new();
     private Task? _running;
     private bool _isInUse;
 
@@ -30,10 +31,10 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
 
     public async Task StopAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelOnWorkerAsync().WithoutHostPool();
         Task running;
         lock (_gate) running = _running ?? Task.CompletedTask;
-        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.SuppressThrowing();
     }
 
     private void Update(MetadataImage image)
@@ -42,7 +43,7 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
         {
             _isInUse = BalanceView.IsInUse(image, cluster.Configs);
             _changed.TrySetResult();
-            if (_isInUse && !_stopping.IsCancellationRequested) _running ??= Task.Run(() => RepeatAsync(_stopping.Token));
+            if (_isInUse && !_stopping.IsCancellationRequested) _running ??= Workers.Run(() => RepeatAsync(_stopping.Token));
         }
     }
 
@@ -53,7 +54,7 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
             TimeSpan pause = FailurePause;
             try
             {
-                pause = await runAsync(token).WaitAsync(token).ConfigureAwait(false);
+                pause = await runAsync(token).WaitAsync(token).WithoutHostPool();
             }
             catch (Exception cause) when (cause is not (OperationCanceledException or OutOfMemoryException))
             {
@@ -61,7 +62,7 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
                 if (cause is not (NotLeaderException or TimeoutException)) BalancerLog.RoundFailed(logger, cause);
             }
 
-            await change.WaitAsync(pause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await change.WaitAsync(pause, time, token).SuppressThrowing();
         }
     }
 
@@ -70,7 +71,7 @@ internal sealed class BalanceLoop(ClusterView cluster, Func<CancellationToken, T
         lock (_gate)
         {
             if (!_isInUse || _stopping.IsCancellationRequested) return _running = null;
-            if (_changed.Task.IsCompleted) _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_changed.Task.IsCompleted) _changed = new();
             return _changed.Task;
         }
     }

@@ -14,6 +14,7 @@ using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Balancer;
@@ -93,17 +94,18 @@ public sealed class ControllerBalancer : IBalancer
 
     private async Task<T> InTurnAsync<T>(Func<BalanceEngine, BalanceView, QuorumDescription, Task<T>> work, CancellationToken token)
     {
-        await _turn.WaitAsync(token).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Workers.Switch();
+        await _turn.EnterAsync(token).WithoutHostPool();
         try
         {
             BalanceView view = await _controller.ExecuteAsync(
-                static (active, _) => Decision<BalanceView>.WithoutRecords(BalanceView.Of(active)), token).ConfigureAwait(false);
+                static (active, _) => Decision<BalanceView>.WithoutRecords(BalanceView.Of(active)), token).WithoutHostPool();
             QuorumDescription quorum = _log.Describe() ?? throw new NotLeaderException("This node is not the active controller.");
 
             // What an engine has observed is valid only if it has kept observing.
             bool isCurrent = _state.Epoch == quorum.Epoch && NowMs - _state.UsedAtMs < UnusedMax.TotalMilliseconds;
             _state = ((isCurrent ? _state.Engine : null) ?? new BalanceEngine(), quorum.Epoch, NowMs);
-            return await work(_state.Engine!, view, quorum).ConfigureAwait(false);
+            return await work(_state.Engine!, view, quorum).WithoutHostPool();
         }
         finally
         {
@@ -114,13 +116,13 @@ public sealed class ControllerBalancer : IBalancer
     private async Task<TimeSpan> RunRoundAsync(CancellationToken token)
     {
         if (!_controller.IsActive) return RoundPause;
-        (ReplicaKey[] leaving, int partitions) = await InTurnAsync(DecideRoundAsync, token).ConfigureAwait(false);
+        (ReplicaKey[] leaving, int partitions) = await InTurnAsync(DecideRoundAsync, token).WithoutHostPool();
         foreach (ReplicaKey voter in leaving.Take(1))
         {
             RemoveRaftVoterRequest request =
                 new() { ClusterId = _cluster.ClusterId, VoterId = voter.Id, VoterDirectoryId = VoterRecords.ToUuid(voter.DirectoryId) };
-            RemoveRaftVoterResponse response = await new RemoveRaftVoterHandler(_log, _cluster).RemoveAsync(request, token).AsTask()
-                .WaitAsync(UnusedMax, token).ConfigureAwait(false);
+            RemoveRaftVoterResponse response = await new RemoveRaftVoterHandler(_log, _cluster).RemoveAsync(request, token).ToTask()
+                .WaitAsync(UnusedMax, Workers.Time, token).WithoutHostPool();
             BalancerLog.VoterRemoved(_logger, voter.Id, response.ErrorCode == ErrorCode.None ? "done" : $"{response.ErrorCode}");
             if (response.ErrorCode != ErrorCode.None) continue;
             _audit(new("remove-voter", $"controller:{voter.Id}", ("directoryId", request.VoterDirectoryId.ToString())));
@@ -138,7 +140,7 @@ public sealed class ControllerBalancer : IBalancer
         if (engine.RateFactor > factor) BalancerLog.RateRaised(_logger, engine.RateFactor);
         _progress = BalanceReport.Progress(engine, view, disks);
         IReadOnlyList<string> actions = await _controller.ExecuteAsync(
-            (active, _) => engine.Decide(BalanceView.Of(active), round), CancellationToken.None).ConfigureAwait(false);
+            (active, _) => engine.Decide(BalanceView.Of(active), round), CancellationToken.None).WithoutHostPool();
         foreach (string action in actions) BalancerLog.Acted(_logger, action);
         int[] leaving = [.. round.VotersToRemove.Where(state.KeepsMajorityWithout)];
         return (

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Handlers.Balancing;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Balancer;
@@ -56,7 +57,7 @@ public sealed class DiskReporter
         ReportDisksRequest report = DiskReports.Condense(_cluster.NodeId, directories);
         ReportDisksResponse response = await _channel.CallAsync<ReportDisksRequest, ReportDisksResponse>(
             () => report, _local is null ? null : () => Task.FromResult(_local.Receive(report)), static received => received.ErrorCode,
-            RequestTimeout, token).ConfigureAwait(false);
+            RequestTimeout, token).WithoutHostPool();
         if (response.ErrorCode == ErrorCode.None) _last = (controller, notes, image.Brokers, _time.GetTimestamp());
         return CheckPause;
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Http;
@@ -38,7 +39,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
     public async Task ServeAsync(Connection connection, PipeReader input)
     {
         RequestParser parser = new();
-        while (await input.ReadAsync().ConfigureAwait(false) is { IsCompleted: false, Buffer: var buffered })
+        while (await input.ReadAsync().WithoutHostPool() is { IsCompleted: false, Buffer: var buffered })
         {
             int length = parser.Measure(buffered);
             if (length == 0 || length > buffered.Length)
@@ -66,7 +67,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
             parser = new();
             _ = RespondAsync(connection, slot, request, head.KeepsAlive, sent);
             // Waiting for the send stops a client that pipelines requests and reads no responses.
-            await sent.Task.ConfigureAwait(false);
+            await sent.Task.WithoutHostPool();
         }
     }
 
@@ -75,8 +76,8 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         HttpResponse response;
         try
         {
-            if (IsOverloaded()) await Task.Delay(HttpLimits.OverloadDelay, time).ConfigureAwait(false);
-            response = await RouteAsync(request, connection).ConfigureAwait(false);
+            if (IsOverloaded()) await Task.Delay(HttpLimits.OverloadDelay, time).WithoutHostPool();
+            response = await RouteAsync(request, connection).WithoutHostPool();
         }
         catch (OperationCanceledException)
         {
@@ -119,16 +120,16 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
 
     private async Task<HttpResponse> HandleAsync(HttpRoute route, HttpRequest request, Connection connection)
     {
-        if (route is { Queue: null, Guard: null }) return await RunAsync(request, CancellationToken.None).ConfigureAwait(false);
+        if (route is { Queue: null, Guard: null }) return await RunAsync(request, CancellationToken.None).WithoutHostPool();
         using CancellationTokenSource timeout = new(HttpLimits.RequestTimeout, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, connection.Closed);
-        if (route.Guard is { } guard && await guard(request, cancellation.Token).ConfigureAwait(false) is { } refusal) return refusal;
-        if (route.Queue is not { } queue) return await RunAsync(request, cancellation.Token).ConfigureAwait(false);
-        return (await queue.RunAsync(request, RunAsync!, cancellation.Token).ConfigureAwait(false))!;
+        if (route.Guard is { } guard && await guard(request, cancellation.Token).WithoutHostPool() is { } refusal) return refusal;
+        if (route.Queue is not { } queue) return await RunAsync(request, cancellation.Token).WithoutHostPool();
+        return (await queue.RunAsync(request, RunAsync!, cancellation.Token).WithoutHostPool())!;
 
         // Compressing belongs to the work that the queue limits.
         async Task<HttpResponse> RunAsync(HttpRequest routed, CancellationToken token) =>
-            (await route.Handler(routed, token).ConfigureAwait(false)).EncodeFor(routed);
+            (await route.Handler(routed, token).WithoutHostPool()).EncodeFor(routed);
     }
 
     private bool IsOverloaded()
@@ -142,7 +143,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
     }
 
     /// <summary>Completes when a response is sent or dropped. The next request does not start on the thread that was sending.</summary>
-    private sealed class SentResponse() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IDisposable
+    private sealed class SentResponse : Completion, IDisposable
     {
         public void Dispose() => TrySetResult();
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Http;
 
@@ -20,7 +21,7 @@ internal sealed class ProcessorTime
         Current.Value = this;
         try
         {
-            return await work().ConfigureAwait(false);
+            return await work().WithoutHostPool();
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Http;
 
@@ -20,7 +21,7 @@ public sealed class RequestQueue(int concurrency, double? processorShare, TimePr
     private readonly Lock _gate = new();
 
     // In the order of their turns.
-    private readonly OrderedDictionary<IPAddress, List<TaskCompletionSource>> _waiting = [];
+    private readonly OrderedDictionary<IPAddress, List<Completion>> _waiting = [];
     private int _running;
     private TimeSpan _credit = Burst;
     private long _creditTicks = time.GetTimestamp();
@@ -31,19 +32,17 @@ public sealed class RequestQueue(int concurrency, double? processorShare, TimePr
     /// <exception cref="OperationCanceledException">The token was cancelled before that.</exception>
     public async Task<HttpResponse?> RunAsync(HttpRequest request, HttpGuard work, CancellationToken cancellation)
     {
-        TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Completion turn = new();
         if (!TryEnqueue(request.RemoteAddress, turn)) return Busy;
-        await using (cancellation.Register(() => Withdraw(request.RemoteAddress, turn)).ConfigureAwait(false))
-        {
-            await turn.Task.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        }
+        using (cancellation.Register(() => Withdraw(request.RemoteAddress, turn))) await turn.Task.WithoutHostPool();
 
         ProcessorTime used = new();
         try
         {
-            await Task.Delay(Charge(TimeSpan.Zero), time, cancellation).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await Task.Delay(Charge(TimeSpan.Zero), time, cancellation).OnWorker().WithoutHostPool();
+            await Workers.Switch();
             cancellation.ThrowIfCancellationRequested();
-            return await used.MeasureAsync(() => work(request, cancellation)).ConfigureAwait(false);
+            return await used.MeasureAsync(() => work(request, cancellation)).WithoutHostPool();
         }
         finally
         {
@@ -67,7 +66,7 @@ public sealed class RequestQueue(int concurrency, double? processorShare, TimePr
         }
     }
 
-    private bool TryEnqueue(IPAddress address, TaskCompletionSource turn)
+    private bool TryEnqueue(IPAddress address, Completion turn)
     {
         lock (_gate)
         {
@@ -78,18 +77,18 @@ public sealed class RequestQueue(int concurrency, double? processorShare, TimePr
                 return true;
             }
 
-            if (!_waiting.TryGetValue(address, out List<TaskCompletionSource>? turns)) _waiting.Add(address, turns = []);
+            if (!_waiting.TryGetValue(address, out List<Completion>? turns)) _waiting.Add(address, turns = []);
             if (turns.Count == WaitingPerAddressMax) return false;
             turns.Add(turn);
             return true;
         }
     }
 
-    private void Withdraw(IPAddress address, TaskCompletionSource turn)
+    private void Withdraw(IPAddress address, Completion turn)
     {
         lock (_gate)
         {
-            if (!_waiting.TryGetValue(address, out List<TaskCompletionSource>? turns) || !turns.Remove(turn)) return;
+            if (!_waiting.TryGetValue(address, out List<Completion>? turns) || !turns.Remove(turn)) return;
             if (turns.Count == 0) _waiting.Remove(address);
             turn.SetCanceled();
         }
@@ -105,7 +104,7 @@ public sealed class RequestQueue(int concurrency, double? processorShare, TimePr
                 return;
             }
 
-            (IPAddress address, List<TaskCompletionSource> turns) = _waiting.GetAt(0);
+            (IPAddress address, List<Completion> turns) = _waiting.GetAt(0);
             _waiting.RemoveAt(0);
             turns[0].SetResult();
             turns.RemoveAt(0);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -16,7 +17,7 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
     public async ValueTask WriteAsync(MetricsWriter writer)
     {
         ShardResult<IReadOnlyList<GroupProgress>>[] responses = await groups.ReadAllAsync<IReadOnlyList<GroupProgress>>(
-            static (shard, step, reply) => shard.Progress(step, reply)).ConfigureAwait(false);
+            static (shard, step, reply) => shard.Progress(step, reply)).WithoutHostPool();
         List<GroupProgress> all = [.. responses.SelectMany(static response => response.Response ?? [])];
         AddCounts(writer, all);
         if (!writer.Wants(LagSeries.Lag)) return;
@@ -25,7 +26,7 @@ internal sealed class GroupMetrics(CoordinatorRuntime<GroupShard> groups, Partit
         HashSet<TopicPartition> wanted =
             [.. all.SelectMany(static group => group.Offsets, static (_, at) => new TopicPartition(at.Topic, at.Partition))];
         wanted.RemoveWhere(name => !writer.Config.Topics.Admits(name.Topic));
-        LagSeries.Write(writer, all, await ends.FindAsync(wanted).ConfigureAwait(false));
+        LagSeries.Write(writer, all, await ends.FindAsync(wanted).WithoutHostPool());
     }
 
     private static void AddCounts(MetricsWriter writer, List<GroupProgress> all)

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -35,7 +36,7 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
         IReadOnlyList<TopicPartition> atRisk = stop.FindPartitionsAtRisk(acceptsUnavoidable);
         string? reason = atRisk.Count > 0
             ? $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas"
-            : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).ConfigureAwait(false);
+            : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).WithoutHostPool();
         if (reason is null) return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
 
         // Scripts poll this route without a log-in, so it keeps the names to itself where metrics need one.

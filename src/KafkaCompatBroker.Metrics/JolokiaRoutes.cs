@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -42,7 +43,7 @@ internal sealed class JolokiaRoutes(NodeBeans beans, TimeProvider time)
         }
 
         BeanPattern[] patterns = [.. requests.Select(static parsed => parsed.Pattern).OfType<BeanPattern>()];
-        IReadOnlyCollection<Bean> all = await beans.ReadAsync(patterns, cancellation).ConfigureAwait(false);
+        IReadOnlyCollection<Bean> all = await beans.ReadAsync(patterns, cancellation).WithoutHostPool();
         bool keepsOrder = request.Query.Contains(("canonicalNaming", "false"));
         long startedTicks = time.GetTimestamp();
         return Respond(json =>

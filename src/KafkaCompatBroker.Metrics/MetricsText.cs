@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -36,7 +37,7 @@ internal sealed class MetricsText(ObservationConfig config, MetricNaming naming,
         MetricsText text = new(config, naming, request.AcceptsGzip);
         try
         {
-            await write(text).ConfigureAwait(false);
+            await write(text).WithoutHostPool();
             return new(200, "text/plain; version=0.0.4; charset=utf-8", text.Finish(), text) { IsCompressed = text.IsCompressed };
         }
         catch

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>An MBean at one moment.</summary>
@@ -31,7 +33,7 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
     public async Task<IReadOnlyCollection<Bean>> ReadAsync(IReadOnlyList<BeanPattern> patterns, CancellationToken cancellation)
     {
         Dictionary<string, bool> wanted = [];
-        List<MetricSample> samples = await metrics.ReadAsync(Wants, cancellation).ConfigureAwait(false);
+        List<MetricSample> samples = await metrics.ReadAsync(Wants, cancellation).WithoutHostPool();
         Dictionary<string, Bean> beans = [];
         lock (_gate)
         {

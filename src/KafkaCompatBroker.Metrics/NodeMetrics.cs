@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Metrics;
@@ -18,7 +19,7 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
     /// <param name="cancellation">Stops the measuring after the current source.</param>
     public async Task WriteAsync(MetricsWriter writer, bool? ofBroker = null, CancellationToken cancellation = default)
     {
-        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
+        await _turn.EnterAsync(cancellation).WithoutHostPool();
         try
         {
             foreach (IMetricsSource source in sources)
@@ -26,7 +27,7 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
                 cancellation.ThrowIfCancellationRequested();
                 if (ofBroker is null || source.IsOfBroker is null || source.IsOfBroker == ofBroker)
                 {
-                    await source.WriteAsync(writer).ConfigureAwait(false);
+                    await source.WriteAsync(writer).WithoutHostPool();
                 }
             }
 
@@ -46,7 +47,7 @@ internal sealed class NodeMetrics(ObservationConfig config, IReadOnlyList<IMetri
     public async Task<List<MetricSample>> ReadAsync(Func<Metric, bool> wants, CancellationToken cancellation = default)
     {
         MetricSamples samples = new(config, wants);
-        await WriteAsync(samples, null, cancellation).ConfigureAwait(false);
+        await WriteAsync(samples, null, cancellation).WithoutHostPool();
         return samples.Samples;
     }
 

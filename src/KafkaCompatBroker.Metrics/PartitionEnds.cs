@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -33,7 +34,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         }
 
         ListOffsetsResponse[] responses =
-            await Task.WhenAll(elsewhere.ToArray(leader => SendAsync(leader.Key, leader.Value))).ConfigureAwait(false);
+            await Task.WhenAll(elsewhere.ToArray(leader => SendAsync(leader.Key, leader.Value))).WithoutHostPool();
         foreach (ListedOffset end in responses.SelectMany(OffsetListing.Offsets))
         {
             found[end.Partition] = new PartitionEnd(end.Offset, null, nowMs);
@@ -49,7 +50,7 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
         ListOffsetsRequest request = new OffsetListing().Request(partitions, OffsetListing.Latest);
         try
         {
-            return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, RequestTimeout).ConfigureAwait(false);
+            return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, RequestTimeout).WithoutHostPool();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

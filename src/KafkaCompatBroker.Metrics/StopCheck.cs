@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Metrics;
 
@@ -62,7 +63,7 @@ internal sealed class StopCheck(ClusterView cluster, IQuorumView quorum, Func<Ta
         {
             try
             {
-                DescribeQuorumResponse response = await describeQuorum().ConfigureAwait(false);
+                DescribeQuorumResponse response = await describeQuorum().WithoutHostPool();
                 DescribeQuorumResponse.PartitionData? found = response.Topics.FirstOrDefault()?.Partitions.FirstOrDefault();
                 if (found is not { ErrorCode: ErrorCode.None })
                 {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -43,7 +44,7 @@ public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
             _threads++;
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        Workers.Queue(this);
     }
 
     // Runs one step per work item, so that other work in the pool is not starved.
@@ -60,6 +61,6 @@ public sealed class AuthenticationQueue : INotifyCompletion, IThreadPoolWorkItem
         }
 
         step();
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        Workers.Queue(this);
     }
 }

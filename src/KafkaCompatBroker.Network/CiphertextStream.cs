@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -7,33 +8,19 @@ namespace KafkaCompatBroker.Network;
 /// The stream under an SslStream: the two pipes of a socket. They move several TLS records per system call, where SslStream would make
 /// one for each record of 16 KiB.
 /// </summary>
-internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPipe output) : Stream
+internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPipe output) : DuplexStream
 {
     private bool _isHandshakeBegun;
 
     /// <summary>The limits that apply while the handshake lasts; null afterwards.</summary>
     public ConnectionAuthentication? Handshake { get; set; }
 
-    public override bool CanRead => true;
-
-    public override bool CanWrite => true;
-
-    public override bool CanSeek => false;
-
-    public override long Length => throw new NotSupportedException();
-
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
-
     /// <summary>Cannot be cancelled; closing the socket ends the wait.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        if (Handshake is { } handshake) await WaitForTurnAsync(handshake, cancellationToken).ConfigureAwait(false);
-        else await input.WaitReadableAsync().ConfigureAwait(false);
+        if (Handshake is { } handshake) await WaitForTurnAsync(handshake, cancellationToken).WithoutHostPool();
+        else await input.WaitReadableAsync().WithoutHostPool();
         return input.Read(buffer.Span);
     }
 
@@ -52,19 +39,8 @@ internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPip
     {
         output.Reserve(buffer.Length);
         output.Write(buffer.Span);
-        if (!await output.FlushAsync().ConfigureAwait(false)) throw new IOException("The connection has ended.");
+        if (!await output.FlushAsync().WithoutHostPool()) throw new IOException("The connection has ended.");
     }
-
-    public override void Flush()
-    {
-        // See Write and WriteAsync.
-    }
-
-    public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    public override void SetLength(long value) => throw new NotSupportedException();
 
     /// <summary>Waits for the next bytes of a handshake, and continues in the queue for costly steps of authentication.</summary>
     private async ValueTask WaitForTurnAsync(ConnectionAuthentication handshake, CancellationToken token)
@@ -72,7 +48,7 @@ internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPip
         if (!input.IsReadable())
         {
             handshake.OnHandshakeWaitsForPeer();
-            await input.WaitReadableAsync().ConfigureAwait(false);
+            await input.WaitReadableAsync().WithoutHostPool();
             handshake.OnHandshakeBytesArrived();
         }
         else if (_isHandshakeBegun)

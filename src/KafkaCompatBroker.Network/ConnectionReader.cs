@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -56,7 +57,7 @@ internal sealed class ConnectionReader(
     public void Start()
     {
         // Never read on the accepting thread: it is one of .NET's socket threads, which cannot be replaced if a request blocks it.
-        if (TryWait()) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (TryWait()) Workers.Queue(this);
     }
 
     public ResponseSlot OpenSlot()
@@ -95,7 +96,7 @@ internal sealed class ConnectionReader(
             if (_state != ReaderState.Paused || _pause != PauseCause.Memory) return;
             _state = ReaderState.Running;
         }
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        Workers.Queue(this);
     }
 
     /// <summary>Stops a paused reader. One that runs or waits notices the close itself.</summary>
@@ -117,7 +118,7 @@ internal sealed class ConnectionReader(
             _state = ReaderState.Running;
         }
         ReadySinceTicks = Stopwatch.GetTimestamp();
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        Workers.Queue(this);
     }
 
     void IThreadPoolWorkItem.Execute() => Read(dispatchFirst: true);
@@ -141,7 +142,7 @@ internal sealed class ConnectionReader(
                     // A peer that never pauses must not starve the other connections of this thread.
                     if (maybeMore && (++receives >= ReceivesPerTurnMax || _receivedBytes - turnStart >= BytesPerTurnMax))
                     {
-                        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                        Workers.Queue(this);
                         return;
                     }
                     if (maybeMore) continue;
@@ -149,7 +150,7 @@ internal sealed class ConnectionReader(
                 if (!TryWait()) return;
                 if (++receives >= ReceivesPerTurnMax)
                 {
-                    ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                    Workers.Queue(this);
                     return;
                 }
             }
@@ -247,7 +248,7 @@ internal sealed class ConnectionReader(
     {
         try
         {
-            await streamHandler.ServeAsync(connection, pipe.Reader).ConfigureAwait(false);
+            await streamHandler.ServeAsync(connection, pipe.Reader).WithoutHostPool();
             connection.CloseWhenDrained(CloseReason.ClosedByHandler);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
@@ -255,7 +256,7 @@ internal sealed class ConnectionReader(
             Fail(exception);
         }
 
-        await pipe.Reader.CompleteAsync().ConfigureAwait(false);
+        await pipe.Reader.CompleteAsync().WithoutHostPool();
     }
 
     /// <summary>An exception from a handler closes its own connection and never ends the process.</summary>

@@ -1,11 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
 /// <summary>An accepted connection that goes over a <see cref="NetworkLink"/>: it would block for as long as that is paused.</summary>
 internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITransport
 {
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion _ended = new();
     private ITransportEvents? _events;
     private bool _wasReadingHeld;
 
@@ -61,13 +62,15 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
 
     private async Task ReadLaterAsync()
     {
-        await Task.WhenAny(link.PassAsync(), _ended.Task).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Task.WhenAny(link.PassAsync(), _ended.Task).WithoutHostPool();
+        await Workers.Switch();
         _events!.OnReadable();
     }
 
     private async Task SendLaterAsync(ReadOnlyMemory<byte> piece)
     {
-        await Task.WhenAny(link.PassAsync(), _ended.Task).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Task.WhenAny(link.PassAsync(), _ended.Task).WithoutHostPool();
+        await Workers.Switch();
         if (SendWaiting(piece, out int bytes, out TransferStatus status)) _events!.OnSent(bytes, status);
     }
 }

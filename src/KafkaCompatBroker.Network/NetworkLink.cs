@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
@@ -7,7 +9,7 @@ public sealed class NetworkLink
 {
     private readonly Lock _gate = new();
     private readonly HashSet<IDisposable> _connections = [];
-    private volatile TaskCompletionSource? _pause;
+    private volatile Completion? _pause;
     private volatile bool _isCut;
 
     public bool IsPaused => _pause is not null;
@@ -17,14 +19,14 @@ public sealed class NetworkLink
     /// <summary>Blocks all traffic. Connections stay open, and no bytes are lost.</summary>
     public void Pause()
     {
-        lock (_gate) _pause ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        lock (_gate) _pause ??= new Completion();
     }
 
     public void Resume()
     {
         lock (_gate)
         {
-            TaskCompletionSource? pause = _pause;
+            Completion? pause = _pause;
             _pause = null;
             pause?.SetResult();
         }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net.Sockets;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
@@ -118,7 +119,7 @@ public sealed class NetworkServer : IAsyncDisposable
             .. _services.Events.Open.Where(static connection => connection.OpenRequests > 0 && !connection.Origin.Listener.IsOfController)
                 .Select(static connection => (connection, connection.NewestSlot)),
         ];
-        await Task.Delay(grace, _time).ConfigureAwait(false);
+        await Task.Delay(grace, _time).WithoutHostPool();
         foreach ((Connection connection, ResponseSlot? newest) in waiting)
         {
             if (newest is { HasHadItsTurn: false }) connection.Close(CloseReason.RequestBlocked);
@@ -133,7 +134,7 @@ public sealed class NetworkServer : IAsyncDisposable
         long deadlineMs = NowMs() + (long)grace.TotalMilliseconds;
         while (ConnectionCount > 0 && NowMs() < deadlineMs)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(10), _time).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(10), _time).WithoutHostPool();
 
             // Other nodes keep long-poll requests at a controller, and do not switch to another controller until this one has gone.
             foreach (Connection connection in _services.Events.Open)
@@ -150,10 +151,10 @@ public sealed class NetworkServer : IAsyncDisposable
         }
         _services.Loops.Clients.Stop();
         _services.Loops.Controller.Stop();
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _timer.DisposeAsync().WithoutHostPool();
     }
 
-    public async ValueTask DisposeAsync() => await StopAsync(TimeSpan.Zero).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await StopAsync(TimeSpan.Zero).WithoutHostPool();
 
     private long NowMs() => _time.GetTimestamp() / (_time.TimestampFrequency / 1000);
 

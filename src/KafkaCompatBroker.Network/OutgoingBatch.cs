@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -118,7 +119,7 @@ internal sealed class OutgoingBatch
     }
 
     // A network thread must not yield, because its other connections would wait too. On other systems, pool threads serve the sockets.
-    private static bool IsOutsideNetworkThread => OperatingSystem.IsLinux() && Thread.CurrentThread.IsThreadPoolThread;
+    private static bool IsOutsideNetworkThread => OperatingSystem.IsLinux() && Workers.IsCurrent;
 
     private bool HasRoom => !_endsInPart && _pieceCount < _pieces.Length - 1 && _laidOutBytes < SendBytesMax
         && _stagingUsed + PrefixBytes <= StagingBytes && _readUsed < ReadBytesMax;

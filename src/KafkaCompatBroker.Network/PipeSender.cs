@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
@@ -36,7 +38,7 @@ internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> w
         return false;
     }
 
-    private void ReportLater(Task flush, ITransportEvents events) => flush.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() =>
+    private void ReportLater(Task flush, ITransportEvents events) => flush.WithoutHostPool().UnsafeOnCompleted(() =>
     {
         TransferStatus status = EndFlush(out int bytes);
         events.OnSent(bytes, status);

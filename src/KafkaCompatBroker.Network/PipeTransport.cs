@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -10,7 +10,7 @@ internal sealed class PipeTransport : ITransport
     private readonly SendPipe _output;
     private readonly PipeSender _sender;
     private readonly Action _onReadable;
-    private ConfiguredValueTaskAwaitable.ConfiguredValueTaskAwaiter _wait;
+    private NodeValueTaskAwaiter _wait;
     private ITransportEvents? _events;
 
     public PipeTransport(IPipeSocket socket)
@@ -43,7 +43,7 @@ internal sealed class PipeTransport : ITransport
     {
         if (_input.IsReadable()) return true;
         ValueTask wait = _input.WaitReadableAsync();
-        _wait = wait.ConfigureAwait(false).GetAwaiter();
+        _wait = wait.WithoutHostPool();
         _wait.UnsafeOnCompleted(_onReadable);
         return false;
     }

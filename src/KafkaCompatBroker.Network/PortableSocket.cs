@@ -1,9 +1,10 @@
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
-/// <summary>A socket that is served by .NET's threads, on any system.</summary>
+/// <summary>A socket that uses only calls that every system has.</summary>
 internal sealed class PortableSocket(Socket socket) : IPipeSocket
 {
     private const int WaitingBytesMax = 512;
@@ -25,7 +26,7 @@ internal sealed class PortableSocket(Socket socket) : IPipeSocket
     {
         try
         {
-            await socket.ReceiveAsync(Memory<byte>.Empty).ConfigureAwait(false);
+            await SocketCalls.WaitReadableAsync(socket).WithoutHostPool();
         }
         catch (Exception cause) when (IsEnd(cause))
         {
@@ -56,7 +57,7 @@ internal sealed class PortableSocket(Socket socket) : IPipeSocket
             int sentBytes = socket.Send(bytes.Span, SocketFlags.None, out SocketError error);
             if (error != SocketError.WouldBlock) return error == SocketError.Success ? sentBytes : 0;
             // A socket keeps the buffer of its last asynchronous send alive, so it waits with a small copy instead of the segment.
-            return await socket.SendAsync(bytes[..Math.Min(bytes.Length, WaitingBytesMax)].ToArray().AsMemory()).ConfigureAwait(false);
+            return await SocketCalls.SendAsync(socket, bytes[..Math.Min(bytes.Length, WaitingBytesMax)].ToArray()).WithoutHostPool();
         }
         catch (Exception cause) when (IsEnd(cause))
         {
@@ -76,7 +77,7 @@ internal sealed class PortableSocket(Socket socket) : IPipeSocket
             // The connection has ended already.
         }
 
-        socket.Dispose();
+        SocketCalls.Close(socket);
     }
 
     private static bool IsEnd(Exception cause) => cause is SocketException or ObjectDisposedException or OperationCanceledException;

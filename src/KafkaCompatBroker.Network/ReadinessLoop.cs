@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network;
@@ -106,7 +107,7 @@ internal sealed class ReadinessLoop
         return count;
     }
 
-    private void StartThread() => new Thread(Run) { IsBackground = true, Name = _name }.UnsafeStart();
+    private void StartThread() => new Thread(Run) { IsBackground = true, Name = _name }.StartDetached();
 
     private void Run()
     {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -36,7 +37,7 @@ internal sealed class ReceivePipe(IPipeSocket socket)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     public async ValueTask WaitReadableAsync()
     {
-        while (_unread.IsEmpty && !_isCompleted) Take(await _pipe.Reader.ReadAsync().ConfigureAwait(false));
+        while (_unread.IsEmpty && !_isCompleted) Take(await _pipe.Reader.ReadAsync().WithoutHostPool());
     }
 
     /// <summary>Copies the bytes that <see cref="IsReadable"/> has found. Returns 0 when there are none.</summary>
@@ -75,14 +76,14 @@ internal sealed class ReceivePipe(IPipeSocket socket)
             {
                 ValueTask readable = socket.WaitReadableAsync();
                 if (!readable.IsCompleted) receives = 0;
-                await readable.ConfigureAwait(false);
+                await readable.WithoutHostPool();
             }
 
             // Requests run inside the flush, so a peer that never pauses would starve the other connections of this thread.
             if (++receives > ReceivesPerTurnMax)
             {
                 receives = 0;
-                await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                await Workers.Switch();
             }
 
             Span<byte> segment = writer.GetSpan(events.Authentication is { IsPending: true } ? UnauthenticatedSegmentBytes : SegmentBytes);
@@ -91,10 +92,10 @@ internal sealed class ReceivePipe(IPipeSocket socket)
             isReadable = bytes == segment.Length;
             writer.Advance(bytes);
             if (bytes == 0) InlinePipes.ReturnEmptySegment(_pipe);
-            else await writer.FlushAsync().ConfigureAwait(false);
+            else await writer.FlushAsync().WithoutHostPool();
         }
 
         _hasPeerClosed = true;
-        await writer.CompleteAsync().ConfigureAwait(false);
+        await writer.CompleteAsync().WithoutHostPool();
     }
 }

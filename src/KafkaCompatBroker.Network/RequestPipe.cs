@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -68,7 +69,7 @@ internal sealed class RequestPipe
 
     private async Task WaitForRoomAsync(ValueTask<FlushResult> flush)
     {
-        await flush.ConfigureAwait(false);
+        await flush.WithoutHostPool();
         _isFull = false;
         _onRoom();
     }

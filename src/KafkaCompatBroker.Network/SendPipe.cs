@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -61,22 +62,25 @@ internal sealed class SendPipe
         _pipe.Writer.Complete();
     }
 
-    private static async Task<bool> ResultOfAsync(ValueTask<FlushResult> flush) => !(await flush.ConfigureAwait(false)).IsCompleted;
+    private static async Task<bool> ResultOfAsync(ValueTask<FlushResult> flush) => !(await flush.WithoutHostPool()).IsCompleted;
 
-    private async Task<bool> FlushAfterAsync(Task<bool> earlier) =>
-        await earlier.ConfigureAwait(ConfigureAwaitOptions.ForceYielding) && await FlushAsync().ConfigureAwait(false);
+    private async Task<bool> FlushAfterAsync(Task<bool> earlier)
+    {
+        if (earlier.IsCompleted) await Workers.Switch();
+        return await earlier.WithoutHostPool() && await FlushAsync().WithoutHostPool();
+    }
 
     private async Task DrainAsync(IPipeSocket socket)
     {
         PipeReader reader = _pipe.Reader;
-        while (await reader.ReadAsync().ConfigureAwait(false) is { IsCompleted: false, Buffer: var unsent })
+        while (await reader.ReadAsync().WithoutHostPool() is { IsCompleted: false, Buffer: var unsent })
         {
-            int bytes = await socket.SendAsync(FirstBytesOf(unsent)).ConfigureAwait(false);
+            int bytes = await socket.SendAsync(FirstBytesOf(unsent)).WithoutHostPool();
             if (bytes == 0) break;
             reader.AdvanceTo(unsent.GetPosition(bytes));
         }
 
-        await reader.CompleteAsync().ConfigureAwait(false);
+        await reader.CompleteAsync().WithoutHostPool();
     }
 
     private static ReadOnlyMemory<byte> FirstBytesOf(ReadOnlySequence<byte> sequence)

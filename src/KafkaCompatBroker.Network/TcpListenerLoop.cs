@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
@@ -68,7 +69,7 @@ public sealed class TcpListenerLoop
     {
         NetworkLog.ListenerStarted(_logger, Name, LocalEndPoint);
         // Never on the caller: with a full backlog the loop would handle requests on the thread that starts the broker.
-        ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.AcceptAll(alreadyAccepted: false), this, preferLocal: false);
+        Workers.Queue(static loop => loop.AcceptAll(alreadyAccepted: false), this);
     }
 
     /// <summary>Stops accepting and frees the port; open connections stay open.</summary>
@@ -82,7 +83,7 @@ public sealed class TcpListenerLoop
             (held, _held) = (_held, null);
         }
         held?.Dispose();
-        _socket.Dispose();
+        SocketCalls.Close(_socket);
         _accept.Dispose();
         NetworkLog.ListenerStopped(_logger, Name, LocalEndPoint);
     }
@@ -99,7 +100,7 @@ public sealed class TcpListenerLoop
             _isWaiting = false;
             BlockedMs += _services.NowMs() - _waitingSinceMs;
         }
-        ThreadPool.UnsafeQueueUserWorkItem(static loop => loop.AcceptAll(alreadyAccepted: false), this, preferLocal: false);
+        Workers.Queue(static loop => loop.AcceptAll(alreadyAccepted: false), this);
     }
 
     internal static Socket Bind(ListenerOptions listener, NetworkOptions options)
@@ -138,7 +139,7 @@ public sealed class TcpListenerLoop
             if (!alreadyAccepted && !TryAdmitHeld()) return;
             while (true)
             {
-                if (!alreadyAccepted && _socket.AcceptAsync(_accept)) return;
+                if (!alreadyAccepted && SocketCalls.BeginAccept(_socket, _accept, () => AcceptAll(alreadyAccepted: false))) return;
                 alreadyAccepted = false;
                 if (!TryTakeAccepted()) return;
             }

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -159,7 +160,7 @@ internal sealed class TlsHandshakes(UnauthenticatedLimits limits)
     internal sealed class Handshake(Connection connection, AddressState address, long sequence)
     {
         /// <summary>True when the handshake may begin; false when the connection closed first.</summary>
-        public TaskCompletionSource<bool> Admission { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public Completion<bool> Admission { get; } = new();
 
         /// <summary>Null once it has authenticated or closed.</summary>
         public Connection? Connection { get; set; } = connection;

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network;
 
@@ -28,7 +28,7 @@ internal sealed class TlsTransport : ITransport
     private readonly TlsTransportFactory _factory;
     private readonly Lock _gate = new();
     private ITransportEvents? _events;
-    private ConfiguredValueTaskAwaitable<int>.ConfiguredValueTaskAwaiter _wait;
+    private NodeValueTaskAwaiter<int> _wait;
     private bool _isWaitBegun;
     private bool _isOpen;
     private bool _isDistrusted;
@@ -44,7 +44,7 @@ internal sealed class TlsTransport : ITransport
         _input = new(pipeSocket);
         _output = new(pipeSocket);
         _ciphertext = new(socket, _input, _output);
-        _stream = new(_ciphertext);
+        _stream = NodeSslStream.Create(_ciphertext);
         _sender = new(_output, TryEncrypt);
         _onDecrypted = OnDecrypted;
     }
@@ -124,12 +124,12 @@ internal sealed class TlsTransport : ITransport
     private async Task OpenAsync(ITransportEvents events)
     {
         bool isOpen = false;
-        using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax);
+        using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax, Workers.Time);
         try
         {
             using (deadline.Token.UnsafeRegister(static socket => ((IPipeSocket)socket!).Dispose(), _socket))
             {
-                await HandshakeAsync(events, deadline.Token).ConfigureAwait(false);
+                await HandshakeAsync(events, deadline.Token).WithoutHostPool();
             }
 
             events.OnHandshakeCompleted();
@@ -164,10 +164,10 @@ internal sealed class TlsTransport : ITransport
     private async Task HandshakeAsync(ITransportEvents events, CancellationToken deadline)
     {
         // Nothing is received before the admission, so a connection that waits for it holds no buffer.
-        await _socket.WaitReadableAsync().ConfigureAwait(false);
+        await _socket.WaitReadableAsync().WithoutHostPool();
         if (events.Authentication is { } authentication)
         {
-            if (!await authentication.WaitForHandshakeAsync().WaitAsync(deadline).ConfigureAwait(false))
+            if (!await authentication.WaitForHandshakeAsync().WaitAsync(deadline).WithoutHostPool())
             {
                 throw new IOException("The connection was closed before its handshake.");
             }
@@ -176,7 +176,8 @@ internal sealed class TlsTransport : ITransport
         }
 
         _input.Start(events, isReadable: true);
-        await _stream.AuthenticateAsServerAsync(_factory.Options(), deadline).ConfigureAwait(false);
+        await NodeSslStream.HandshakeAsync(_stream, () => _stream.AuthenticateAsServerAsync(_factory.Options(), deadline))
+            .WithoutHostPool();
         _ciphertext.Handshake = null;
     }
 
@@ -186,7 +187,7 @@ internal sealed class TlsTransport : ITransport
         try
         {
             ValueTask<int> wait = _stream.ReadAsync(Memory<byte>.Empty);
-            _wait = wait.ConfigureAwait(false).GetAwaiter();
+            _wait = wait.WithoutHostPool();
         }
         catch (Exception cause) when (IsEnd(cause))
         {
@@ -236,12 +237,12 @@ internal sealed class TlsTransport : ITransport
     {
         try
         {
-            if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
+            if (_isOpen) await _stream.ShutdownAsync().WaitAsync(_factory.ShutdownTimeout, Workers.Time).WithoutHostPool();
             // SslStream validates a certificate after the handshake and sends no alert, so the client would retry forever. The session keys
             // are not accessible, but even an unencrypted alert makes the client report a TLS failure rather than a network failure.
             if (_isDistrusted)
             {
-                await _ciphertext.WriteAsync(CertificateAlert).AsTask().WaitAsync(_factory.ShutdownTimeout).ConfigureAwait(false);
+                await _ciphertext.WriteAsync(CertificateAlert).AsTask().WaitAsync(_factory.ShutdownTimeout, Workers.Time).WithoutHostPool();
             }
         }
         catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
@@ -251,7 +252,7 @@ internal sealed class TlsTransport : ITransport
 
         _socket.Dispose();
         _output.Complete();
-        await _stream.DisposeAsync().ConfigureAwait(false);
+        await _stream.DisposeAsync().WithoutHostPool();
     }
 
     private static bool IsEnd(Exception cause) =>

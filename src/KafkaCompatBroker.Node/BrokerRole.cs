@@ -25,6 +25,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -53,7 +54,7 @@ internal sealed class BrokerRole
         IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
         node.Stops.Add("ISR change requests", async _ =>
         {
-            await proposals.StopAsync().ConfigureAwait(false);
+            await proposals.StopAsync().WithoutHostPool();
             proposals.Dispose();
         });
         ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
@@ -139,11 +140,11 @@ internal sealed class BrokerRole
         AreLogsOpen = true;
         BrokerRegistrationRequest registration = _lifecycle.Describe(
             _node.IncarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
-        registration.Features = [.. registration.Features, .. (await ownSockets.ConfigureAwait(false)).ToArray(DirectListeners.Declare)];
+        registration.Features = [.. registration.Features, .. (await ownSockets.WithoutHostPool()).ToArray(DirectListeners.Declare)];
         TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
-        await _lifecycle.RegisterAsync(registration, registrationTimeout, token).ConfigureAwait(false);
+        await _lifecycle.RegisterAsync(registration, registrationTimeout, token).WithoutHostPool();
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
-        await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).ConfigureAwait(false);
+        await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).WithoutHostPool();
         // A clean close would record the first local offset of a tiered log as its start.
         AreLogsOpen = false;
         _directories.Tiered.ThrowIfAny(publisher.Image);
@@ -151,21 +152,21 @@ internal sealed class BrokerRole
         _host.SetAsideStrays(publisher.Image);
         _node.Services.Start(StartPhase.LogsOpen);
 
-        TaskCompletionSource alive = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Completion alive = new();
         publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
         _lifecycle.Follow(publisher);
-        await _lifecycle.UnfenceAsync(token).ConfigureAwait(false);
+        await _lifecycle.UnfenceAsync(token).WithoutHostPool();
         _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Int("broker.heartbeat.interval.ms")));
         _node.Stops.Add("broker lifecycle", async isClean =>
         {
             if (isClean && _node.Config.Values.Boolean("controlled.shutdown.enable"))
             {
-                await _lifecycle.ShutDownAsync(CancellationToken.None).ConfigureAwait(false);
+                await _lifecycle.ShutDownAsync(CancellationToken.None).WithoutHostPool();
             }
 
             _lifecycle.Dispose();
         });
-        await alive.Task.WaitAsync(token).ConfigureAwait(false);
+        await alive.Task.WaitAsync(token).WithoutHostPool();
     }
 
     // A broker with a faulty disk may get neither metadata nor records, so it asks the other brokers for what it must still know.
@@ -230,7 +231,7 @@ internal sealed class BrokerRole
         ];
     }
 
-    private void CompleteIfAlive(TaskCompletionSource alive, MetadataImage image)
+    private void CompleteIfAlive(Completion alive, MetadataImage image)
     {
         if (image.IsAlive(NodeId)) alive.TrySetResult();
     }
@@ -241,7 +242,8 @@ internal sealed class BrokerRole
         return new(async () =>
         {
             AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
-                new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None);
+                new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None)
+                .WithoutHostPool();
             if (block.ErrorCode != ErrorCode.None && refusals.ShouldLog("producer ids", block.ErrorCode.ToString()))
             {
                 NodeLog.ProducerIdsRefused(_node.Logger, block.ErrorCode);

@@ -29,6 +29,7 @@ using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using Microsoft.Extensions.Logging;
 
@@ -119,15 +120,15 @@ public sealed class BrokerServer : IAsyncDisposable
         Func<BrokerServer, CancellationToken, Task>? beforeServing = null, Func<S3Settings, IObjectStore>? openBucket = null,
         CancellationToken token = default)
     {
-        BrokerServer server = new(config, loggers, time ?? TimeProvider.System, openBucket);
+        BrokerServer server = new(config, loggers, time ?? Workers.Time, openBucket);
         try
         {
-            await server.StartUnlessFailedAsync(beforeServing, token).ConfigureAwait(false);
+            await server.StartUnlessFailedAsync(beforeServing, token).WithoutHostPool();
             return server;
         }
         catch
         {
-            await server.StopPartsAsync(isClean: server._broker is { AreLogsOpen: true }).ConfigureAwait(false);
+            await server.StopPartsAsync(isClean: server._broker is { AreLogsOpen: true }).WithoutHostPool();
             throw;
         }
     }
@@ -146,22 +147,22 @@ public sealed class BrokerServer : IAsyncDisposable
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token) =>
         _controller!.CreateTopicsAsync(request, token);
 
-    public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await StopAsync().WithoutHostPool();
 
     /// <summary>Startup waits for the metadata log, which may fail in the meantime, for example on a record of a newer release.</summary>
     private async Task StartUnlessFailedAsync(Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
     {
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task starting = StartPartsAsync(beforeServing, abort.Token);
-        if (await Task.WhenAny(starting, Failure).ConfigureAwait(false) == starting && !Failure.IsCompleted)
+        if (await Task.WhenAny(starting, Failure).WithoutHostPool() == starting && !Failure.IsCompleted)
         {
-            await starting.ConfigureAwait(false);
+            await starting.WithoutHostPool();
             return;
         }
 
-        await abort.CancelAsync().ConfigureAwait(false);
-        await starting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Exception cause = await Failure.ConfigureAwait(false);
+        await abort.CancelOnWorkerAsync().WithoutHostPool();
+        await starting.SuppressThrowing();
+        Exception cause = await Failure.WithoutHostPool();
         throw new BrokerStartException(cause.Message, cause);
     }
 
@@ -229,7 +230,7 @@ public sealed class BrokerServer : IAsyncDisposable
         MetadataStateMachine machine = new(
             shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged,
             _config.Values.Boolean("unstable.feature.versions.enable"));
-        await JoinAsync(metadataLog, machine, transport, token).ConfigureAwait(false);
+        await JoinAsync(metadataLog, machine, transport, token).WithoutHostPool();
         _services.Start(StartPhase.QuorumJoined);
         if (controllerRole is not null)
         {
@@ -241,9 +242,9 @@ public sealed class BrokerServer : IAsyncDisposable
 
         if (_broker is not null)
         {
-            await _broker.StartAsync(publisher, Advertised(isController: false), Endpoints, token).ConfigureAwait(false);
+            await _broker.StartAsync(publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
             administration.RecentlyFenced.Follow(publisher);
-            if (beforeServing is not null) await beforeServing(this, token).ConfigureAwait(false);
+            if (beforeServing is not null) await beforeServing(this, token).WithoutHostPool();
             _listeners.Start(isController: false);
             _listeners.Follow(publisher);
         }
@@ -285,8 +286,8 @@ public sealed class BrokerServer : IAsyncDisposable
         metadataLog.Start(machine, _services.Fail, transport, OwnAddress.Of(_config, Endpoints, transport.Endpoints.Find(NodeId)));
         try
         {
-            await metadataLog.Started.WaitAsync(token).ConfigureAwait(false);
-            await _publisher.AppliedAsync().WaitAsync(token).ConfigureAwait(false);
+            await metadataLog.Started.WaitAsync(token).WithoutHostPool();
+            await _publisher.AppliedAsync().WaitAsync(token).WithoutHostPool();
         }
         catch (Exception cause) when (cause is QuorumException or FormatException)
         {
@@ -389,7 +390,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
         _observation.State = NodeState.PendingShutdown;
         NodeLog.Stopping(_logger, NodeId);
-        await _services.Stops.StopAsync(isClean, _logger).ConfigureAwait(false);
+        await _services.Stops.StopAsync(isClean, _logger).WithoutHostPool();
         NodeLog.Stopped(_logger, NodeId);
     }
 }

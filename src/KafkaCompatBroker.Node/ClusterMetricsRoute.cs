@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.Node;
@@ -29,7 +30,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
     {
         using ClusterLink link = new(node, node.InterBroker);
         ClusterSnapshot snapshot = await ClusterSnapshot.TakeAsync(link, node.Time.GetUtcNow().ToUnixTimeMilliseconds())
-            .WaitAsync(cancellation).ConfigureAwait(false);
+            .WaitAsync(cancellation).WithoutHostPool();
         BrokerListMetrics.Write(writer, node.Image, node.Config.InterBrokerListener);
         writer.Add(
             Metric.Gauge("kafka_brokers_silent", "Brokers that did not respond: their offsets and groups are missing here."),
@@ -53,7 +54,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
         IEnumerable<GroupSummary> wanted = snapshot.Groups.Values.Where(summary => writer.Config.Groups.Admits(summary.Name));
         foreach (IEnumerable<GroupSummary> same in wanted.GroupBy(static summary => (summary.Coordinator, summary.State)))
         {
-            await AddAsync(link, same, groups).WaitAsync(cancellation).ConfigureAwait(false);
+            await AddAsync(link, same, groups).WaitAsync(cancellation).WithoutHostPool();
         }
 
         LagSeries.Write(
@@ -68,7 +69,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
     {
         foreach (GroupSummary[] some in coordinated.Chunk(GroupsAtOnce))
         {
-            GroupProgress?[] responses = await Task.WhenAll(some.ToArray(summary => SendAsync(link, summary))).ConfigureAwait(false);
+            GroupProgress?[] responses = await Task.WhenAll(some.ToArray(summary => SendAsync(link, summary))).WithoutHostPool();
 
             // If a coordinator does not respond, skip its remaining groups instead of waiting for each chunk.
             if (responses.All(static progress => progress is null)) return;
@@ -78,7 +79,7 @@ internal sealed class ClusterMetricsRoute(ConsoleNode node)
 
     private static async Task<GroupProgress?> SendAsync(ClusterLink link, GroupSummary group)
     {
-        int? members = group.State == "Empty" ? 0 : (await GroupDetails.SendAsync(link, group).ConfigureAwait(false))?.Members.Count;
+        int? members = group.State == "Empty" ? 0 : (await GroupDetails.SendAsync(link, group).WithoutHostPool())?.Members.Count;
         return members is null ? null : new(
             group.Name, Enum.TryParse(group.Type, ignoreCase: true, out GroupKind kind) ? kind : GroupKind.Classic, group.State,
             members.Value,

@@ -17,6 +17,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
@@ -118,7 +119,7 @@ internal sealed class ConsoleNode(
     public async Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix)
     {
         MetricSamples pushed = new(Config.Observation, metric => metric.Name.StartsWith(prefix, StringComparison.Ordinal));
-        await node.Observation.Clients.WriteAsync(pushed).ConfigureAwait(false);
+        await node.Observation.Clients.WriteAsync(pushed).WithoutHostPool();
         return pushed.Samples.ConvertAll(static sample => new PushedMetric(sample.Metric.Name, sample.Labels, sample.Value));
     }
 }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 
@@ -32,8 +33,7 @@ internal sealed class MetricsGuard
         try
         {
             Principal? user = await _node.Authenticator
-                .AuthenticateAsync(HttpService.Metrics, request, _node.Https?.Tls, allowsAnonymous: false, cancellation)
-                .ConfigureAwait(false);
+                .AuthenticateAsync(HttpService.Metrics, request, _node.Https?.Tls, allowsAnonymous: false, cancellation).WithoutHostPool();
             if (user is null) return Unauthorized;
             if (IsAuthorized(user, request.RemoteAddress)) return null;
             _node.Audit(HttpService.Metrics, request, user, new("read-metrics", $"cluster:{AclNames.Cluster}"), AuditOutcome.Denied);

@@ -11,6 +11,7 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -71,7 +72,7 @@ internal sealed class NodeListeners(
 
         async Task StartAsync()
         {
-            while (publisher.Image is var image && !IsCurrent(image)) await publisher.AppliedAsync(image.Offset + 1).ConfigureAwait(false);
+            while (publisher.Image is var image && !IsCurrent(image)) await publisher.AppliedAsync(image.Offset + 1).WithoutHostPool();
             lock (_changing)
             {
                 if (!_isStopped) Start(WaitsForAcls);
@@ -112,7 +113,7 @@ internal sealed class NodeListeners(
     private void ScheduleUpdate(MetadataImage image)
     {
         _newest = image;
-        ThreadPool.UnsafeQueueUserWorkItem(static listeners => listeners.Change(), this, preferLocal: false);
+        Workers.Queue(static listeners => listeners.Change(), this);
     }
 
     private void Change()

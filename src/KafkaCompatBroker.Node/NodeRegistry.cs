@@ -11,6 +11,7 @@ using KafkaCompatBroker.Registry;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -91,7 +92,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         // Keeps two kinds of requests out of the queue: those that fail to authenticate, and those that cost less than a change of thread.
         async Task<HttpResponse?> GuardAsync(HttpRequest request, CancellationToken cancellation)
         {
-            (Principal? user, HttpResponse? response) = await access.AuthenticateAsync(request, cancellation).ConfigureAwait(false);
+            (Principal? user, HttpResponse? response) = await access.AuthenticateAsync(request, cancellation).WithoutHostPool();
             response ??= _registry?.TryRespondAtOnce(request, RightsOf(user!, request));
             return response is null ? null : metrics.Count(response);
         }
@@ -99,9 +100,9 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         // The guard has just checked the credentials, so they are remembered.
         async Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation)
         {
-            (Principal? user, HttpResponse? refusal) = await access.AuthenticateAsync(request, cancellation).ConfigureAwait(false);
+            (Principal? user, HttpResponse? refusal) = await access.AuthenticateAsync(request, cancellation).WithoutHostPool();
             return metrics.Count(refusal ?? await (_registry ?? Open())
-                .RespondAsync(request, UserOf(user!, request, HttpService.Registry), cancellation).ConfigureAwait(false));
+                .RespondAsync(request, UserOf(user!, request, HttpService.Registry), cancellation).WithoutHostPool());
         }
     }
 
@@ -142,7 +143,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
         public async Task<RegistryResponse> SendAsync(string method, string pathAndQuery, byte[]? body, CancellationToken cancellation)
         {
             HttpRequest request = new(method, pathAndQuery, new Dictionary<string, string>(), IPAddress.Loopback) { Body = body };
-            HttpResponse response = await (owner._registry ?? owner.Open()).RespondAsync(request, user, cancellation).ConfigureAwait(false);
+            HttpResponse response = await (owner._registry ?? owner.Open()).RespondAsync(request, user, cancellation).WithoutHostPool();
             return new(response.Status, response.Body.Single());
         }
     }

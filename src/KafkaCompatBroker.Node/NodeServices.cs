@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node;
 
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Node;
 internal sealed class NodeServices
 {
     private readonly List<(StartPhase Phase, NodeService Service)> _services = [];
-    private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<Exception> _failure = new();
 
     /// <summary>Stops the services that have started, and the resources that they use.</summary>
     public StopOrder Stops { get; } = new();

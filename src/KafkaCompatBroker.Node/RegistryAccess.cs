@@ -4,6 +4,7 @@ using KafkaCompatBroker.Registry;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
 
@@ -44,7 +45,7 @@ internal sealed class RegistryAccess(IConsoleNode node, TlsListener? tls)
         try
         {
             Principal? user = await node.Authenticator.AuthenticateAsync(HttpService.Registry, request, tls, !IsRequired, cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             return user is not null ? (user, null) : Refuse(RegistryError.Unauthorized, request.Header("Authorization") is null
                 ? "The registry needs the password, token or certificate of a Kafka user."
                 : "The cluster does not accept these credentials.");

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
@@ -24,13 +25,13 @@ internal sealed class StopOrder
         {
             // A part that fails to stop must not keep the others from closing their files.
             Task stopping = RunAsync(stop.Stop, isClean);
-            await stopping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await stopping.SuppressThrowing();
 
             // The part may have ended on a thread that a later part waits for, such as one of a log directory.
-            if (!Thread.CurrentThread.IsThreadPoolThread) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            if (!Workers.IsCurrent) await Workers.Switch();
             if (stopping.Exception?.InnerException is { } cause) NodeLog.StopFailed(logger, cause, stop.Part);
         }
     }
 
-    private static async Task RunAsync(Func<bool, Task> stop, bool isClean) => await stop(isClean).ConfigureAwait(false);
+    private static async Task RunAsync(Func<bool, Task> stop, bool isClean) => await stop(isClean).WithoutHostPool();
 }

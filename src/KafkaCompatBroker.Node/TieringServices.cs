@@ -14,6 +14,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;
 using Microsoft.Extensions.Logging;
 
@@ -69,7 +70,7 @@ internal static class TieringServices
 
         public async Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic)
         {
-            await Task.WhenAll(creation.Begin([topic], client: null)).ConfigureAwait(false);
+            await Task.WhenAll(creation.Begin([topic], client: null)).WithoutHostPool();
             if (creation.LastErrorOf(topic.Name) is { } refusal) throw new IOException($"{topic.Name} was not created: {refusal}");
         }
 

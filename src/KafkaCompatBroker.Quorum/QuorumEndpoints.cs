@@ -4,6 +4,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -20,7 +21,7 @@ public sealed class QuorumEndpoints
     private readonly string _listener;
     private readonly int _bootstrapServers;
     private int _nextBootstrap;
-    private TaskCompletionSource _leaderChange = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _leaderChange = new();
     private int _leaderId = QuorumStateRecord.NoLeader;
 
     /// <param name="voters">controller.quorum.voters</param>
@@ -137,13 +138,13 @@ public sealed class QuorumEndpoints
 
     public void LeaderIs(int id)
     {
-        TaskCompletionSource changed;
+        Completion changed;
         lock (_gate)
         {
             if (_leaderId == id) return;
             _leaderId = id;
             changed = _leaderChange;
-            _leaderChange = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _leaderChange = new Completion();
         }
 
         changed.SetResult();

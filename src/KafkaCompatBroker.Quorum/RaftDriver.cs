@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Quorum;
@@ -30,12 +31,12 @@ internal sealed class RaftDriver
     private readonly MetadataScrub _scrub;
     private readonly LeaderWatch _leaderWatch;
     private readonly FullDiskRecovery _fullDisk;
-    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _leading = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion _started = new();
+    private readonly Completion _leading = new();
     private readonly Thread _thread;
     private readonly QuorumClock _clock;
     // Requests from other nodes that have no response yet.
-    private readonly Dictionary<long, (TaskCompletionSource<RaftResponse> Response, int BytesMax)> _pendingRequests = [];
+    private readonly Dictionary<long, (Completion<RaftResponse> Response, int BytesMax)> _pendingRequests = [];
     // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
     private readonly HashSet<int> _notifiedVoters = [];
     private long _lastCorrelationId;
@@ -104,7 +105,7 @@ internal sealed class RaftDriver
     /// <param name="bytesMax">The maximum number of bytes that the other node accepts.</param>
     public Task<RaftResponse> HandleRequestAsync(Func<long, RaftMessage> request, int bytesMax)
     {
-        var response = new TaskCompletionSource<RaftResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var response = new Completion<RaftResponse>();
         Post(() => HandleRequest(request, response, bytesMax));
         if (_hasEnded) Drain();
         return response.Task;
@@ -119,7 +120,7 @@ internal sealed class RaftDriver
     /// <summary>Raises kraft.version as the leader; completes when that is appended. Any thread.</summary>
     public Task<KRaftVersionOutcome> UpgradeAsync(short kraftVersion, bool onlyCheck)
     {
-        var outcome = new TaskCompletionSource<KRaftVersionOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var outcome = new Completion<KRaftVersionOutcome>();
         Post(() =>
         {
             lock (_gate)
@@ -277,7 +278,7 @@ internal sealed class RaftDriver
         }
     }
 
-    private void HandleRequest(Func<long, RaftMessage> request, TaskCompletionSource<RaftResponse> response, int bytesMax)
+    private void HandleRequest(Func<long, RaftMessage> request, Completion<RaftResponse> response, int bytesMax)
     {
         var incoming = request(++_lastCorrelationId);
         if (_hasEnded || _node is not { } node)

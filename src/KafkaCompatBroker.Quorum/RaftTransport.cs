@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -85,7 +86,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         RaftResponse? received = null;
         try
         {
-            received = await CallAsync(connection, request).ConfigureAwait(false);
+            received = await CallAsync(connection, request).WithoutHostPool();
         }
         catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException)
         {
@@ -97,28 +98,28 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> CallAsync(NodeConnection connection, RaftMessage request) => request switch
     {
-        RaftFetchRequest fetch => await FetchAsync(connection, fetch).ConfigureAwait(false),
-        RaftFetchSnapshotRequest fetch => await FetchSnapshotAsync(connection, fetch).ConfigureAwait(false),
-        RaftVoteRequest vote => await VoteAsync(connection, vote).ConfigureAwait(false),
-        RaftBeginQuorumEpochRequest begin => await BeginAsync(connection, begin).ConfigureAwait(false),
-        RaftEndQuorumEpochRequest end => await EndAsync(connection, end).ConfigureAwait(false),
+        RaftFetchRequest fetch => await FetchAsync(connection, fetch).WithoutHostPool(),
+        RaftFetchSnapshotRequest fetch => await FetchSnapshotAsync(connection, fetch).WithoutHostPool(),
+        RaftVoteRequest vote => await VoteAsync(connection, vote).WithoutHostPool(),
+        RaftBeginQuorumEpochRequest begin => await BeginAsync(connection, begin).WithoutHostPool(),
+        RaftEndQuorumEpochRequest end => await EndAsync(connection, end).WithoutHostPool(),
         AddVoterRequest add => VoterMessages.FromWire(
             await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
-                VoterMessages.ToWire(add, clusterId, options.RequestTimeoutMs), _requestTimeout).ConfigureAwait(false), add),
+                VoterMessages.ToWire(add, clusterId, options.RequestTimeoutMs), _requestTimeout).WithoutHostPool(), add),
         RemoveVoterRequest remove => VoterMessages.FromWire(
             await connection.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
-                VoterMessages.ToWire(remove, clusterId), _requestTimeout).ConfigureAwait(false), remove),
+                VoterMessages.ToWire(remove, clusterId), _requestTimeout).WithoutHostPool(), remove),
         UpdateVoterRequest update => VoterMessages.FromWire(
             await connection.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
-                VoterMessages.ToWire(update, clusterId), _requestTimeout).ConfigureAwait(false), update),
-        KRaftVersionRequest version => await RequestVersionAsync(connection, version).ConfigureAwait(false),
+                VoterMessages.ToWire(update, clusterId), _requestTimeout).WithoutHostPool(), update),
+        KRaftVersionRequest version => await RequestVersionAsync(connection, version).WithoutHostPool(),
         _ => null,
     };
 
     private async Task<RaftResponse?> FetchAsync(NodeConnection connection, RaftFetchRequest request)
     {
         var response = await connection.CallAsync<FetchRequest, FetchResponse>(
-            version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).ConfigureAwait(false);
+            version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return FetchMessages.FromWire(response, request);
     }
@@ -126,7 +127,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, RaftFetchSnapshotRequest request)
     {
         var response = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
-            SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).ConfigureAwait(false);
+            SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return SnapshotMessages.FromWire(response, request);
     }
@@ -135,7 +136,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     {
         // A controller that does not support pre-vote (KIP-996) counts as granting it, and gets the normal Vote request afterwards.
         if (request.PreVote
-            && await connection.VersionOfAsync(ApiKey.Vote, _requestTimeout).ConfigureAwait(false) < FirstVersionWithPreVote)
+            && await connection.VersionOfAsync(ApiKey.Vote, _requestTimeout).WithoutHostPool() < FirstVersionWithPreVote)
         {
             return new RaftVoteResponse(
                 request.CorrelationId, request.Destination, request.Source, RaftError.None, request.Epoch, QuorumStateRecord.NoLeader,
@@ -143,7 +144,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         }
 
         var response = await connection.CallAsync<VoteRequest, VoteResponse>(
-            ElectionMessages.ToWire(request, clusterId), _requestTimeout).ConfigureAwait(false);
+            ElectionMessages.ToWire(request, clusterId), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
     }
@@ -151,7 +152,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     private async Task<RaftResponse?> BeginAsync(NodeConnection connection, RaftBeginQuorumEpochRequest request)
     {
         var response = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
-            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
+            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
     }
@@ -159,7 +160,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     private async Task<RaftResponse?> EndAsync(NodeConnection connection, RaftEndQuorumEpochRequest request)
     {
         var response = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
-            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).ConfigureAwait(false);
+            ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
     }
@@ -167,7 +168,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     private async Task<RaftResponse?> RequestVersionAsync(NodeConnection connection, KRaftVersionRequest request)
     {
         var response = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            NodeConnection.CreateApiVersionsRequest(), _requestTimeout).ConfigureAwait(false);
+            NodeConnection.CreateApiVersionsRequest(), _requestTimeout).WithoutHostPool();
         if (response.ErrorCode != ErrorCode.None) return null;
         var feature = response.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.KRaftVersion);
         return new KRaftVersionResponse(

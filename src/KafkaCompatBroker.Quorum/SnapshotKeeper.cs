@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Quorum;
@@ -54,7 +55,7 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         var timestampMs = feed.TimestampMs;
         var kraftVersion = node.AreVotersRecorded ? MetadataBatches.DynamicVotersVersion : (short)0;
         var records = machine.SnapshotRecords();
-        _writing = Task.Run(() =>
+        _writing = Workers.Run(() =>
         {
             Exception? failure = null;
             try

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -11,7 +12,7 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class WaitingAppend(IReadOnlyList<ProposedBatch> batches, int epoch)
 {
-    private readonly TaskCompletionSource<long> _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion<long> _completion = new();
 
     public IReadOnlyList<ProposedBatch> Batches { get; } = batches;
 

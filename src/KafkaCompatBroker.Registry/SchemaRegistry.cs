@@ -8,6 +8,7 @@ using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Registry.Store;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry;
 
@@ -61,7 +62,7 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
                 Freshness.Recent => _store.TryReadRecent(authorized.Decide),
                 _ => null,
             };
-            string response = atOnce ?? await _store.RunAsync(authorized, cancellation).ConfigureAwait(false);
+            string response = atOnce ?? await _store.RunAsync(authorized, cancellation).WithoutHostPool();
             return HttpResponse.Of(200, response, TypeFor(request));
         }
         catch (InvalidSchemaException cause)

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Text;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.RegistryClient;
 
@@ -56,10 +57,10 @@ public sealed class HttpRegistryTransport : IRegistryTransport, IDisposable
                     request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue(MediaType) } };
                 }
 
-                using HttpResponseMessage response = await client.SendAsync(request, cancellation).ConfigureAwait(false);
+                using HttpResponseMessage response = await client.SendAsync(request, cancellation).WithoutHostPool();
                 if (!isLast && (int)response.StatusCode is 408 or 429 or >= 500) continue;
                 _current = index;
-                return new((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation).ConfigureAwait(false));
+                return new((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancellation).WithoutHostPool());
             }
             catch (Exception cause)
                 when (cause is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)

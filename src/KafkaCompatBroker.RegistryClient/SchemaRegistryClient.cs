@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using System.Text.Json;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.RegistryClient;
 
@@ -46,7 +47,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
         lock (_lock) entry = _cache.GetValueOrDefault((context, id));
         if (entry is null || (entry.Failure is not null && time.GetElapsedTime(entry.Timestamp) >= FailureLifetime))
         {
-            entry = await LoadAsync(id, context, cancellation).ConfigureAwait(false);
+            entry = await LoadAsync(id, context, cancellation).WithoutHostPool();
             Remember((context, id), entry);
         }
 
@@ -58,7 +59,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
     public async Task<RegisteredSchema> GetVersionAsync(string subject, int? version, CancellationToken cancellation = default)
     {
         string path = $"{PathOf(subject)}/versions/{(version is null ? "latest" : $"{version}")}";
-        int id = await SendForIdAsync("GET", path, null, cancellation).ConfigureAwait(false);
+        int id = await SendForIdAsync("GET", path, null, cancellation).WithoutHostPool();
 
         // The id exists, so a recent failure to fetch it is out of date.
         string context = ContextOf(subject);
@@ -67,7 +68,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
             if (_cache.GetValueOrDefault((context, id))?.Failure is not null) _cache.Remove((context, id));
         }
 
-        return new RegisteredSchema(id, await GetSchemaAsync(id, context, cancellation).ConfigureAwait(false));
+        return new RegisteredSchema(id, await GetSchemaAsync(id, context, cancellation).WithoutHostPool());
     }
 
     /// <summary>Registers a schema under a subject unless it is there, and returns its id.</summary>
@@ -80,7 +81,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
 
     /// <summary>Parses a schema with the references that it has in the registry.</summary>
     public async Task<ParsedSchema> ParseAsync(SchemaSource source, CancellationToken cancellation = default) =>
-        (await ResolveAsync(source, cancellation).ConfigureAwait(false)).Schema!;
+        (await ResolveAsync(source, cancellation).WithoutHostPool()).Schema!;
 
     private static string PathOf(string subject) => $"/subjects/{Uri.EscapeDataString(subject)}";
 
@@ -89,8 +90,8 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
         try
         {
             string query = context == DefaultContext ? "" : $"?subject={Uri.EscapeDataString($":{context}:")}";
-            SchemaSource source = await FetchAsync($"/schemas/ids/{id}{query}", context, cancellation).ConfigureAwait(false);
-            return await ResolveAsync(source, cancellation).ConfigureAwait(false);
+            SchemaSource source = await FetchAsync($"/schemas/ids/{id}{query}", context, cancellation).WithoutHostPool();
+            return await ResolveAsync(source, cancellation).WithoutHostPool();
         }
         catch (Exception problem) when (problem is IOException or InvalidSchemaException)
         {
@@ -113,14 +114,14 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
             }
 
             string path = $"{PathOf(reference.Subject)}/versions/{reference.Version}?deleted=true";
-            SchemaSource referenced = await FetchAsync(path, ContextOf(reference.Subject), cancellation).ConfigureAwait(false);
+            SchemaSource referenced = await FetchAsync(path, ContextOf(reference.Subject), cancellation).WithoutHostPool();
             fetched[reference] = referenced;
             length += referenced.Text.Length;
             foreach (SchemaReference next in referenced.References.Where(next => !fetched.ContainsKey(next))) pending.Enqueue(next);
         }
 
         ParsedSchema parsed =
-            Work is null ? Parse(null) : await Work.RunAsync(nameof(SchemaRegistryClient), Parse, cancellation).ConfigureAwait(false);
+            Work is null ? Parse(null) : await Work.RunAsync(nameof(SchemaRegistryClient), Parse, cancellation).WithoutHostPool();
         return new Entry(parsed, null, length, Timestamp: 0);
 
         ParsedSchema Parse(WorkBudget? budget) => SchemaParser.Parse(source, fetched.GetValueOrDefault, SchemaOrigin.Stored, budget);
@@ -128,7 +129,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
 
     private async Task<SchemaSource> FetchAsync(string path, string context, CancellationToken cancellation)
     {
-        RegistryResponse response = await transport.SendAsync("GET", path, null, cancellation).ConfigureAwait(false);
+        RegistryResponse response = await transport.SendAsync("GET", path, null, cancellation).WithoutHostPool();
         SchemaSource source = RegistryJson.Read(response, RegistryJson.Source);
         return context == DefaultContext ? source : source with { References = [.. source.References.Select(Qualified)] };
 
@@ -140,7 +141,7 @@ public sealed class SchemaRegistryClient(IRegistryTransport transport, TimeProvi
     private async Task<int> SendForIdAsync(string method, string path, SchemaSource? source, CancellationToken cancellation)
     {
         byte[]? body = source is null ? null : RegistryJson.Write(source);
-        RegistryResponse response = await transport.SendAsync(method, path, body, cancellation).ConfigureAwait(false);
+        RegistryResponse response = await transport.SendAsync(method, path, body, cancellation).WithoutHostPool();
         return RegistryJson.Read(response, static (JsonElement json) => Tuple.Create(json.GetProperty("id").GetInt32())).Item1;
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.RegistryClient;
 
@@ -53,7 +54,7 @@ public sealed class SchemaWork(TimeProvider time)
             return await InTurnAsync(
                 _lookUpSenders[SlotOf(sender)],
                 () => InTurnAsync(_lookUpTurn, () => Task.FromResult(Run(work, cancellation)), cancellation),
-                cancellation).ConfigureAwait(false);
+                cancellation).WithoutHostPool();
         }
     }
 
@@ -63,14 +64,14 @@ public sealed class SchemaWork(TimeProvider time)
 
     private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellation)
     {
-        if (!await turns.WaitAsync(TimeMax, cancellation).ConfigureAwait(false))
+        if (!await turns.EnterAsync(TimeMax, cancellation).WithoutHostPool())
         {
             throw new WorkBudgetException("This broker is busy with other schemas. Try again.", hasGivenUp: true);
         }
 
         try
         {
-            return await work().ConfigureAwait(false);
+            return await work().WithoutHostPool();
         }
         finally
         {

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security;
 
@@ -69,7 +70,7 @@ public sealed class NodeSecurity
     /// <summary>Begins SASL authentication with a host; null without SASL.</summary>
     /// <exception cref="IOException">No ticket or token can be obtained.</exception>
     public async Task<ISaslClient?> BeginAuthenticationAsync(string host, CancellationToken token) =>
-        _createSaslClient is null ? null : await _createSaslClient(host, token).ConfigureAwait(false);
+        _createSaslClient is null ? null : await _createSaslClient(host, token).WithoutHostPool();
 
     /// <summary>Performs the TLS handshake on a new connection, if TLS is configured.</summary>
     /// <exception cref="IOException">The handshake failed, or the peer's certificate is not trusted.</exception>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage;
 
@@ -17,7 +18,7 @@ public sealed class DiskActivity(IStorageLane lane)
     private const long LongWriteNanosecondsPerByte = 10;
 
     private volatile Action? _wakeWatcher;
-    private volatile TaskCompletionSource? _stall;
+    private volatile Completion? _stall;
     private volatile bool _isSlow;
     private volatile bool _isHanging;
     private int _longWrites;
@@ -51,7 +52,7 @@ public sealed class DiskActivity(IStorageLane lane)
         get => _stall is not null;
         set
         {
-            if (value) _stall ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (value) _stall ??= new();
             else Interlocked.Exchange(ref _stall, null)?.SetResult();
         }
     }

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
@@ -27,7 +29,7 @@ public sealed class DiskThreads(string name) : IDisposable
             _threads++;
         }
 
-        new Thread(Run) { IsBackground = true, Name = name }.UnsafeStart();
+        new Thread(Run) { IsBackground = true, Name = name }.StartDetached();
     }
 
     /// <summary>Waits until all work is done. Work that comes later still runs, since a request may wait for it.</summary>

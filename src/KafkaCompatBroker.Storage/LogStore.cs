@@ -5,6 +5,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage;
@@ -343,7 +344,8 @@ public sealed class LogStore : IDisposable
     {
         try
         {
-            Parallel.ForEach(items, new ParallelOptions { MaxDegreeOfParallelism = Math.Max(1, threads) }, action);
+            ParallelOptions options = new() { MaxDegreeOfParallelism = Math.Max(1, threads), TaskScheduler = Workers.Scheduler };
+            Parallel.ForEach(items, options, action);
         }
         catch (AggregateException failures)
         {

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Tiering;
 
 /// <summary>
@@ -23,7 +25,7 @@ internal sealed class AsyncGate(Func<int> limit)
             _waiting.Enqueue(admitted);
         }
 
-        using (cancellation.UnsafeRegister(_ => admitted.TrySetCanceled(cancellation), null)) await admitted.Task.ConfigureAwait(false);
+        using (cancellation.UnsafeRegister(_ => admitted.TrySetCanceled(cancellation), null)) await admitted.Task.WithoutHostPool();
         return new Pass(this);
     }
 

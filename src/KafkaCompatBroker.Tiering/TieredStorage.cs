@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 using KafkaCompatBroker.Tiering.Reading;
 using KafkaCompatBroker.Tiering.Upkeep;
@@ -68,7 +69,7 @@ public sealed class TieredStorage : IAsyncDisposable
         try
         {
             if (_services.Metadata.Find(id) is not { } feed) return null;
-            await feed.CatchUpAsync(_stopping.Token).WaitAsync(TimeSpan.FromSeconds(2), _context.Time).ConfigureAwait(false);
+            await feed.CatchUpAsync(_stopping.Token).WaitAsync(TimeSpan.FromSeconds(2), _context.Time).WithoutHostPool();
             return feed.Query(id, static segments => segments.CopiedBytes);
         }
         catch (Exception cause) when (cause is OperationCanceledException || FailureReports.IsExpected(cause))
@@ -100,8 +101,10 @@ public sealed class TieredStorage : IAsyncDisposable
                 [_topicDeletion.Running, _unownedSearch.Running, .. _inOrder.Select(static partition => partition.StopAsync())]);
         }
 
+        await stopped.WithoutHostPool();
+
         // The work may end on a thread of a log directory, which must not be the one that closes the directory.
-        await stopped.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Workers.Switch();
     }
 
     private void Tick()

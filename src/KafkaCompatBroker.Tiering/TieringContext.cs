@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Tiering;
@@ -22,7 +23,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
         try
         {
             int length = Math.Min(1, segment.SizeBytes);
-            await Store.ReadAsync(key, segment.SizeBytes - length, new byte[length], cancellation).ConfigureAwait(false);
+            await Store.ReadAsync(key, segment.SizeBytes - length, new byte[length], cancellation).WithoutHostPool();
             segment.Presence = Presence.Found;
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
@@ -39,6 +40,6 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
         if (delayMs <= 0) return;
         TaskCompletionSource elapsed = new();
         using ITimer timer = Time.CreateTimer(_ => elapsed.SetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
-        await elapsed.Task.WaitAsync(cancellation).ConfigureAwait(false);
+        await elapsed.Task.WaitAsync(cancellation).WithoutHostPool();
     }
 }

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Audit;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -73,7 +74,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
     {
         try
         {
-            return await CallAsync(request.PathParameters["call"], request, cancellation).ConfigureAwait(false);
+            return await CallAsync(request.PathParameters["call"], request, cancellation).WithoutHostPool();
         }
         catch (Exception cause) when (cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause))
         {
@@ -98,12 +99,12 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         switch (name)
         {
             case "login" when request.Method == "POST":
-                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller, cancellation).ConfigureAwait(false));
+                return WithCookie(request, await _sessions.LogInAsync(Arguments.Of(request), caller, cancellation).WithoutHostPool());
             case "logout" when request.Method == "POST":
                 if (access.NeedsLogIn) _sessions.End(caller.Key);
                 return WithCookie(request, null);
             case "session":
-                return Json(await DescribeAsync(access, caller, mayChange).ConfigureAwait(false));
+                return Json(await DescribeAsync(access, caller, mayChange).WithoutHostPool());
             default:
                 break;
         }
@@ -111,7 +112,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         ConsoleSession session = _sessions.Find(caller) ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "Log in first.");
         try
         {
-            return await CallInSessionAsync(name, request, session, access, mayChange, cancellation).ConfigureAwait(false);
+            return await CallInSessionAsync(name, request, session, access, mayChange, cancellation).WithoutHostPool();
         }
         catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.Forbidden)
         {
@@ -135,7 +136,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         RegistryLink? registry = _registry.For(session.Principal, request);
         if (ApiCalls.Queries.TryGetValue(name, out ApiCall? query))
         {
-            return Json(await query(new(node, session, registry, Arguments.Of(request), cancellation)).ConfigureAwait(false));
+            return Json(await query(new(node, session, registry, Arguments.Of(request), cancellation)).WithoutHostPool());
         }
 
         if (!ApiCalls.Changes.TryGetValue(name, out ApiCall? change))
@@ -148,7 +149,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         Arguments given = Arguments.Of(request);
         string subject = SubjectOf(request);
         // A change runs to its end even if the user leaves, so that it is logged.
-        JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).ConfigureAwait(false);
+        JsonObject outcome = await change(new(node, session, registry, given, CancellationToken.None)).WithoutHostPool();
         session.Cache.Invalidate();
         ConsoleLog.ChangedByConsole(node.Logger, session.Principal.Text, request.RemoteAddress, name, subject);
 
@@ -168,7 +169,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         response["node"] = node.Config.NodeId;
         response["mayChange"] = mayChange;
         response["hasAuthorizer"] = node.Authorizer is not null;
-        response["may"] = (await session.Link.FindAuthorizedOperationsAsync().ConfigureAwait(false)).ToJson();
+        response["may"] = (await session.Link.FindAuthorizedOperationsAsync().WithoutHostPool()).ToJson();
         if (_registry.For(session.Principal, caller.Request) is { } registry)
         {
             AclOperation[] operations = [AclOperation.Read, AclOperation.Write, AclOperation.Alter];

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Faults;
 using KafkaCompatBroker.LocalClients;
 using KafkaCompatBroker.Setup;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker;
 
@@ -64,7 +65,7 @@ public abstract class EmbeddedKafka
     /// <exception cref="KafkaBrokerException">The broker rejected a record. Earlier records may have been written.</exception>
     /// <exception cref="TimeoutException">A partition was unavailable for 30 seconds.</exception>
     public Task ProduceAsync(string topic, IEnumerable<KafkaRecord> records, CancellationToken cancellationToken = default) =>
-        new TopicWriter(Client, topic).WriteAsync([.. records], cancellationToken);
+        WriteAsync(topic, [.. records], cancellationToken);
 
     /// <summary>Returns the records of a topic, ordered by partition and offset. Open and aborted transactions are left out.</summary>
     /// <param name="topic">The topic.</param>
@@ -72,7 +73,7 @@ public abstract class EmbeddedKafka
     /// <exception cref="KafkaBrokerException">The topic does not exist.</exception>
     /// <exception cref="TimeoutException">A partition was unavailable for 30 seconds.</exception>
     public Task<IReadOnlyList<KafkaRecord>> ReadRecordsAsync(string topic, CancellationToken cancellationToken = default) =>
-        new TopicReader(Client, topic).ReadAsync(cancellationToken);
+        Workers.CallFromHost(() => new TopicReader(Client, topic).ReadAsync(cancellationToken));
 
     /// <summary>Waits until a topic has enough records, and returns all of them as <see cref="ReadRecordsAsync"/> does.</summary>
     /// <param name="topic">The topic.</param>
@@ -84,7 +85,7 @@ public abstract class EmbeddedKafka
         string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
-        return new TopicReader(Client, topic).WaitAsync(count, timeout, cancellationToken);
+        return Workers.CallFromHost(() => new TopicReader(Client, topic).WaitAsync(count, timeout, cancellationToken));
     }
 
     /// <summary>Waits until a group is stable with a number of members, and every partition of its subscribed topics is assigned.</summary>
@@ -97,8 +98,8 @@ public abstract class EmbeddedKafka
     {
         ArgumentOutOfRangeException.ThrowIfNegative(members);
         GroupWaits waits = new(Client, group);
-        return Polling.UntilAsync(
-            $"waiting for group {group} to have {members} member(s)", () => waits.CheckMembersAsync(members), timeout, cancellationToken);
+        return Workers.CallFromHost(() => Polling.UntilAsync(
+            $"waiting for group {group} to have {members} member(s)", () => waits.CheckMembersAsync(members), timeout, cancellationToken));
     }
 
     /// <summary>Waits until a group has committed the offsets of all records of a topic, or a share group has acknowledged them.</summary>
@@ -110,8 +111,8 @@ public abstract class EmbeddedKafka
     public Task WaitUntilConsumedAsync(string group, string topic, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         GroupWaits waits = new(Client, group);
-        return Polling.UntilAsync(
-            $"waiting for group {group} to consume topic {topic}", () => waits.CheckConsumedAsync(topic), timeout, cancellationToken);
+        return Workers.CallFromHost(() => Polling.UntilAsync(
+            $"waiting for group {group} to consume topic {topic}", () => waits.CheckConsumedAsync(topic), timeout, cancellationToken));
     }
 
     /// <summary>
@@ -127,4 +128,7 @@ public abstract class EmbeddedKafka
         foreach (KafkaBroker broker in Members) broker.RequestFaults.Add(active);
         return new(active);
     }
+
+    private Task WriteAsync(string topic, KafkaRecord[] records, CancellationToken token) =>
+        Workers.CallFromHost(() => new TopicWriter(Client, topic).WriteAsync([.. records], token));
 }

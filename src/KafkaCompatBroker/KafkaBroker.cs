@@ -4,6 +4,7 @@ using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker;
@@ -59,24 +60,8 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <param name="options">The broker's configuration; null for a single node on a free port with a temporary data directory.</param>
     /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="KafkaBrokerException">The broker cannot start with these options.</exception>
-    public static async Task<KafkaBroker> StartAsync(KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        options ??= new KafkaBrokerOptions();
-        ClusterSetup setup = new(options, [NodeSetup.Single(options)]);
-        KafkaBroker broker = new(setup, setup.Nodes[0]);
-        try
-        {
-            await broker.RunAsync(cancellationToken).ConfigureAwait(false);
-            await broker.CreateTopicsAsync(options.Topics, mayExist: true, cancellationToken).ConfigureAwait(false);
-            await new InitialMetadata(broker.Client, options).StoreAsync(cancellationToken).ConfigureAwait(false);
-            return broker;
-        }
-        catch
-        {
-            await broker.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
+    public static Task<KafkaBroker> StartAsync(KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default) =>
+        Workers.CallFromHost(() => CreateAsync(options ?? new(), cancellationToken));
 
     /// <summary>Returns the advertised address of a listener, as HOST:PORT.</summary>
     /// <param name="listener">The listener's name, such as PLAINTEXT.</param>
@@ -87,7 +72,7 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">Cancels the wait; the topic may still be created.</param>
     /// <exception cref="KafkaBrokerException">The topic already exists, or cannot be created with these settings.</exception>
     public Task CreateTopicAsync(KafkaTopic topic, CancellationToken cancellationToken = default) =>
-        CreateTopicsAsync([topic], mayExist: false, cancellationToken);
+        Workers.CallFromHost(() => CreateTopicsAsync([topic], mayExist: false, cancellationToken));
 
     /// <summary>
     /// Simulates a frozen machine until <see cref="Resume"/>: connections stay open, but the broker neither receives from nor responds to
@@ -117,42 +102,42 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// Performs a controlled shutdown: the broker responds to the requests in flight, hands over leadership and closes its logs. A
     /// simulated pause, disconnection or full disk is ended first, and so are request faults.
     /// </summary>
-    public Task StopAsync()
-    {
-        _faults.End();
-        return Server.StopAsync();
-    }
+    public Task StopAsync() => Workers.CallFromHost(StopCleanlyAsync);
 
     /// <summary>
     /// Simulates a crash of the broker's process: connections break, other nodes are not notified, and logs are left as they are.
     /// </summary>
-    public Task KillAsync() => Server.KillAsync();
+    public Task KillAsync() => Workers.CallFromHost(() => _node.StopAsync(isClean: false));
 
     /// <summary>Restarts the broker at the same address with the same data. A running broker is stopped first.</summary>
     /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="KafkaBrokerException">The broker cannot start.</exception>
-    public async Task RestartAsync(CancellationToken cancellationToken = default)
+    /// <exception cref="ObjectDisposedException">The broker has been disposed.</exception>
+    public Task RestartAsync(CancellationToken cancellationToken = default) => Workers.CallFromHost(async () =>
     {
-        await StopAsync().ConfigureAwait(false);
-        await RunAsync(cancellationToken).ConfigureAwait(false);
-    }
+        await StopCleanlyAsync().WithoutHostPool();
+        await RunAsync(cancellationToken).WithoutHostPool();
+    });
 
     /// <summary>Stops the broker and removes its temporary directory.</summary>
-    public ValueTask DisposeAsync()
-    {
-        _faults.End();
-        return _node.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => new(Workers.CallFromHost(CloseAsync));
 
     /// <summary>The blocking form of <see cref="DisposeAsync"/>.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    internal Task CloseAsync()
+    {
+        _faults.End();
+        return _node.DisposeAsync().AsTask();
+    }
+
     internal async Task RunAsync(CancellationToken token)
     {
+        ObjectDisposedException.ThrowIf(_node.IsDisposed, this);
         try
         {
             _node.Format(_clusterId, _quorumOptions);
-            await _node.RunAsync(_faults, token).ConfigureAwait(false);
+            await _node.RunAsync(_faults, token).WithoutHostPool();
             _node.KeepPorts();
         }
         catch (Exception cause) when (cause is BrokerConfigException or BrokerStartException or FormatFailure or StorageException
@@ -167,13 +152,37 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
         foreach (KafkaTopic topic in topics) UnknownProperties.Check(topic);
         CreateTopicsRequest request = new() { TimeoutMs = 30_000, Topics = [.. topics.Select(Describe)] };
         if (request.Topics is []) return;
-        CreateTopicsResponse response = await Server.CreateTopicsAsync(request, token).ConfigureAwait(false);
+        CreateTopicsResponse response = await Server.CreateTopicsAsync(request, token).WithoutHostPool();
         foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
         {
             if (topic.ErrorCode != ErrorCode.None && !(mayExist && topic.ErrorCode == ErrorCode.TopicAlreadyExists))
             {
                 throw new KafkaBrokerException($"Topic {topic.Name}: {topic.ErrorMessage ?? topic.ErrorCode.ToString()}");
             }
+        }
+    }
+
+    private Task StopCleanlyAsync()
+    {
+        _faults.End();
+        return _node.StopAsync(isClean: true);
+    }
+
+    private static async Task<KafkaBroker> CreateAsync(KafkaBrokerOptions options, CancellationToken cancellationToken)
+    {
+        ClusterSetup setup = new(options, [NodeSetup.Single(options)]);
+        KafkaBroker broker = new(setup, setup.Nodes[0]);
+        try
+        {
+            await broker.RunAsync(cancellationToken).WithoutHostPool();
+            await broker.CreateTopicsAsync(options.Topics, mayExist: true, cancellationToken).WithoutHostPool();
+            await new InitialMetadata(broker.Client, options).StoreAsync(cancellationToken).WithoutHostPool();
+            return broker;
+        }
+        catch
+        {
+            await broker.CloseAsync().WithoutHostPool();
+            throw;
         }
     }
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.LocalClients;
 using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker;
 
@@ -32,34 +33,9 @@ public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <param name="options">The configuration of every node. It must not set a data directory.</param>
     /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="KafkaBrokerException">The nodes cannot start with these options.</exception>
-    public static async Task<KafkaCluster> StartAsync(
-        int nodes = 3, KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default)
-    {
-        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
-        options ??= new KafkaBrokerOptions();
-        if (options.DataDirectory is not null)
-        {
-            throw new ArgumentException("A cluster keeps its data in temporary directories.", nameof(options));
-        }
-
-        string clusterId = RandomId.Next().ToString();
-        (IReadOnlyList<Dictionary<string, string>> properties, string voters) = NodeSetup.Quorum(nodes, options);
-        KafkaCluster cluster = new(new ClusterSetup(options, properties), clusterId, voters);
-        try
-        {
-            // The nodes start in parallel. The first failure cancels the others, which would otherwise wait for that node's vote.
-            ParallelOptions all = new() { MaxDegreeOfParallelism = nodes, CancellationToken = cancellationToken };
-            await Parallel.ForEachAsync(cluster.Brokers, all, static (broker, token) => new(broker.RunAsync(token))).ConfigureAwait(false);
-            await cluster.Brokers[0].CreateTopicsAsync(options.Topics, mayExist: false, cancellationToken).ConfigureAwait(false);
-            await new InitialMetadata(cluster.Client, options).StoreAsync(cancellationToken).ConfigureAwait(false);
-            return cluster;
-        }
-        catch
-        {
-            await cluster.DisposeAsync().ConfigureAwait(false);
-            throw;
-        }
-    }
+    public static Task<KafkaCluster> StartAsync(
+        int nodes = 3, KafkaBrokerOptions? options = null, CancellationToken cancellationToken = default) =>
+        Workers.CallFromHost(() => CreateAsync(nodes, options ?? new(), cancellationToken));
 
     /// <summary>Creates a topic.</summary>
     /// <param name="topic">The topic's name, partition count, replication factor and configs.</param>
@@ -77,7 +53,7 @@ public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <exception cref="TimeoutException">The broker did not become the leader within 30 seconds.</exception>
     public Task<KafkaBroker> MoveLeaderAsync(
         string topic, int partition = 0, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
-        BrokerOfAsync(Moves.MoveAsync(new(topic, partition), IdOf(to), cancellationToken));
+        MoveAsync(() => Moves.MoveAsync(new(topic, partition), IdOf(to), cancellationToken));
 
     /// <summary>Moves the coordinator of a group, as <see cref="MoveLeaderAsync"/> moves a leader.</summary>
     /// <param name="group">The group's id.</param>
@@ -85,7 +61,7 @@ public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">Cancels the wait; the coordinator may still move.</param>
     public Task<KafkaBroker> MoveGroupCoordinatorAsync(
         string group, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
-        BrokerOfAsync(Moves.MoveCoordinatorAsync(CoordinatorKind.Group, group, IdOf(to), cancellationToken));
+        MoveAsync(() => Moves.MoveCoordinatorAsync(CoordinatorKind.Group, group, IdOf(to), cancellationToken));
 
     /// <summary>Moves the coordinator of a transactional id, as <see cref="MoveLeaderAsync"/> moves a leader.</summary>
     /// <param name="transactionalId">The transactional id.</param>
@@ -93,21 +69,69 @@ public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <param name="cancellationToken">Cancels the wait; the coordinator may still move.</param>
     public Task<KafkaBroker> MoveTransactionCoordinatorAsync(
         string transactionalId, KafkaBroker? to = null, CancellationToken cancellationToken = default) =>
-        BrokerOfAsync(Moves.MoveCoordinatorAsync(CoordinatorKind.Transaction, transactionalId, IdOf(to), cancellationToken));
+        MoveAsync(() => Moves.MoveCoordinatorAsync(CoordinatorKind.Transaction, transactionalId, IdOf(to), cancellationToken));
 
     /// <summary>Stops all brokers and deletes their data.</summary>
-    public async ValueTask DisposeAsync() =>
-        await Task.WhenAll(Brokers.Select(static broker => broker.DisposeAsync().AsTask())).ConfigureAwait(false);
+    public ValueTask DisposeAsync() => new(Workers.CallFromHost(CloseAsync));
 
     /// <summary>The blocking form of <see cref="DisposeAsync"/>.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    private static async Task<KafkaCluster> CreateAsync(int nodes, KafkaBrokerOptions options, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(nodes);
+        if (options.DataDirectory is not null)
+        {
+            throw new ArgumentException("A cluster keeps its data in temporary directories.", nameof(options));
+        }
+
+        string clusterId = RandomId.Next().ToString();
+        (IReadOnlyList<Dictionary<string, string>> properties, string voters) = NodeSetup.Quorum(nodes, options);
+        KafkaCluster cluster = new(new ClusterSetup(options, properties), clusterId, voters);
+        try
+        {
+            await cluster.RunAllAsync(cancellationToken).WithoutHostPool();
+            await cluster.Brokers[0].CreateTopicsAsync(options.Topics, mayExist: false, cancellationToken).WithoutHostPool();
+            await new InitialMetadata(cluster.Client, options).StoreAsync(cancellationToken).WithoutHostPool();
+            return cluster;
+        }
+        catch
+        {
+            await cluster.CloseAsync().WithoutHostPool();
+            throw;
+        }
+    }
+
+    // The first failure cancels the others, which would otherwise wait for that node's vote.
+    private async Task RunAllAsync(CancellationToken token)
+    {
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(token);
+        await Task.WhenAll(Brokers.Select(broker => Workers.Run(() => RunAsync(broker)))).WithoutHostPool();
+
+        async Task RunAsync(KafkaBroker broker)
+        {
+            try
+            {
+                await broker.RunAsync(abort.Token).WithoutHostPool();
+            }
+            catch
+            {
+                await abort.CancelOnWorkerAsync().WithoutHostPool();
+                throw;
+            }
+        }
+    }
+
+    private Task CloseAsync() => Task.WhenAll(Brokers.Select(static broker => broker.CloseAsync()));
+
     private int? IdOf(KafkaBroker? to) => to is null || Brokers.Contains(to)
         ? to?.NodeId : throw new ArgumentException("The broker belongs to another cluster.", nameof(to));
 
+    private Task<KafkaBroker> MoveAsync(Func<Task<int>> move) => Workers.CallFromHost(() => BrokerOfAsync(move()));
+
     private async Task<KafkaBroker> BrokerOfAsync(Task<int> move)
     {
-        int nodeId = await move.ConfigureAwait(false);
+        int nodeId = await move.WithoutHostPool();
         return Brokers.First(broker => broker.NodeId == nodeId);
     }
 }

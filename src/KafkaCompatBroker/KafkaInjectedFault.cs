@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Faults;
 using KafkaCompatBroker.LocalClients;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker;
 
@@ -19,10 +20,10 @@ public sealed class KafkaInjectedFault : IDisposable
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="TimeoutException">Fewer requests have arrived.</exception>
     public Task WaitForRequestsAsync(int requests = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        Polling.UntilAsync(
+        Workers.CallFromHost(() => Polling.UntilAsync(
             $"waiting for {requests} request(s) with the fault",
             () => Task.FromResult(AffectedRequests is var affected && affected < requests ? $"It has affected {affected}." : null),
-            timeout, cancellationToken);
+            timeout, cancellationToken));
 
     /// <summary>Ends the fault.</summary>
     public void Dispose() => _fault.End();

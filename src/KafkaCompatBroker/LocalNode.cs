@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Setup;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
@@ -15,6 +16,13 @@ internal sealed class LocalNode : IAsyncDisposable
     private readonly Dictionary<string, string> _properties;
     private readonly ILoggerFactory _loggers;
     private readonly bool _isTemporary;
+    private readonly PortReservation _reservation = new();
+    private readonly List<Task> _stops = [];
+
+    // The disposal cancels a start, and waits for it.
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly CancellationTokenSource _disposing = new();
+    private IPEndPoint[]? _chosenPorts;
     private BrokerConfig? _config;
     private int _isDisposed;
 
@@ -73,9 +81,24 @@ internal sealed class LocalNode : IAsyncDisposable
     /// <summary>Starts the node with the data in its directory.</summary>
     public async Task RunAsync(NodeFaults? faults = null, CancellationToken token = default)
     {
-        BrokerConfig config = _config = BrokerConfig.From(_properties);
-        Server = await BrokerServer.StartAsync(faults?.AddTo(config) ?? config, _loggers, beforeServing: WrapHandlers, token: token)
-            .ConfigureAwait(false);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(token, _disposing.Token);
+        await _turn.EnterAsync(abort.Token).WithoutHostPool();
+        try
+        {
+            BrokerConfig config = _config = BrokerConfig.From(_properties);
+            _reservation.Release();
+            Server = await BrokerServer
+                .StartAsync(faults?.AddTo(config) ?? config, _loggers, beforeServing: WrapHandlers, token: abort.Token).WithoutHostPool();
+        }
+        catch
+        {
+            ReservePorts();
+            throw;
+        }
+        finally
+        {
+            _turn.Release();
+        }
 
         Task WrapHandlers(BrokerServer server, CancellationToken _)
         {
@@ -86,9 +109,17 @@ internal sealed class LocalNode : IAsyncDisposable
         }
     }
 
+    /// <summary>Stops the node and keeps its ports for the next start.</summary>
+    public async Task StopAsync(bool isClean)
+    {
+        await StopServerAsync(isClean).WithoutHostPool();
+        ReservePorts();
+    }
+
     /// <summary>Pins the ports that the kernel chose, so that clients find the node at the same address after a restart.</summary>
     public void KeepPorts()
     {
+        _chosenPorts ??= [.. ChosenPorts()];
         _properties[Listeners] = string.Join(',', Config.Listeners.Select(
             listener => $"{listener.Name}://{Bracketed(listener.Host)}:{Server!.Endpoints[listener.Name].Port}"));
         if (Server!.HttpEndpoint is { } http)
@@ -116,9 +147,45 @@ internal sealed class LocalNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0) return;
+        _disposing.Cancel();
+        await _turn.EnterAsync().WithoutHostPool();
+
         // Temporary data is about to be deleted, so a clean shutdown would be wasted.
-        if (Server is not null) await (_isTemporary ? Server.KillAsync() : Server.StopAsync()).ConfigureAwait(false);
+        await StopServerAsync(isClean: !_isTemporary).WithoutHostPool();
+        _reservation.Release();
         if (_isTemporary) System.IO.Directory.Delete(Directory, recursive: true);
+    }
+
+    // A second call waits for the first: the files and ports are in use until then.
+    private Task StopServerAsync(bool isClean)
+    {
+        if (Server is not { } server) return Task.CompletedTask;
+        Task stopping = isClean ? server.StopAsync() : server.KillAsync();
+        lock (_stops)
+        {
+            _stops.RemoveAll(static stop => stop.IsCompleted);
+            _stops.Add(stopping);
+            return Task.WhenAll(_stops);
+        }
+    }
+
+    private void ReservePorts()
+    {
+        _reservation.Hold(_chosenPorts ?? []);
+        if (IsDisposed) _reservation.Release();
+    }
+
+    // A port that the options name may be meant for another broker while this one is stopped.
+    private IEnumerable<IPEndPoint> ChosenPorts()
+    {
+        BrokerServer server = Server!;
+        foreach (ListenerConfig listener in Config.Listeners.Where(static listener => listener.Port == 0))
+        {
+            yield return server.Endpoints[listener.Name];
+        }
+
+        if (server.HttpEndpoint is { } http && Config.Observation.Port == 0) yield return http;
+        if (server.SchemaRegistryEndpoint is { } registry && Config.Registry.Listeners is [{ Port: 0 }]) yield return registry;
     }
 
     private static string Reachable(IPEndPoint bound) =>

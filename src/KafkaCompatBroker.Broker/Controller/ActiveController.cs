@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -30,11 +31,12 @@ public sealed class ActiveController(
                 using WireBuffer body = new();
                 request.Write(body, client.ApiVersion);
                 return (TResponse)await channel.ForwardAsync<TResponse>(
-                    client, body.ToArray(), local is null ? null : async () => await call.Local(local), timeout).ConfigureAwait(false);
+                    client, body.ToArray(), local is null ? null : async () => await call.Local(local)
+                        .WithoutHostPool(), timeout).WithoutHostPool();
             }
 
             return await channel.CallAsync(() => request, local is null ? null : () => call.Local(local), call.ErrorOf, timeout, token)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         }
         catch (TimeoutException) when (call.OnTimeout is not null)
         {

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -80,7 +81,7 @@ public sealed class BrokerWatch(
         {
             return _watched.TryGetValue(broker.Id, out Watched? known) && known.Broker.Epoch >= broker.Epoch
                 ? known
-                : _watched[broker.Id] = new Watched(broker, Task.Run(() => FindOpenAsync(broker, host)));
+                : _watched[broker.Id] = new Watched(broker, Workers.Run(() => FindOpenAsync(broker, host)));
         }
     }
 
@@ -88,14 +89,14 @@ public sealed class BrokerWatch(
     // on this node.
     private static async Task<List<IPEndPoint>> FindOpenAsync(BrokerImage broker, string host)
     {
-        IPEndPoint[] own = await TcpProbe.ResolveAsync(host, 0).ConfigureAwait(false);
+        IPEndPoint[] own = await TcpProbe.ResolveAsync(host, 0).WithoutHostPool();
         List<IPEndPoint> open = [];
         foreach (NodeEndpoint listener in DirectListeners.Of(broker))
         {
-            foreach (IPEndPoint port in await TcpProbe.ResolveAsync(listener.Host, listener.Port).ConfigureAwait(false))
+            foreach (IPEndPoint port in await TcpProbe.ResolveAsync(listener.Host, listener.Port).WithoutHostPool())
             {
                 bool isOwn = own.Any(point => IsSameHost(point.Address, port.Address));
-                if (isOwn && await IsOpenAsync(port).ConfigureAwait(false)) open.Add(port);
+                if (isOwn && await IsOpenAsync(port).WithoutHostPool()) open.Add(port);
             }
         }
 
@@ -108,7 +109,7 @@ public sealed class BrokerWatch(
         ProbeResult response = ProbeResult.Silent;
         for (int attempt = 0; attempt < FirstProbesMax && response == ProbeResult.Silent; attempt++)
         {
-            response = await TcpProbe.ProbeAsync(port).ConfigureAwait(false);
+            response = await TcpProbe.ProbeAsync(port).WithoutHostPool();
         }
 
         return response == ProbeResult.Open;
@@ -125,25 +126,26 @@ public sealed class BrokerWatch(
             Watched[] suspects;
             lock (_lock) suspects = endpoints.LeaderId == nodeId ? [.. _watched.Values] : [];
             foreach (Watched watched in suspects) _ = SuspectAsync(watched);
-            await change.ConfigureAwait(false);
+            await change.WithoutHostPool();
         }
     }
 
     private async Task SuspectAsync(Watched watched)
     {
-        List<IPEndPoint> ports = await watched.Ports.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Workers.Switch();
+        List<IPEndPoint> ports = await watched.Ports.WithoutHostPool();
 
         // A new leader is active only when it has applied all of the log, however long that takes.
         while (!controller.IsActive && endpoints.LeaderId == nodeId && IsSuspect(watched))
         {
-            await Task.Delay(FirstPause, time).ConfigureAwait(false);
+            await Task.Delay(FirstPause, time).WithoutHostPool();
         }
 
         RetryPause pause = new(FirstPause, LongestPause);
         for (int attempt = 0; attempt < ProbesMax && IsSuspect(watched); attempt++)
         {
-            if (controller.IsActive && await TcpProbe.AllRefuseAsync(ports).ConfigureAwait(false)) await FenceAsync(watched);
-            await Task.Delay(pause.Next(), time).ConfigureAwait(false);
+            if (controller.IsActive && await TcpProbe.AllRefuseAsync(ports).WithoutHostPool()) await FenceAsync(watched).WithoutHostPool();
+            await Task.Delay(pause.Next(), time).WithoutHostPool();
         }
     }
 
@@ -163,7 +165,7 @@ public sealed class BrokerWatch(
                 (active, nowMs) => IsSuspect(watched)
                     ? active.FenceEarly(watched.Broker.Id, watched.Broker.Epoch, nowMs)
                     : Decision<EarlyFencingOutcome>.WithoutRecords(EarlyFencingOutcome.None),
-                CancellationToken.None).ConfigureAwait(false);
+                CancellationToken.None).WithoutHostPool();
             if (outcome == EarlyFencingOutcome.Fenced) BrokerLog.BrokerGone(logger, watched.Broker.Id);
             if (outcome == EarlyFencingOutcome.PartitionsMoved) EarlyFencingLog.PartitionsMoved(logger, watched.Broker.Id);
         }

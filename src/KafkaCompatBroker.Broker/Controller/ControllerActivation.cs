@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -23,7 +24,7 @@ internal sealed class ControllerActivation(
         try
         {
             int undoneCount = log.Undone.Count;
-            await leading.ActivateAsync(epoch, log.BootstrapRecords, undoneCount).ConfigureAwait(false);
+            await leading.ActivateAsync(epoch, log.BootstrapRecords, undoneCount).WithoutHostPool();
             if (undoneCount > 0) log.Undone.Clear();
             BrokerLog.ControllerActive(logger, nodeId, epoch);
         }

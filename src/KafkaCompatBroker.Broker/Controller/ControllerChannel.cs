@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -46,11 +47,11 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             Task change = endpoints.LeaderChange;
             try
             {
-                if (here is not null && endpoints.LeaderId == nodeId) return await here().WaitAsync(token).ConfigureAwait(false);
+                if (here is not null && endpoints.LeaderId == nodeId) return await here().WaitAsync(token).WithoutHostPool();
                 if (Connection() is { } connection)
                 {
                     Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left);
-                    TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).ConfigureAwait(false);
+                    TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).WithoutHostPool();
                     if (errorOf(response) != ErrorCode.NotController) return response;
                 }
             }
@@ -59,7 +60,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
                 last = cause;
             }
 
-            await change.WaitAsync(RetryPause, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await change.WaitAsync(RetryPause, time, token).SuppressThrowing();
             token.ThrowIfCancellationRequested();
         }
     }
@@ -67,26 +68,30 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     /// <summary>Whether so many voters are known to be down that no controller can be active.</summary>
     public async Task<bool> IsQuorumGoneAsync()
     {
-        bool[] areDown = await Task.WhenAll(endpoints.VoterIds.ToArray(IsDownAsync)).ConfigureAwait(false);
+        bool[] areDown = await Task.WhenAll(endpoints.VoterIds.ToArray(IsDownAsync)).WithoutHostPool();
         return areDown.Length > 0 && 2 * areDown.Count(static isDown => isDown) >= areDown.Length;
     }
 
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter
-        && await TcpProbe.AllRefuseAsync(await TcpProbe.ResolveAsync(voter.Host, voter.Port).ConfigureAwait(false)).ConfigureAwait(false);
+        && await TcpProbe.AllRefuseAsync(await TcpProbe.ResolveAsync(voter.Host, voter.Port).WithoutHostPool()).WithoutHostPool();
 
     // Waits for the response until another node is known to lead: a partitioned controller would otherwise block the caller for the whole
     // timeout. While no leader is known the wait goes on, because the controller may have executed the request and would reject a retry.
     private async Task<T> UnlessDeposedAsync<T>(Task<T> response, DnsEndPoint target, Task change, CancellationToken token)
     {
-        while (await Task.WhenAny(response, change).WaitAsync(token).ConfigureAwait(false) != response)
+        while (await Task.WhenAny(response, change).WaitAsync(token).WithoutHostPool() != response)
         {
             change = endpoints.LeaderChange;
             if (endpoints.LeaderId >= 0 && !target.Equals(endpoints.Leader)) break;
         }
 
-        if (!response.IsCompleted) await Task.WhenAny(response, Task.Delay(DeposedGracePeriod, time, token)).ConfigureAwait(false);
+        if (!response.IsCompleted)
+        {
+            await Task.WhenAny(response, Task.Delay(DeposedGracePeriod, time, token).OnWorker()).WithoutHostPool();
+        }
+
         return response.IsCompleted
-            ? await response.ConfigureAwait(false) : throw new IOException("The controller lost leadership before it responded.");
+            ? await response.WithoutHostPool() : throw new IOException("The controller lost leadership before it responded.");
     }
 
     public void Dispose()

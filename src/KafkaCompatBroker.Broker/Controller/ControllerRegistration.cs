@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -52,9 +53,9 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     {
         try
         {
-            while (await TryAsync(request, token).ConfigureAwait(false) is { } pause)
+            while (await TryAsync(request, token).WithoutHostPool() is { } pause)
             {
-                await Task.Delay(pause, time, token).ConfigureAwait(false);
+                await Task.Delay(pause, time, token).OnWorker().WithoutHostPool();
             }
         }
         catch (OperationCanceledException)
@@ -68,7 +69,7 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     {
         try
         {
-            ControllerRegistrationResponse response = await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
+            ControllerRegistrationResponse response = await controller.RegisterControllerAsync(request, token).WithoutHostPool();
             if (response.ErrorCode == ErrorCode.None) return null;
             // Metadata versions before 3.7 have no controller registrations; a retry succeeds after an upgrade.
             if (response.ErrorCode == ErrorCode.UnsupportedVersion) return UpgradePause;

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -51,7 +52,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     {
         long arrivedTicks = Stopwatch.GetTimestamp();
         Decision<TResponse> decision;
-        await _turn.WaitAsync(token).ConfigureAwait(false);
+        await _turn.EnterAsync(token).WithoutHostPool();
         try
         {
             int epoch;
@@ -74,7 +75,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
                     + "requests.");
             }
 
-            await CommitAsync(decision.Records, decision.IsAtomic, epoch).ConfigureAwait(false);
+            await CommitAsync(decision.Records, decision.IsAtomic, epoch).WithoutHostPool();
             if (decision.Records.Count > 0) Audit?.OnCommitted(client, before, decision.Records);
         }
         finally
@@ -83,7 +84,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
         }
 
         // Waits outside the queue, so that other commands do not wait while this node's broker creates logs.
-        if (decision.Records.Count > 0) await publisher.AppliedAsync().ConfigureAwait(false);
+        if (decision.Records.Count > 0) await publisher.AppliedAsync().WithoutHostPool();
         return decision.Response;
     }
 
@@ -103,7 +104,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap, int undoneCount = 0)
     {
         lock (_gate) _leadingEpoch = epoch;
-        await _turn.WaitAsync().ConfigureAwait(false);
+        await _turn.EnterAsync().WithoutHostPool();
         try
         {
             IReadOnlyList<IMessage> records;
@@ -113,8 +114,8 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
                 records = [.. AcceptedLoss.Records(controller.Image, undoneCount), .. controller.Activate(bootstrap)];
             }
 
-            await CommitAsync(records, isAtomic: true, epoch).ConfigureAwait(false);
-            await publisher.AppliedAsync().ConfigureAwait(false);
+            await CommitAsync(records, isAtomic: true, epoch).WithoutHostPool();
+            await publisher.AppliedAsync().WithoutHostPool();
             lock (_gate)
             {
                 if (_leadingEpoch == epoch) _activeEpoch = epoch;
@@ -145,6 +146,6 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     {
         if (records.Count == 0) return;
         (IMessage, short)[] versioned = RecordVersions.Of(records, controller.Image.MetadataVersion);
-        await log.AppendAsync(versioned, isAtomic, epoch).ConfigureAwait(false);
+        await log.AppendAsync(versioned, isAtomic, epoch).WithoutHostPool();
     }
 }

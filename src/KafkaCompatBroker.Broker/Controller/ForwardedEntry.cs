@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -25,7 +26,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
     {
         try
         {
-            return await controller.ForwardAsync<TResponse>(context, body, here is null ? null : HereAsync, timeout).ConfigureAwait(false);
+            return await controller.ForwardAsync<TResponse>(context, body, here is null ? null : HereAsync, timeout).WithoutHostPool();
         }
         catch (TimeoutException cause)
         {
@@ -36,7 +37,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
         {
             try
             {
-                return await here!.CallAsync(context, body).ConfigureAwait(false);
+                return await here!.CallAsync(context, body).WithoutHostPool();
             }
             catch (WireFormatException malformed)
             {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -34,7 +35,7 @@ public static class Forwarding
         IMessage? localResponse = null;
         EnvelopeResponse envelopeResponse = await controller.CallAsync<EnvelopeRequest, EnvelopeResponse>(
             () => ForwardedRequest.Seal(client, body), here is null ? null : HereAsync, static envelope => envelope.ErrorCode, timeout,
-            client.Session.Closed).ConfigureAwait(false);
+            client.Session.Closed).WithoutHostPool();
         if (localResponse is not null) return localResponse;
         if (envelopeResponse.ErrorCode != ErrorCode.None || envelopeResponse.ResponseData is not { } response)
         {
@@ -45,7 +46,7 @@ public static class Forwarding
 
         async Task<EnvelopeResponse> HereAsync()
         {
-            localResponse = await here!().ConfigureAwait(false);
+            localResponse = await here!().WithoutHostPool();
             return new EnvelopeResponse();
         }
     }

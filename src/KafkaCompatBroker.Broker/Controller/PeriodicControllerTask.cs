@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -41,7 +42,7 @@ internal sealed class PeriodicControllerTask(
         {
             // The rounds are limited: work that is still due after them waits for the next run.
             int rounds = IsOnce ? 1 : RoundsMax;
-            while (!_isStopped && controller.IsActive && rounds-- > 0 && await WriteAsync().ConfigureAwait(false))
+            while (!_isStopped && controller.IsActive && rounds-- > 0 && await WriteAsync().WithoutHostPool())
             {
             }
         }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Controller;
 
@@ -24,22 +25,27 @@ internal static class TcpProbe
 
     public static async Task<ProbeResult> ProbeAsync(IPEndPoint port)
     {
+        Socket? socket = null;
         try
         {
-            using CancellationTokenSource deadline = new(ConnectTimeout);
-            using Socket socket = new(port.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(port, deadline.Token).ConfigureAwait(false);
+            using CancellationTokenSource deadline = new(ConnectTimeout, Workers.Time);
+            socket = new(port.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            await SocketCalls.ConnectAsync(socket, port, deadline.Token).WithoutHostPool();
             return ProbeResult.Open;
         }
         catch (Exception cause) when (cause is SocketException or OperationCanceledException)
         {
             return cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? ProbeResult.Refused : ProbeResult.Silent;
         }
+        finally
+        {
+            if (socket is not null) SocketCalls.Close(socket);
+        }
     }
 
     /// <summary>Whether there is at least one port and all of them refuse connections.</summary>
     public static async Task<bool> AllRefuseAsync(IEnumerable<IPEndPoint> ports) =>
-        await Task.WhenAll(ports.ToArray(ProbeAsync)).ConfigureAwait(false) is { Length: > 0 } results
+        await Task.WhenAll(ports.ToArray(ProbeAsync)).WithoutHostPool() is { Length: > 0 } results
         && results.All(static response => response == ProbeResult.Refused);
 
     /// <summary>Resolves a host to one endpoint per address; empty if the name cannot be resolved.</summary>
@@ -47,7 +53,7 @@ internal static class TcpProbe
     {
         try
         {
-            return (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).ToArray(address => new IPEndPoint(address, port));
+            return (await SocketCalls.ResolveAsync(host).WithoutHostPool()).ToArray(address => new IPEndPoint(address, port));
         }
         catch (Exception cause) when (cause is SocketException or ArgumentException)
         {

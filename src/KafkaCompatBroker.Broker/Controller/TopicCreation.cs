@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -45,7 +46,7 @@ public sealed class TopicCreation(
         {
             ConfigValues values = cluster.BrokerValues();
             await Task.WhenAll(Begin(names.ToArray(name => Describe(name, values)), client)).WaitAsync(WaitMax, time, token)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         }
         catch (TimeoutException)
         {
@@ -81,13 +82,13 @@ public sealed class TopicCreation(
     private async Task RequestAsync(CreateTopicsRequest.CreatableTopic[] topics, RequestContext? client)
     {
         // The controller may be in this process and complete synchronously.
-        await Task.Yield();
+        await Workers.Switch();
         try
         {
             var request = new CreateTopicsRequest { Topics = topics };
             IMessage? response = client is not null && handlers is not null && IdentityMatters(client)
-                ? await handlers.CallForAsync(client, request).ConfigureAwait(false)
-                : await controller.CreateTopicsAsync(request, CancellationToken.None).ConfigureAwait(false);
+                ? await handlers.CallForAsync(client, request).WithoutHostPool()
+                : await controller.CreateTopicsAsync(request, CancellationToken.None).WithoutHostPool();
             foreach (CreateTopicsResponse.CreatableTopicResult topic in (response as CreateTopicsResponse)?.Topics ?? [])
             {
                 bool isThere = topic.ErrorCode is ErrorCode.None or ErrorCode.TopicAlreadyExists;

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -17,7 +18,7 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
 
     /// <summary>Runs a query on the thread pool, not on the caller's thread, because it may have to read the log.</summary>
     public Task<ShardResult<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query, MetadataImage image)
-        where TResponse : class => Task.Run(() =>
+        where TResponse : class => Workers.Run(() =>
     {
         lock (_lock)
         {

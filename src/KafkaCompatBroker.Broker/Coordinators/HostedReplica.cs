@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
@@ -25,7 +26,7 @@ internal sealed record HostedReplica(Partition Partition, TimerQueue Timers) : I
         await Log.Disk.SwitchIfSlow();
         long nowMs = Timers.Time.GetUtcNow().ToUnixTimeMilliseconds();
         AppendOutcome outcome = Partition.Append(batch, acks: -1, nowMs, allowsZstd: true, out PartitionView after);
-        return await OwnAppends.CommittedAsync(Partition, outcome, after, Timers, CommitTimeoutMs).ConfigureAwait(false);
+        return await OwnAppends.CommittedAsync(Partition, outcome, after, Timers, CommitTimeoutMs).WithoutHostPool();
     }
 
     public ErrorCode DeleteRecordsBefore(long offset) => Partition.DeleteRecordsBefore(offset, out _, out _);

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -16,7 +17,7 @@ internal static class OwnAppends
         ProduceResponse.PartitionProduceResponse response = new();
         WaitingProduce pending = new(timers);
         pending.Add(partition, after.LeaderEpoch, outcome.LastOffset + 1, response);
-        await pending.WaitAsync(timeoutMs).ConfigureAwait(false);
+        await pending.WaitAsync(timeoutMs).WithoutHostPool();
         return response.ErrorCode;
     }
 }

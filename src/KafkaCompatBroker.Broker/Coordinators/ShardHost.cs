@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -65,13 +66,13 @@ internal sealed class ShardHost<TShard> : TimerEntry
         where TResponse : class
     {
         ValueTask<ShardResult<TResponse>> pending = ExecuteAsync(query);
-        if (pending.IsCompleted) return await pending.ConfigureAwait(false);
+        if (pending.IsCompleted) return await pending.WithoutHostPool();
 
-        Task<ShardResult<TResponse>> response = pending.AsTask();
-        Task first = await Task.WhenAny(response, Task.Delay(ReadCommitTimeout, _context.Time)).ConfigureAwait(false);
+        Task<ShardResult<TResponse>> response = pending.ToTask();
+        Task first = await Task.WhenAny(response, Task.Delay(ReadCommitTimeout, _context.Time)).WithoutHostPool();
         return first != response && _reads is { } reads
-            ? await reads.ReadAsync(query, _image).ConfigureAwait(false)
-            : await response.ConfigureAwait(false);
+            ? await reads.ReadAsync(query, _image).WithoutHostPool()
+            : await response.WithoutHostPool();
     }
 
     /// <summary>Writes a transaction marker, if this broker leads the partition and the shard is loaded.</summary>
@@ -90,7 +91,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
                 reply.Fail(_unavailableError);
             }
         });
-        return (await reply.Completion.ConfigureAwait(false)).Error;
+        return (await reply.Completion.WithoutHostPool()).Error;
     }
 
     /// <summary>
@@ -104,7 +105,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         // The log is complete for the new epoch only after an append of the previous epoch has finished.
         Task assigned = partition.Assigned;
         if (assigned.IsCompleted) PostToPool(Begin);
-        else _ = assigned.ContinueWith(_ => PostToPool(Begin), TaskScheduler.Default);
+        else assigned.Then(() => PostToPool(Begin));
 
         void Begin()
         {
@@ -198,7 +199,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _loading = loading;
         Partition partition = _partition!;
         int leaderEpoch = _leaderEpoch;
-        Task<TShard?> shard = Task.Run(() => LoadAsync(partition, leaderEpoch, loading));
+        Task<TShard?> shard = Workers.Run(() => LoadAsync(partition, leaderEpoch, loading));
         _ = shard.ContinueWith(
             done => Post(() => Loaded(done, partition, loading)),
             CancellationToken.None,
@@ -209,7 +210,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     /// <summary>Loads the log into a new shard; null if the load was cancelled.</summary>
     private async Task<TShard?> LoadAsync(Partition partition, int leaderEpoch, object loading)
     {
-        await _context.Loads.WaitAsync().ConfigureAwait(false);
+        await _context.Loads.EnterAsync().WithoutHostPool();
         try
         {
             long startedMs = _context.Timers.NowMs;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -47,7 +48,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
         }
         else
         {
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Workers.Queue(this);
         }
     }
 
@@ -72,7 +73,7 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
             if (Interlocked.Decrement(ref _count) == 0) return;
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        Workers.Queue(this);
     }
 
     private void Run(IShardWork work)

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
@@ -55,7 +56,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
         }
 
         // Decompressing and parsing up to a megabyte must not block the thread that serves other connections.
-        if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty) await Task.Run(() => Take(client, terms, push)).ConfigureAwait(false);
+        if (terms.Metrics.Count > 0 && !push.Metrics.IsEmpty) await Workers.Run(() => Take(client, terms, push)).WithoutHostPool();
         return ErrorCode.None;
     }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Image;
 
@@ -97,7 +98,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
     {
         while (!givenUp.IsCompleted && Image is var image && image.IsActive(brokerId) && !LeadsOnlyAlone(image, brokerId))
         {
-            await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).ConfigureAwait(false);
+            await Task.WhenAny(publisher.AppliedAsync(image.Offset + 1), givenUp).WithoutHostPool();
         }
     }
 

@@ -1,5 +1,6 @@
-
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Threading;
+
 
 namespace KafkaCompatBroker.Broker.Image;
 
@@ -17,7 +18,7 @@ public sealed class MetadataPublisher
 
     // Held while listeners process an image, so that a new listener starts between two images.
     private readonly Lock _publishing = new();
-    private readonly SortedDictionary<long, TaskCompletionSource> _waiting = [];
+    private readonly SortedDictionary<long, Completion> _waiting = [];
     private readonly PublishingLane? _lane;
     private MetadataListener[] _listeners = [];
     private volatile MetadataImage _image = MetadataImage.Empty;
@@ -56,9 +57,9 @@ public sealed class MetadataPublisher
         lock (_gate)
         {
             if (_image.Offset >= offset) return Task.CompletedTask;
-            if (!_waiting.TryGetValue(offset, out TaskCompletionSource? waiter))
+            if (!_waiting.TryGetValue(offset, out Completion? waiter))
             {
-                _waiting[offset] = waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _waiting[offset] = waiter = new Completion();
             }
 
             return waiter.Task;
@@ -78,7 +79,7 @@ public sealed class MetadataPublisher
 
     private void Apply(MetadataImage image, MetadataChanges changes)
     {
-        List<TaskCompletionSource> reached = [];
+        List<Completion> reached = [];
         lock (_publishing)
         {
             MetadataImage before = _image;
@@ -95,6 +96,6 @@ public sealed class MetadataPublisher
             }
         }
 
-        foreach (TaskCompletionSource waiter in reached) waiter.SetResult();
+        foreach (Completion waiter in reached) waiter.SetResult();
     }
 }

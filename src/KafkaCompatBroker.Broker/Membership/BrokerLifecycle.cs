@@ -5,6 +5,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Membership;
@@ -22,7 +23,7 @@ public sealed class BrokerLifecycle(
 
     private readonly CancellationTokenSource _stopping = new();
     private Task _heartbeats = Task.CompletedTask;
-    private TaskCompletionSource _early = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _early = new();
     private long _epoch = -1;
     private BrokerRegistrationRequest? _registration;
 
@@ -42,7 +43,7 @@ public sealed class BrokerLifecycle(
             string refusal;
             try
             {
-                BrokerRegistrationResponse response = await controller.RegisterAsync(request, token).ConfigureAwait(false);
+                BrokerRegistrationResponse response = await controller.RegisterAsync(request, token).WithoutHostPool();
                 if (response.ErrorCode == ErrorCode.None)
                 {
                     _registration = request;
@@ -63,7 +64,7 @@ public sealed class BrokerLifecycle(
             }
 
             if (refusals.ShouldLog("registration", refusal)) BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
-            await Task.Delay(RetryPause, time, token).ConfigureAwait(false);
+            await Task.Delay(RetryPause, time, token).OnWorker().WithoutHostPool();
         }
     }
 
@@ -107,7 +108,7 @@ public sealed class BrokerLifecycle(
         {
             try
             {
-                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
+                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).WithoutHostPool();
                 if (response is { ErrorCode: ErrorCode.None, IsFenced: false }) return;
                 if (response.ErrorCode == ErrorCode.StaleBrokerEpoch)
                 {
@@ -119,7 +120,7 @@ public sealed class BrokerLifecycle(
                 BrokerLog.HeartbeatFailed(logger, cluster.NodeId, cause.Message);
             }
 
-            await Task.Delay(RetryPause, time, token).ConfigureAwait(false);
+            await Task.Delay(RetryPause, time, token).OnWorker().WithoutHostPool();
         }
     }
 
@@ -136,37 +137,37 @@ public sealed class BrokerLifecycle(
             || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))
             || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId)))
         {
-            _ = publisher.AppliedAsync(after.Offset).ContinueWith(_ => Volatile.Read(ref _early).TrySetResult(), TaskScheduler.Default);
+            publisher.AppliedAsync(after.Offset).Then(() => Volatile.Read(ref _early).TrySetResult());
         }
     });
 
     /// <summary>Performs a controlled shutdown; completes when the controller allows the broker to stop, or cannot be reached.</summary>
     public async Task ShutDownAsync(CancellationToken token)
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
-        await _heartbeats.ConfigureAwait(false);
+        await _stopping.CancelOnWorkerAsync().WithoutHostPool();
+        await _heartbeats.WithoutHostPool();
         using CancellationTokenSource givenUp = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task leaving = LeaveAsync(givenUp.Token);
 
         // When the whole cluster is stopped, the last nodes have no quorum that could move their leaderships.
-        while (await Task.WhenAny(leaving, Task.Delay(RetryPause, time, token)).ConfigureAwait(false) != leaving)
+        while (await Task.WhenAny(leaving, Task.Delay(RetryPause, time, token).OnWorker()).WithoutHostPool() != leaving)
         {
             Task<bool> isGone = isQuorumGone();
-            if (await Task.WhenAny(leaving, isGone).ConfigureAwait(false) == leaving || !await isGone.ConfigureAwait(false)) continue;
+            if (await Task.WhenAny(leaving, isGone).WithoutHostPool() == leaving || !await isGone.WithoutHostPool()) continue;
 
             BrokerLog.HeartbeatFailed(logger, cluster.NodeId, "too few controllers are running");
-            await givenUp.CancelAsync().ConfigureAwait(false);
+            await givenUp.CancelOnWorkerAsync().WithoutHostPool();
             return;
         }
 
-        await leaving.ConfigureAwait(false);
+        await leaving.WithoutHostPool();
     }
 
     private async Task LeaveAsync(CancellationToken token)
     {
         try
         {
-            while (await SendHeartbeatAsync(wantsShutDown: true, token).ConfigureAwait(false) is { ShouldShutDown: false } response)
+            while (await SendHeartbeatAsync(wantsShutDown: true, token).WithoutHostPool() is { ShouldShutDown: false } response)
             {
                 if (response.ErrorCode != ErrorCode.None)
                 {
@@ -174,7 +175,7 @@ public sealed class BrokerLifecycle(
                     return;
                 }
 
-                await Task.Delay(LeavePause, time, token).ConfigureAwait(false);
+                await Task.Delay(LeavePause, time, token).OnWorker().WithoutHostPool();
             }
         }
         catch (TimeoutException cause)
@@ -196,9 +197,9 @@ public sealed class BrokerLifecycle(
         {
             try
             {
-                await PauseAsync(interval, token).ConfigureAwait(false);
-                if (MustRegisterDirectories()) await controller.RegisterAsync(_registration!, token).ConfigureAwait(false);
-                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).ConfigureAwait(false);
+                await PauseAsync(interval, token).WithoutHostPool();
+                if (MustRegisterDirectories()) await controller.RegisterAsync(_registration!, token).WithoutHostPool();
+                BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).WithoutHostPool();
                 if (response.ErrorCode != ErrorCode.None) BrokerLog.HeartbeatFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
             }
             catch (TimeoutException cause)
@@ -232,8 +233,8 @@ public sealed class BrokerLifecycle(
     {
         Task early = _early.Task;
         Task first = directories.Failures is null ? early : Task.WhenAny(early, directories.Failures.Next);
-        await first.WaitAsync(interval, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (early.IsCompleted) Volatile.Write(ref _early, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        await first.WaitAsync(interval, time, token).SuppressThrowing();
+        if (early.IsCompleted) Volatile.Write(ref _early, new());
         token.ThrowIfCancellationRequested();
     }
 
@@ -253,7 +254,7 @@ public sealed class BrokerLifecycle(
                     OfflineLogDirs = [.. failed],
                     CordonedLogDirs = NewCordons(),
                 },
-                token).ConfigureAwait(false);
+                token).WithoutHostPool();
             isReported = response.ErrorCode == ErrorCode.None;
             return response;
         }

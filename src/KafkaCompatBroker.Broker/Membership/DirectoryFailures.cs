@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Membership;
 
@@ -18,7 +19,7 @@ public sealed class DirectoryFailures
     private readonly Lock _lock = new();
     private readonly HashSet<Uuid> _reported = [];
     private long? _unreportedSince;
-    private TaskCompletionSource _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _failed = new();
 
     /// <param name="logs">The directories.</param>
     /// <param name="dataDirectories">The directories of log.dirs; the metadata log may have a separate one.</param>
@@ -70,11 +71,11 @@ public sealed class DirectoryFailures
 
     private void OnFailed()
     {
-        TaskCompletionSource failed;
+        Completion failed;
         lock (_lock)
         {
             _unreportedSince ??= _time.GetTimestamp();
-            (failed, _failed) = (_failed, new(TaskCreationOptions.RunContinuationsAsynchronously));
+            (failed, _failed) = (_failed, new());
         }
 
         failed.TrySetResult();

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Membership;
 
@@ -16,7 +17,7 @@ internal static class OwnSockets
     public static async Task<string[]> FindAsync(IEnumerable<NodeEndpoint> advertised, IReadOnlyDictionary<string, IPEndPoint> bound)
     {
         string?[] names = await Task.WhenAll(advertised.ToArray(async endpoint =>
-            await IsOwnAsync(endpoint, bound[endpoint.Listener]).ConfigureAwait(false) ? endpoint.Listener : null)).ConfigureAwait(false);
+            await IsOwnAsync(endpoint, bound[endpoint.Listener]).WithoutHostPool() ? endpoint.Listener : null)).WithoutHostPool();
         return [.. names.OfType<string>()];
     }
 
@@ -28,7 +29,7 @@ internal static class OwnSockets
         {
             IPAddress[] addresses = advertised.Host == "localhost"
                 ? [IPAddress.Loopback, IPAddress.IPv6Loopback]
-                : await Dns.GetHostAddressesAsync(advertised.Host).WaitAsync(LookupTimeout).ConfigureAwait(false);
+                : await SocketCalls.ResolveAsync(advertised.Host).WaitAsync(LookupTimeout, Workers.Time).WithoutHostPool();
             return addresses.Any(address => isEverywhere ? IsLocal(new IPEndPoint(address, bound.Port)) : address.Equals(bound.Address));
         }
         catch (Exception cause) when (cause is SocketException or ArgumentException or TimeoutException)

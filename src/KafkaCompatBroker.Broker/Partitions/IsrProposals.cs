@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -34,16 +35,16 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             _unsent[new(partition.TopicId, partition.Name.Partition)] = (partition, proposal);
             if (_isSending || _stopping.IsCancellationRequested) return;
             _isSending = true;
-            _sending = Task.Run(SendAsync, CancellationToken.None);
+            _sending = Workers.Run(SendAsync, CancellationToken.None);
         }
     }
 
     public async Task StopAsync()
     {
-        await _stopping.CancelAsync().ConfigureAwait(false);
+        await _stopping.CancelOnWorkerAsync().WithoutHostPool();
         Task sending;
         lock (_lock) sending = _sending;
-        await sending.ConfigureAwait(false);
+        await sending.WithoutHostPool();
     }
 
     public void Dispose() => _stopping.Dispose();
@@ -55,8 +56,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             ErrorCode error = ErrorCode.UnknownServerError;
             try
             {
-                AlterPartitionResponse response = await controller.AlterPartitionAsync(Request(batch), _stopping.Token)
-                    .ConfigureAwait(false);
+                AlterPartitionResponse response = await controller.AlterPartitionAsync(Request(batch), _stopping.Token).WithoutHostPool();
                 error = response.ErrorCode;
                 if (error == ErrorCode.None) error = Deliver(batch, response);
             }
@@ -78,7 +78,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
 
             BrokerLog.ProposalsDelayed(logger, batch.Count, error);
             Requeue(batch);
-            await Task.Delay(_pause.Next(), time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(_pause.Next(), time, _stopping.Token).OnWorker().SuppressThrowing();
         }
     }
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -99,7 +100,7 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
 }
 
 /// <summary>The latest assignment of a partition while it waits for a write to finish. Its task completes when it is applied.</summary>
-internal sealed class DeferredAssignment() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
+internal sealed class DeferredAssignment : Completion
 {
     public required PartitionAssignment Assignment { get; set; }
 

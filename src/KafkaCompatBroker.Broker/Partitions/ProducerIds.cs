@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -23,10 +24,10 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
             lock (_lock)
             {
                 if (_next < _end) return (ErrorCode.None, _next++);
-                allocation = _allocation ??= Task.Run(AllocateAsync, CancellationToken.None);
+                allocation = _allocation ??= Workers.Run(AllocateAsync, CancellationToken.None);
             }
 
-            await allocation.WaitAsync(token);
+            await allocation.WaitAsync(token).WithoutHostPool();
             lock (_lock)
             {
                 if (_allocationError != ErrorCode.None) return (_allocationError, -1);
@@ -39,7 +40,7 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
         AllocateProducerIdsResponse block = new() { ErrorCode = ErrorCode.CoordinatorLoadInProgress };
         try
         {
-            block = await allocate();
+            block = await allocate().WithoutHostPool();
         }
         finally
         {

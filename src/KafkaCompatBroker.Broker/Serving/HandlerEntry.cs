@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
@@ -40,7 +41,7 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
         exchange.Timing?.MarkWaiting();
         try
         {
-            exchange.Respond(await response.ConfigureAwait(false));
+            exchange.Respond(await response.WithoutHostPool());
         }
         catch (Exception exception)
         {
@@ -66,8 +67,8 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 
     // NotLeaderException propagates, so that the forwarding caller can look for another controller.
     public override async ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body) => refusal is null
-        ? await ServeAsync(context, Read(context, body)).ConfigureAwait(false)
-        : await HandleBoundedAsync(context, Read(context, body), refusal).ConfigureAwait(false);
+        ? await ServeAsync(context, Read(context, body)).WithoutHostPool()
+        : await HandleBoundedAsync(context, Read(context, body), refusal).WithoutHostPool();
 
     private ValueTask<TResponse> ServeAsync(RequestContext context, TRequest request)
     {
@@ -92,14 +93,14 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
 
     private static async ValueTask<TResponse> AuditAsync(RequestContext context, TRequest request, ValueTask<TResponse> pending)
     {
-        TResponse response = await pending.ConfigureAwait(false);
+        TResponse response = await pending.WithoutHostPool();
         context.Audit!.OnHandled(context, request, response);
         return response;
     }
 
     private static async ValueTask<TResponse> CompleteAsync(ValueTask<TResponse> pending, Action<TResponse> complete)
     {
-        TResponse response = await pending.ConfigureAwait(false);
+        TResponse response = await pending.WithoutHostPool();
         complete(response);
         return response;
     }
@@ -109,7 +110,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     {
         try
         {
-            return await HandleBoundedAsync(context, request, refuse).ConfigureAwait(false);
+            return await HandleBoundedAsync(context, request, refuse).WithoutHostPool();
         }
         catch (NotLeaderException)
         {
@@ -122,7 +123,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     {
         try
         {
-            return await ServeAsync(context, request).ConfigureAwait(false);
+            return await ServeAsync(context, request).WithoutHostPool();
         }
         catch (CommandTooLargeException cause)
         {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
@@ -55,7 +56,7 @@ public sealed class HandlerTable(ApiListeners kind, Authorizer authorizer)
         short version = entry.Versions.Highest;
         using var body = new WireBuffer();
         request.Write(body, version);
-        return await entry.CallAsync(client.For(TRequest.ApiKey, version), body.ToArray()).ConfigureAwait(false);
+        return await entry.CallAsync(client.For(TRequest.ApiKey, version), body.ToArray()).WithoutHostPool();
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Timing;
@@ -26,7 +27,7 @@ internal abstract class PeriodicWork(TimerQueue timers, TimeProvider time, ILogg
     }
 
     protected internal override void OnDue() =>
-        ThreadPool.UnsafeQueueUserWorkItem(static work => work.RunAgain(), this, preferLocal: false);
+        Workers.Queue(static work => work.RunAgain(), this);
 
     protected abstract void Run(long nowMs);
 

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Broker.Timing;
 
 /// <summary>
@@ -56,7 +58,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
             if (_thread is null && wakeIn is null)
             {
                 Thread thread = new(Run) { IsBackground = true, Name = "timers" };
-                thread.UnsafeStart();
+                thread.StartDetached();
                 _thread = thread;
                 return;
             }

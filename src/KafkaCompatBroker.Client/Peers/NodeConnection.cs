@@ -7,6 +7,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client.Peers;
 
@@ -25,7 +26,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private const int ReadAheadBytes = 8 * 1024;
 
     private readonly PeerSocket _socket = new(receiveBufferBytes);
-    private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion _broken = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly ConcurrentDictionary<int, Waiter> _waiting = new();
@@ -80,12 +81,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         where TResponse : IMessage<TResponse>
     {
         ApiKey api = TRequest.ApiKey;
-        using CancellationTokenSource deadline = new(timeout);
+        using CancellationTokenSource deadline = new(timeout, Workers.Time);
         try
         {
-            short version = await OpenAsync(api, deadline.Token).ConfigureAwait(false);
+            short version = await OpenAsync(api, deadline.Token).WithoutHostPool();
             return ClientFrames.Decode<TResponse>(
-                await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).ConfigureAwait(false),
+                await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).WithoutHostPool(),
                 api, version);
         }
         catch (Exception cause) when (IsCallFailure(cause))
@@ -97,10 +98,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>The negotiated version of an API. Throws the same exceptions as a request.</summary>
     public async Task<short> VersionOfAsync(ApiKey api, TimeSpan timeout)
     {
-        using CancellationTokenSource deadline = new(timeout);
+        using CancellationTokenSource deadline = new(timeout, Workers.Time);
         try
         {
-            return await OpenAsync(api, deadline.Token).ConfigureAwait(false);
+            return await OpenAsync(api, deadline.Token).WithoutHostPool();
         }
         catch (Exception cause) when (IsCallFailure(cause))
         {
@@ -130,10 +131,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     {
         if (_versions is null)
         {
-            await _opening.WaitAsync(token).ConfigureAwait(false);
+            await _opening.EnterAsync(token).WithoutHostPool();
             try
             {
-                _versions ??= await ConnectAsync(token).ConfigureAwait(false);
+                _versions ??= await ConnectAsync(token).WithoutHostPool();
             }
             finally
             {
@@ -151,15 +152,15 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         if (IsClosed || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
         _hasTried = true;
         Link?.Add(this);
-        IPAddress[] addresses = await Dns.GetHostAddressesAsync(Address.Host, token).ConfigureAwait(false);
-        TaskCompletionSource<Stream> connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        IPAddress[] addresses = await SocketCalls.ResolveAsync(Address.Host, token).WithoutHostPool();
+        Completion<Stream> connected = new();
         void Run() => _ = ConnectAndReceiveAsync(addresses, connected, token);
-        if (HasThread) new Thread(Run) { IsBackground = true, Name = ThreadName }.UnsafeStart();
+        if (HasThread) new Thread(Run) { IsBackground = true, Name = ThreadName }.StartDetached();
         else Run();
 
         try
         {
-            _stream = await connected.Task.WaitAsync(token).ConfigureAwait(false);
+            _stream = await connected.Task.WaitAsync(token).WithoutHostPool();
         }
         catch (OperationCanceledException)
         {
@@ -168,10 +169,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             throw;
         }
 
-        await AuthenticateAsync(token).ConfigureAwait(false);
-        if (Introduction is not null) await IntroduceAsync(Introduction, token).ConfigureAwait(false);
+        await AuthenticateAsync(token).WithoutHostPool();
+        if (Introduction is not null) await IntroduceAsync(Introduction, token).WithoutHostPool();
         return new(await SetUpAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).ConfigureAwait(false));
+            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).WithoutHostPool());
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -179,7 +180,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
         try
         {
-            var response = await SetUpAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, isInTurn: true, token).ConfigureAwait(false);
+            var response = await SetUpAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, isInTurn: true, token).WithoutHostPool();
             if (response.ErrorCode == ErrorCode.None) return;
         }
         catch (IOException cause)
@@ -190,18 +191,18 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         throw new IOException(Refusal);
     }
 
-    private async Task ConnectAndReceiveAsync(IPAddress[] addresses, TaskCompletionSource<Stream> connected, CancellationToken token)
+    private async Task ConnectAndReceiveAsync(IPAddress[] addresses, Completion<Stream> connected, CancellationToken token)
     {
         Task<Stream> connecting = OpenStreamAsync();
-        await ((Task)connecting).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connecting.SuppressThrowing();
         connected.SetFromTask(connecting);
         if (!connecting.IsCompletedSuccessfully) return;
-        await ReceiveAsync(HasThread ? new BufferedStream(connecting.Result, ReadAheadBytes) : connecting.Result).ConfigureAwait(false);
+        await ReceiveAsync(HasThread ? new BufferedStream(connecting.Result, ReadAheadBytes) : connecting.Result).WithoutHostPool();
 
         async Task<Stream> OpenStreamAsync()
         {
-            Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).ConfigureAwait(false);
-            return await security.SecureAsync(plain, Address.Host, token).ConfigureAwait(false);
+            Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).WithoutHostPool();
+            return await security.SecureAsync(plain, Address.Host, token).WithoutHostPool();
         }
     }
 
@@ -210,7 +211,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         ClientFrames.Decode<TResponse>(
-            await ExchangeAsync(TRequest.ApiKey, request, version, frame: null, isInTurn, token).ConfigureAwait(false),
+            await ExchangeAsync(TRequest.ApiKey, request, version, frame: null, isInTurn, token).WithoutHostPool(),
             TRequest.ApiKey, version);
 
     /// <summary>Returns the frame of the response. With <paramref name="isInTurn"/> the caller keeps other requests out.</summary>
@@ -222,11 +223,11 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _waiting[correlationId] = response;
         try
         {
-            if (Link is not null) await Task.WhenAny(Link.PassAsync(), response.Task).WaitAsync(token).ConfigureAwait(false);
+            if (Link is not null) await Task.WhenAny(Link.PassAsync(), response.Response).WaitAsync(token).WithoutHostPool();
             byte[] bytes;
             using (WireBuffer buffer = ClientFrames.Encode(api, request, version, correlationId, clientId)) bytes = buffer.ToArray();
-            await (isInTurn ? WriteAsync(bytes, token) : SendAsync(bytes, token)).ConfigureAwait(false);
-            return await response.Task.WaitAsync(token).ConfigureAwait(false);
+            await (isInTurn ? WriteAsync(bytes, token) : SendAsync(bytes, token)).WithoutHostPool();
+            return await response.Response.WaitAsync(token).WithoutHostPool();
         }
         finally
         {
@@ -236,12 +237,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     private async Task SendAsync(byte[] frame, CancellationToken token)
     {
-        await _turn.WaitAsync(token).ConfigureAwait(false);
+        await _turn.EnterAsync(token).WithoutHostPool();
         try
         {
             if (IsClosed) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
-            if (Environment.TickCount64 >= _reauthenticateAtMs) await AuthenticateAsync(token).ConfigureAwait(false);
-            await WriteAsync(frame, token).ConfigureAwait(false);
+            if (Environment.TickCount64 >= _reauthenticateAtMs) await AuthenticateAsync(token).WithoutHostPool();
+            await WriteAsync(frame, token).WithoutHostPool();
             Traffic?.Sent(frame.Length);
         }
         catch (OperationCanceledException cause)
@@ -261,14 +262,14 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>Authenticates if the listener has SASL. No other request may be sent meanwhile.</summary>
     private async Task AuthenticateAsync(CancellationToken token)
     {
-        if (await security.BeginAuthenticationAsync(Address.Host, token).ConfigureAwait(false) is not { } mechanism) return;
+        if (await security.BeginAuthenticationAsync(Address.Host, token).WithoutHostPool() is not { } mechanism) return;
         SaslAuthentication sasl = new(mechanism);
         SaslAuthenticateRequest? request = sasl.Next(await SetUpAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
-            sasl.Handshake, SaslAuthentication.HandshakeVersion, isInTurn: true, token).ConfigureAwait(false));
+            sasl.Handshake, SaslAuthentication.HandshakeVersion, isInTurn: true, token).WithoutHostPool());
         while (request is not null)
         {
             request = sasl.Next(await SetUpAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                request, SaslAuthentication.AuthenticateVersion, isInTurn: true, token).ConfigureAwait(false));
+                request, SaslAuthentication.AuthenticateVersion, isInTurn: true, token).WithoutHostPool());
         }
 
         _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);
@@ -281,8 +282,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             byte[] start = new byte[ClientFrames.LengthBytes + ClientFrames.CorrelationIdBytes];
             while (true)
             {
-                await ReadAsync(stream, start).ConfigureAwait(false);
-                if (Link is not null) await PassAsync(Link).ConfigureAwait(false);
+                await ReadAsync(stream, start).WithoutHostPool();
+                if (Link is not null) await PassAsync(Link).WithoutHostPool();
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (!ClientFrames.IsResponseSize(size))
                 {
@@ -295,7 +296,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                 start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
                 try
                 {
-                    await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).ConfigureAwait(false);
+                    await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();
                 }
                 catch (Exception cause) when (cause is IOException or ObjectDisposedException)
                 {
@@ -315,7 +316,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     private ValueTask ReadAsync(Stream stream, Memory<byte> target)
     {
-        if (!HasThread) return stream.ReadExactlyAsync(target);
+        if (!HasThread) return stream.FillAsync(target);
         stream.ReadExactly(target.Span);
         return default;
     }
@@ -345,12 +346,16 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private sealed class Waiter(ReusedFrame? frame, bool continuesInline) : TaskCompletionSource<ReadOnlyMemory<byte>>(
         continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
     {
+        private Task<ReadOnlyMemory<byte>>? _response;
+
         public ReusedFrame? Frame { get; } = frame;
+
+        public Task<ReadOnlyMemory<byte>> Response => _response ??= continuesInline ? Task.Observed() : Task.OnWorker().Observed();
 
         // The thread that breaks a connection may hold locks, so the caller never continues on it.
         public void Fail(Exception cause)
         {
-            if (continuesInline) ThreadPool.QueueUserWorkItem(_ => TrySetException(cause));
+            if (continuesInline) Workers.Queue(failure => TrySetException(failure), cause);
             else TrySetException(cause);
         }
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client.Peers;
 
@@ -43,12 +44,11 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
                 Interlocked.MemoryBarrier();
                 if (_isDisposed) socket.Dispose();
                 if (blocks) return BlockingStream.Connect(socket, new IPEndPoint(address, port));
-                await socket.ConnectAsync(new IPEndPoint(address, port), token).ConfigureAwait(false);
-                return new NetworkStream(socket);
+                return await SocketCalls.ConnectAsync(socket, new IPEndPoint(address, port), token).WithoutHostPool();
             }
             catch (SocketException cause)
             {
-                _socket?.Dispose();
+                if (_socket is { } failed) SocketCalls.Close(failed);
                 last = cause;
             }
         }
@@ -60,7 +60,7 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
     {
         _isDisposed = true;
         Interlocked.MemoryBarrier();
-        _socket?.Dispose();
+        if (_socket is { } socket) SocketCalls.Close(socket);
     }
 
     // After one asynchronous call on a socket, .NET would route every later wait through its own event thread.

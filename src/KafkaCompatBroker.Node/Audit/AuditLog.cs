@@ -11,6 +11,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node.Audit;
@@ -140,9 +141,9 @@ internal sealed partial class AuditLog : IAuditLog
 
     public async Task StopAsync()
     {
-        await _timer.DisposeAsync().ConfigureAwait(false);
+        await _timer.DisposeAsync().WithoutHostPool();
         _repeated.Flush();
-        await _writer.StopAsync().ConfigureAwait(false);
+        await _writer.StopAsync().WithoutHostPool();
     }
 
     // An Envelope does not say on which listener the broker received the request.

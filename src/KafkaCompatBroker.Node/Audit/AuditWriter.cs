@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Audit;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node.Audit;
 
@@ -71,7 +72,7 @@ internal sealed class AuditWriter
     {
         lock (_gate) _isStopping = true;
         Wake();
-        await _writing.WaitAsync(StopTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _writing.WaitAsync(StopTimeout, _time).SuppressThrowing();
     }
 
     private void Run()

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Objects;
 
@@ -33,7 +34,7 @@ internal sealed class DirectoryCalls(string root)
         deadline.CancelAfter(Timeout);
         try
         {
-            return await Start(operation, call, deadline.Token).ConfigureAwait(false);
+            return await Start(operation, call, deadline.Token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -64,7 +65,7 @@ internal sealed class DirectoryCalls(string root)
 
             Interlocked.Decrement(ref _pending);
         });
-        return task.WaitAsync(cancellation);
+        return task.OnWorker().WaitAsync(cancellation);
     }
 
     private T Translate<T>(string operation, Func<T> call)

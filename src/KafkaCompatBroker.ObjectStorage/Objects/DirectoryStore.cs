@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.ObjectStorage.Objects;
@@ -42,7 +43,7 @@ public sealed class DirectoryStore : IObjectStore
     public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
     {
         (string path, string temporary, string operation) = (PathOf(key), TemporaryPathOf(key), $"write {key}");
-        SafeFileHandle file = await _calls.RunAsync(operation, () => Create(temporary), cancellation).ConfigureAwait(false);
+        SafeFileHandle file = await _calls.RunAsync(operation, () => Create(temporary), cancellation).WithoutHostPool();
         try
         {
             // It returns to the pool only on success, because a cancelled write may still read it.
@@ -51,12 +52,12 @@ public sealed class DirectoryStore : IObjectStore
             {
                 long start = position;
                 Memory<byte> bytes = piece.AsMemory(0, (int)Math.Min(IObjectContent.PieceBytes, content.Length - start));
-                await content.ReadAsync(start, bytes, cancellation).ConfigureAwait(false);
-                await _calls.RunAsync(operation, () => Write(file, temporary, bytes, start), cancellation).ConfigureAwait(false);
+                await content.ReadAsync(start, bytes, cancellation).WithoutHostPool();
+                await _calls.RunAsync(operation, () => Write(file, temporary, bytes, start), cancellation).WithoutHostPool();
             }
 
             ArrayPool<byte>.Shared.Return(piece);
-            await _calls.RunAsync(operation, () => Publish(file, temporary, path), cancellation).ConfigureAwait(false);
+            await _calls.RunAsync(operation, () => Publish(file, temporary, path), cancellation).WithoutHostPool();
             return false;
         }
         catch
@@ -112,18 +113,17 @@ public sealed class DirectoryStore : IObjectStore
 
     public async Task<bool> DeleteUnfinishedAsync(string key, CancellationToken cancellation)
     {
-        await _calls.RunAsync($"delete the unfinished {key}", () => _files.Delete(TemporaryPathOf(key)), cancellation)
-            .ConfigureAwait(false);
+        await _calls.RunAsync($"delete the unfinished {key}", () => _files.Delete(TemporaryPathOf(key)), cancellation).WithoutHostPool();
         return true;
     }
 
     public async IAsyncEnumerable<StoredObject> ListAsync(string prefix, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await _calls.RunAsync("list", RequireRoot, cancellation).ConfigureAwait(false);
+        await _calls.RunAsync("list", RequireRoot, cancellation).WithoutHostPool();
         Stack<string> directories = new([prefix[..(prefix.LastIndexOf('/') + 1)]]);
         while (directories.TryPop(out string? directory))
         {
-            var (files, children) = await _calls.RunAsync("list", () => List(directory, prefix), cancellation).ConfigureAwait(false);
+            var (files, children) = await _calls.RunAsync("list", () => List(directory, prefix), cancellation).WithoutHostPool();
             foreach (StoredObject file in files) yield return file;
             foreach (string child in children.OrderDescending(StringComparer.Ordinal)) directories.Push(child);
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Objects;
 
@@ -17,32 +18,32 @@ public static class StoreProbe
         string directory = $"{prefix}{name}/";
         string key = directory + name;
         byte[] written = Encoding.UTF8.GetBytes(key);
-        await store.PutAsync(key, new MemoryContent(written), cancellation).ConfigureAwait(false);
+        await store.PutAsync(key, new MemoryContent(written), cancellation).WithoutHostPool();
         try
         {
             byte[] read = new byte[written.Length - 1];
-            await store.ReadAsync(key, position: 1, read, cancellation).ConfigureAwait(false);
+            await store.ReadAsync(key, position: 1, read, cancellation).WithoutHostPool();
             if (!read.AsSpan().SequenceEqual(written.AsSpan(1))) throw Wrong(store, "returned other bytes than were written");
-            bool isListed = await store.ListAsync(directory, cancellation).AnyAsync(cancellation).ConfigureAwait(false);
+            bool isListed = await store.ListAsync(directory, cancellation).AnyAsync(cancellation).WithoutHostPool();
             if (!isListed) throw Wrong(store, "does not list an object that was just written");
             await ExplainAsync(
                 store.ListAsync(prefix, cancellation).AnyAsync(cancellation).AsTask(),
-                "The broker lists all objects behind key.prefix; S3's directory buckets need one that ends with /.").ConfigureAwait(false);
+                "The broker lists all objects behind key.prefix; S3's directory buckets need one that ends with /.").WithoutHostPool();
             if (partBytes is { } bytes)
             {
                 await ExplainAsync(
                     store.PutVerifiedAsync(key, new MemoryContent(new byte[bytes + 1]), cancellation),
                     "This was a multipart upload. If the store has none, set storage.s3.multipart.upload.part.size=2147483647.")
-                    .ConfigureAwait(false);
+                    .WithoutHostPool();
             }
 
-            return await store.DeleteUnfinishedAsync(key, cancellation).ConfigureAwait(false) || partBytes is null ? null
+            return await store.DeleteUnfinishedAsync(key, cancellation).WithoutHostPool() || partBytes is null ? null
                 : $"{store.Location} does not list unfinished uploads, so those that a crash leaves behind stay and cost money. "
                     + "Allow s3:ListBucketMultipartUploads, or give the bucket a lifecycle rule that aborts them";
         }
         finally
         {
-            await store.DeleteAsync(key, cancellation).ConfigureAwait(false);
+            await store.DeleteAsync(key, cancellation).WithoutHostPool();
         }
     }
 
@@ -50,7 +51,7 @@ public static class StoreProbe
     {
         try
         {
-            await call.ConfigureAwait(false);
+            await call.WithoutHostPool();
         }
         catch (ObjectStoreException failure)
         {

@@ -1,6 +1,7 @@
 using System.Buffers;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Objects;
 
@@ -15,7 +16,7 @@ public static class VerifiedWrite
     public static async Task PutVerifiedAsync(this IObjectStore store, string key, IObjectContent content, CancellationToken cancellation)
     {
         ChecksummedContent written = new(content);
-        bool isConfirmed = await store.PutAsync(key, written, cancellation).ConfigureAwait(false);
+        bool isConfirmed = await store.PutAsync(key, written, cancellation).WithoutHostPool();
         if (isConfirmed && content.Length > AlwaysReadBytes) return;
 
         // One more byte is requested, to notice an object that is too long. After a failure the store may still write to the buffer.
@@ -25,7 +26,7 @@ public static class VerifiedWrite
         long length = 0;
         for (int count = bufferBytes; count == bufferBytes && length <= content.Length; length += count)
         {
-            count = await store.ReadOnceAsync(key, length, buffer.AsMemory(0, bufferBytes), cancellation).ConfigureAwait(false);
+            count = await store.ReadOnceAsync(key, length, buffer.AsMemory(0, bufferBytes), cancellation).WithoutHostPool();
             BulkWork.InPieces(count, (start, bytes) => checksum = Crc32C.Append(checksum, buffer.AsSpan(start, bytes)));
         }
 
@@ -47,7 +48,7 @@ public static class VerifiedWrite
 
         public async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
         {
-            await content.ReadAsync(position, destination, cancellation).ConfigureAwait(false);
+            await content.ReadAsync(position, destination, cancellation).WithoutHostPool();
             if (position > _checkedBytes || position + destination.Length <= _checkedBytes) return;
             Checksum = Crc32C.Append(Checksum, destination.Span[(int)(_checkedBytes - position)..]);
             _checkedBytes = position + destination.Length;

@@ -3,6 +3,7 @@ using System.Globalization;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -30,31 +31,31 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     public async Task CopyAsync(RemoteLogSegmentMetadataRecord segment, SegmentContents contents, CancellationToken cancellation)
     {
         var key = RemoteSegmentKey.Of(segment);
-        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
-        await store.PutVerifiedAsync(KeyOf(key, IndexesSuffix), JoinIndexes(contents), cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).WithoutHostPool();
+        await store.PutVerifiedAsync(KeyOf(key, IndexesSuffix), JoinIndexes(contents), cancellation).WithoutHostPool();
         MemoryContent manifest = new(AivenManifest.Write(segment, contents, chunkBytes));
-        await store.PutVerifiedAsync(KeyOf(key, ManifestSuffix), manifest, cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, ManifestSuffix), manifest, cancellation).WithoutHostPool();
     }
 
     public async Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation)
     {
         // Only the manifest says that the log is neither compressed nor encrypted.
-        await ManifestAsync(segment, cancellation).ConfigureAwait(false);
-        await store.ReadExactlyAsync(KeyOf(segment, SegmentObjects.LogSuffix), position, destination, cancellation).ConfigureAwait(false);
+        await ManifestAsync(segment, cancellation).WithoutHostPool();
+        await store.ReadExactlyAsync(KeyOf(segment, SegmentObjects.LogSuffix), position, destination, cancellation).WithoutHostPool();
     }
 
     public async Task<byte[]> ReadIndexAsync(RemoteSegmentKey segment, SegmentIndexKind kind, CancellationToken cancellation)
     {
         // A caller that cannot use a snapshot reads it again, and must not be misled by the same cached manifest.
         if (kind == SegmentIndexKind.ProducerSnapshot) _manifests.TryRemove(segment.SegmentId, out _);
-        AivenManifest manifest = await ManifestAsync(segment, cancellation).ConfigureAwait(false);
+        AivenManifest manifest = await ManifestAsync(segment, cancellation).WithoutHostPool();
         if (manifest.Indexes[(int)kind] is not var (position, size))
         {
             throw new ObjectStoreException(ObjectStoreError.NotFound, $"The {segment} has no transaction index.");
         }
 
         byte[] index = new byte[size];
-        await store.ReadExactlyAsync(KeyOf(segment, IndexesSuffix), position, index, cancellation).ConfigureAwait(false);
+        await store.ReadExactlyAsync(KeyOf(segment, IndexesSuffix), position, index, cancellation).WithoutHostPool();
         return index;
     }
 
@@ -63,8 +64,8 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
         _manifests.TryRemove(segment.SegmentId, out _);
         foreach (string suffix in Suffixes)
         {
-            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
-            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).WithoutHostPool();
+            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).WithoutHostPool();
         }
     }
 
@@ -78,8 +79,7 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     public async Task<bool?> HasThisPrefixAsync(StoredSegment segment, CancellationToken cancellation)
     {
         if (!segment.IsComplete) return null;
-        byte[] manifest = await store.ReadAllAsync(KeyOf(segment.Key, ManifestSuffix), ManifestBytesMax, cancellation)
-            .ConfigureAwait(false);
+        byte[] manifest = await store.ReadAllAsync(KeyOf(segment.Key, ManifestSuffix), ManifestBytesMax, cancellation).WithoutHostPool();
         return AivenManifest.FindTopic(manifest) is { } topic ? topic == segment.Key.Topic : null;
     }
 
@@ -87,14 +87,14 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     public async Task<RemoteLogSegmentMetadataRecord> DescribeAsync(StoredSegment segment, CancellationToken cancellation)
     {
         RemoteSegmentKey key = segment.Key;
-        AivenManifest manifest = await ReadManifestAsync(key, cancellation).ConfigureAwait(false);
+        AivenManifest manifest = await ReadManifestAsync(key, cancellation).WithoutHostPool();
         if (segment.LogBytes < manifest.Segment?.SegmentSizeInBytes)
         {
             throw ObjectStoreException.TooShort(KeyOf(key, SegmentObjects.LogSuffix), segment.LogBytes);
         }
 
         RemoteLogSegmentMetadataRecord found = await SegmentInspection
-            .DescribeAsync(this, segment, manifest.Segment?.EndOffset, cancellation).ConfigureAwait(false);
+            .DescribeAsync(this, segment, manifest.Segment?.EndOffset, cancellation).WithoutHostPool();
         if (manifest.Segment is not { } stated) return found;
         found.BrokerId = stated.BrokerId;
         found.EventTimestampMs = stated.EventTimestampMs;
@@ -104,7 +104,7 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
         bool hasGapAtEnd = stated.EndOffset > found.EndOffset
             && !await ListAsync(key.Topic, new TopicIdPartition(key.TopicId, key.Partition), cancellation)
                 .AnyAsync(other => other.Key.StartOffset > found.EndOffset && other.Key.StartOffset <= stated.EndOffset, cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         if (hasGapAtEnd) found.EndOffset = stated.EndOffset;
         return found;
     }
@@ -138,7 +138,7 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     private async ValueTask<AivenManifest> ManifestAsync(RemoteSegmentKey segment, CancellationToken cancellation)
     {
         if (_manifests.TryGetValue(segment.SegmentId, out AivenManifest? cached)) return cached;
-        AivenManifest manifest = await ReadManifestAsync(segment, cancellation).ConfigureAwait(false);
+        AivenManifest manifest = await ReadManifestAsync(segment, cancellation).WithoutHostPool();
 
         // Readers move forward through segments, so starting over costs each of them one request.
         if (_manifests.Count >= CachedManifestsMax) _manifests.Clear();
@@ -146,5 +146,5 @@ public sealed class AivenLayout(IObjectStore store, string prefix, int chunkByte
     }
 
     private async Task<AivenManifest> ReadManifestAsync(RemoteSegmentKey segment, CancellationToken cancellation) => AivenManifest.Read(
-        segment, await store.ReadAllAsync(KeyOf(segment, ManifestSuffix), ManifestBytesMax, cancellation).ConfigureAwait(false));
+        segment, await store.ReadAllAsync(KeyOf(segment, ManifestSuffix), ManifestBytesMax, cancellation).WithoutHostPool());
 }

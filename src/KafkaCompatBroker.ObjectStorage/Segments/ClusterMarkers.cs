@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -18,7 +19,7 @@ public sealed class ClusterMarkers(IObjectStore store, string prefix)
     {
         try
         {
-            await store.ReadAsync(KeyOf(clusterId), 0, new byte[1], cancellation).ConfigureAwait(false);
+            await store.ReadAsync(KeyOf(clusterId), 0, new byte[1], cancellation).WithoutHostPool();
             return true;
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Refused)
@@ -33,12 +34,12 @@ public sealed class ClusterMarkers(IObjectStore store, string prefix)
         byte[] text = Encoding.UTF8.GetBytes($"The Kafka cluster {clusterId} keeps remote segments here.\n");
         try
         {
-            await store.PutAsync(KeyOf(clusterId), new MemoryContent(text), cancellation).ConfigureAwait(false);
+            await store.PutAsync(KeyOf(clusterId), new MemoryContent(text), cancellation).WithoutHostPool();
         }
         catch (ObjectStoreException)
         {
             // Another broker may have written it at the same time.
-            if (!await ExistsAsync(clusterId, cancellation).ConfigureAwait(false)) throw;
+            if (!await ExistsAsync(clusterId, cancellation).WithoutHostPool()) throw;
         }
     }
 
@@ -46,5 +47,5 @@ public sealed class ClusterMarkers(IObjectStore store, string prefix)
     public async Task<string?> FindOtherAsync(string clusterId, CancellationToken cancellation) =>
         await store.ListAsync(_directory, cancellation).Select(static stored => stored.Key)
             .FirstOrDefaultAsync(key => key.EndsWith(Suffix, StringComparison.Ordinal) && key != KeyOf(clusterId), cancellation)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -28,11 +29,10 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
         // The log comes last: a segment then looks complete only if its transaction index is there too.
         foreach ((SegmentIndexKind kind, ReadOnlyMemory<byte> bytes) in contents.Indexes())
         {
-            await store.PutVerifiedAsync(KeyOf(key, IndexSuffixes[(int)kind]), new MemoryContent(bytes), cancellation)
-                .ConfigureAwait(false);
+            await store.PutVerifiedAsync(KeyOf(key, IndexSuffixes[(int)kind]), new MemoryContent(bytes), cancellation).WithoutHostPool();
         }
 
-        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).ConfigureAwait(false);
+        await store.PutVerifiedAsync(KeyOf(key, SegmentObjects.LogSuffix), contents.Log, cancellation).WithoutHostPool();
     }
 
     public Task ReadAsync(RemoteSegmentKey segment, int position, Memory<byte> destination, CancellationToken cancellation) =>
@@ -45,8 +45,8 @@ public sealed class LocalTieredLayout(IObjectStore store) : IRemoteSegmentStore
     {
         foreach (string suffix in IndexSuffixes.Prepend(SegmentObjects.LogSuffix))
         {
-            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
-            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).ConfigureAwait(false);
+            await store.DeleteUnfinishedAsync(KeyOf(segment, suffix), cancellation).WithoutHostPool();
+            await store.DeleteAsync(KeyOf(segment, suffix), cancellation).WithoutHostPool();
         }
     }
 

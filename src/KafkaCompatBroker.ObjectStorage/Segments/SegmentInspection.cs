@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -23,8 +24,8 @@ internal static class SegmentInspection
     {
         RemoteSegmentKey key = segment.Key;
         if (segment.LogBytes is <= 0 or > int.MaxValue) throw Malformed(key, $"its log has {segment.LogBytes} bytes");
-        byte[] index = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
-        byte[] checkpoint = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
+        byte[] index = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).WithoutHostPool();
+        byte[] checkpoint = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).WithoutHostPool();
         List<EpochStart> epochs = EpochCheckpoint.Parse(checkpoint);
 
         // From the entry before the last, so that the last batch is seen to follow another.
@@ -32,19 +33,19 @@ internal static class SegmentInspection
         int position = RemoteIndexes.FindPosition(index, key.StartOffset, lastIndexed - 1).Position;
         bool hasOneEpoch = epochs is [.., var last] && last.StartOffset <= key.StartOffset;
         Batches? tail = hasOneEpoch && position > 0 && position < segment.LogBytes
-            ? await ReadAsync(store, segment, position, epochs, cancellation).ConfigureAwait(false) : null;
-        if (tail is not { FitEpochs: true }) tail = await ReadAsync(store, segment, 0, epochs, cancellation).ConfigureAwait(false);
+            ? await ReadAsync(store, segment, position, epochs, cancellation).WithoutHostPool() : null;
+        if (tail is not { FitEpochs: true }) tail = await ReadAsync(store, segment, 0, epochs, cancellation).WithoutHostPool();
         if (tail is null) throw Malformed(key, "its log has a wrong batch");
         long endOffset = tail.NextOffset - 1;
         if (tail.EndsAfterGap && endOffset != lastIndexed && endOffset != statedEndOffset
             && !await store.ListAsync(key.Topic, new(key.TopicId, key.Partition), cancellation)
-                .AnyAsync(next => next.Key.StartOffset == tail.NextOffset, cancellation).ConfigureAwait(false))
+                .AnyAsync(next => next.Key.StartOffset == tail.NextOffset, cancellation).WithoutHostPool())
         {
             throw Malformed(key, "the offset of its last batch follows from nothing else");
         }
 
         // Retention goes by this timestamp, so a damaged index must not make the segment older than its last batches.
-        byte[] times = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+        byte[] times = await store.ReadIndexOrNoneAsync(key, SegmentIndexKind.Time, cancellation).WithoutHostPool();
         long maxTimestampMs = Math.Max(tail.MaxTimestampMs, RemoteIndexes.FindLargestTimestamp(times));
 
         epochs = tail.FitEpochs ? epochs.FindAll(epoch => epoch.StartOffset <= endOffset) : tail.Epochs;
@@ -65,7 +66,7 @@ internal static class SegmentInspection
                 Offset = Math.Max(epoch.StartOffset, key.StartOffset),
             }),
             SegmentSizeInBytes = (int)segment.LogBytes,
-            TxnIndexEmpty = await HasNoAbortedTransactionsAsync(store, key, cancellation).ConfigureAwait(false),
+            TxnIndexEmpty = await HasNoAbortedTransactionsAsync(store, key, cancellation).WithoutHostPool(),
         };
     }
 
@@ -74,7 +75,7 @@ internal static class SegmentInspection
     {
         Batches batches = new(segment.Key.StartOffset, epochs);
         bool isIntact = await store.ScanAsync(segment.Key, (position, (int)segment.LogBytes), BlockBytes, batches.Accept, cancellation)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return isIntact ? batches : null;
     }
 
@@ -83,7 +84,7 @@ internal static class SegmentInspection
     {
         try
         {
-            await store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
+            await store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).WithoutHostPool();
             return false;
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -35,7 +36,7 @@ internal static class SegmentObjects
         this IObjectStore store, string key, long position, Memory<byte> destination, CancellationToken cancellation)
     {
         if (destination.IsEmpty) return;
-        int count = await store.ReadAsync(key, position, destination, cancellation).ConfigureAwait(false);
+        int count = await store.ReadAsync(key, position, destination, cancellation).WithoutHostPool();
         if (count < destination.Length) throw ObjectStoreException.TooShort(key, position + count);
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -21,7 +22,7 @@ public static class StoredBatches
         {
             int left = range.To - position;
             Memory<byte> bytes = buffer.AsMemory(0, Math.Min(buffer.Length, left));
-            await store.ReadAsync(key, position, bytes, cancellation).ConfigureAwait(false);
+            await store.ReadAsync(key, position, bytes, cancellation).WithoutHostPool();
             int taken = Visit(bytes.Span, isLast: bytes.Length == left, visit);
             if (taken < 0 || (taken == 0 && (bytes.Length == left || bytes.Length > SegmentObjects.IndexBytesMax))) return false;
             if (taken == 0) buffer = new byte[Math.Min(2L * buffer.Length, left)];

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Segments;
 
@@ -10,7 +11,7 @@ public static class StoredIndexes
     {
         try
         {
-            return await store.ReadIndexAsync(key, kind, cancellation).ConfigureAwait(false);
+            return await store.ReadIndexAsync(key, kind, cancellation).WithoutHostPool();
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {

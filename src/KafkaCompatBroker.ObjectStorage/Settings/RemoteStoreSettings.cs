@@ -2,6 +2,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -83,7 +84,7 @@ public sealed class RemoteStoreSettings
     {
         using IObjectStore objects = OpenObjects(openBucket, _bucket?.WithSmallestParts());
         int? partBytes = _bucket is { PartBytes: < int.MaxValue } ? S3Settings.PartBytesLeast : null;
-        return (objects.Location, await StoreProbe.RunAsync(objects, KeyPrefix, partBytes, timeout).ConfigureAwait(false));
+        return (objects.Location, await StoreProbe.RunAsync(objects, KeyPrefix, partBytes, timeout).WithoutHostPool());
     }
 
     private IObjectStore OpenObjects(Func<S3Settings, IObjectStore>? openBucket, S3Settings? bucket) =>

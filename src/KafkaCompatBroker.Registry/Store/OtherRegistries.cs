@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -30,7 +31,7 @@ internal sealed class OtherRegistries(RegistryNode node) : IDisposable
     /// <exception cref="IOException">It is not yet certain that none is.</exception>
     public async Task DemandNoneAsync()
     {
-        if (await DescribeAsync().ConfigureAwait(false) is { ProtocolType: ProtocolType, Members: [_, ..] members })
+        if (await DescribeAsync().WithoutHostPool() is { ProtocolType: ProtocolType, Members: [_, ..] members })
         {
             (_hasSeenMembers, _emptySinceTicks) = (true, null);
             string? url =
@@ -56,10 +57,10 @@ internal sealed class OtherRegistries(RegistryNode node) : IDisposable
         // There are no groups then, and FindCoordinator would create the topic.
         if (node.Image().Topic(TopicName.GroupMetadata) is null) return null;
         FindCoordinatorResponse.Coordinator coordinator = (await _brokers.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-            node.Config.NodeId, new() { CoordinatorKeys = [Group] }, ResponseTimeout).ConfigureAwait(false)).Coordinators[0];
+            node.Config.NodeId, new() { CoordinatorKeys = [Group] }, ResponseTimeout).WithoutHostPool()).Coordinators[0];
         ThrowIfError(coordinator.ErrorCode);
         DescribeGroupsResponse.DescribedGroup group = (await _brokers.CallAsync<DescribeGroupsRequest, DescribeGroupsResponse>(
-            coordinator.NodeId, new() { Groups = [Group] }, ResponseTimeout).ConfigureAwait(false)).Groups[0];
+            coordinator.NodeId, new() { Groups = [Group] }, ResponseTimeout).WithoutHostPool()).Groups[0];
         if (group.ErrorCode != ErrorCode.GroupIdNotFound) ThrowIfError(group.ErrorCode);
         return group;
     }

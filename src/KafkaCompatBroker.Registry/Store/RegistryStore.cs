@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -75,12 +76,12 @@ internal sealed class RegistryStore : IDisposable
         try
         {
             Task<Snapshot> reading = RetryAsync(() => _reader.CatchUpAsync(token), token);
-            if (request.MayBeStale && await ReadStaleIfLateAsync(reading, request, token).ConfigureAwait(false) is { } stale) return stale;
-            Snapshot snapshot = await reading.WaitAsync(token).ConfigureAwait(false);
+            if (request.MayBeStale && await ReadStaleIfLateAsync(reading, request, token).WithoutHostPool() is { } stale) return stale;
+            Snapshot snapshot = await reading.WaitAsync(token).WithoutHostPool();
             RestoreOverwritten(snapshot);
-            Outcome outcome = await DecideAsync(snapshot.State, request, token).ConfigureAwait(false);
+            Outcome outcome = await DecideAsync(snapshot.State, request, token).WithoutHostPool();
             return outcome.Records.Count == 0 ? outcome.Response
-                : await WriteAsync(snapshot.State, outcome, request, beganTicks, token).WaitAsync(token).ConfigureAwait(false);
+                : await WriteAsync(snapshot.State, outcome, request, beganTicks, token).WaitAsync(token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -91,7 +92,7 @@ internal sealed class RegistryStore : IDisposable
         finally
         {
             // Ends the retries of a read that is no longer awaited.
-            await either.CancelAsync().ConfigureAwait(false);
+            await either.CancelOnWorkerAsync().WithoutHostPool();
         }
     }
 
@@ -107,7 +108,7 @@ internal sealed class RegistryStore : IDisposable
     {
         if (snapshot.State.Overwritten.IsEmpty) return;
         if (Interlocked.Exchange(ref _restoredAtOffset, snapshot.EndOffset) == snapshot.EndOffset) return;
-        _ = RunAsync(new(Restore, Sender: ""), CancellationToken.None);
+        _ = RunAsync(new(Restore, Sender: ""), CancellationToken.None).Observed();
 
         static Outcome Restore(Catalog catalog) => new("", [.. catalog.State.Overwritten.Select(catalog.State.Restore)]);
     }
@@ -116,9 +117,9 @@ internal sealed class RegistryStore : IDisposable
     private async Task<string?> ReadStaleIfLateAsync(Task reading, StoreRequest request, CancellationToken cancellation)
     {
         TimeSpan delay = TimeSpan.FromMilliseconds(Math.Min(StaleReadDelay.TotalMilliseconds, _node.Config.Registry.TimeoutMs / 2));
-        await reading.WaitAsync(delay, _node.Time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await reading.WaitAsync(delay, _node.Time, cancellation).SuppressThrowing();
         if (reading.IsCompleted || _reader.Latest is not { } latest) return null;
-        return await InTurnAsync(request, budget => TryRead(latest.State, request.Decide, budget), cancellation).ConfigureAwait(false);
+        return await InTurnAsync(request, budget => TryRead(latest.State, request.Decide, budget), cancellation).WithoutHostPool();
     }
 
     private string? TryRead(RegistryState state, Func<Catalog, Outcome?> decide, WorkBudget budget)
@@ -141,11 +142,11 @@ internal sealed class RegistryStore : IDisposable
         using CancellationTokenSource timeout = new(TimeSpan.FromMilliseconds(Math.Max(0, leftMs)), _node.Time);
         TopicWriter writer = new(_topic, _reader, _others, DecideAgainAsync);
         Outcome? written = null;
-        await _writing.WaitAsync(cancellation).ConfigureAwait(false);
+        await _writing.EnterAsync(cancellation).WithoutHostPool();
         try
         {
             written = await RetryAsync(() => writer.AttemptAsync(writer.Sent is null ? cancellation : timeout.Token), timeout.Token)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             if (writer.Sent is not null) Interlocked.Increment(ref _changes);
             return written.Response;
         }
@@ -157,7 +158,7 @@ internal sealed class RegistryStore : IDisposable
 
         async Task<Outcome> DecideAgainAsync(RegistryState state)
         {
-            if (!ReferenceEquals(state, decidedOn)) outcome = await DecideAsync(state, request, cancellation).ConfigureAwait(false);
+            if (!ReferenceEquals(state, decidedOn)) outcome = await DecideAsync(state, request, cancellation).WithoutHostPool();
             decidedOn = state;
             return outcome;
         }
@@ -174,7 +175,7 @@ internal sealed class RegistryStore : IDisposable
         {
             try
             {
-                T result = await attempt().ConfigureAwait(false);
+                T result = await attempt().WithoutHostPool();
                 _lastFailure = null;
                 return result;
             }
@@ -185,7 +186,8 @@ internal sealed class RegistryStore : IDisposable
             }
 
             // Random, so that brokers which conflict do not do so again.
-            await Task.Delay(TimeSpan.FromMilliseconds(Random.Shared.Next(1, backoffMs)), _node.Time, cancellation).ConfigureAwait(false);
+            TimeSpan pause = TimeSpan.FromMilliseconds(Random.Shared.Next(1, backoffMs));
+            await Task.Delay(pause, _node.Time, cancellation).OnWorker().WithoutHostPool();
         }
     }
 

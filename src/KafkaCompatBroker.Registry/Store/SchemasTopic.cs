@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -64,7 +65,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     /// </summary>
     public async Task ConfirmMissingAsync()
     {
-        if ((await SendCreateAsync(_reading, isDryRun: true).ConfigureAwait(false)).ErrorCode == ErrorCode.TopicAlreadyExists)
+        if ((await SendCreateAsync(_reading, isDryRun: true).WithoutHostPool()).ErrorCode == ErrorCode.TopicAlreadyExists)
         {
             throw new IOException($"This broker has not yet learned of topic {Name}.");
         }
@@ -72,7 +73,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
 
     public async Task CreateAsync()
     {
-        CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(_writing, isDryRun: false).ConfigureAwait(false);
+        CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(_writing, isDryRun: false).WithoutHostPool();
         if (result.ErrorCode == ErrorCode.TopicAlreadyExists) return;
         ThrowIfError(result.ErrorCode, result.ErrorMessage);
         RegistryLog.TopicCreated(node.Logger, Name, Describe().ReplicationFactor);
@@ -91,7 +92,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         IncrementalAlterConfigsRequest request =
             new() { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = Name, Configs = configs }] };
         var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            _writing, node.Config.NodeId, request).ConfigureAwait(false);
+            _writing, node.Config.NodeId, request).WithoutHostPool();
         ErrorCode error = response.Responses[0].ErrorCode;
         if (error != ErrorCode.None && !error.IsRetriable()) throw NotCompacted();
         ThrowIfError(error);
@@ -104,7 +105,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         {
             if (partition.Leader == PartitionImage.NoLeader) throw new IOException($"Partition {index} of topic {Name} has no leader.");
             TopicLeader leader = first with { Partition = index, Id = partition.Leader, Epoch = partition.LeaderEpoch };
-            if (await IsUsedAsync(leader).ConfigureAwait(false))
+            if (await IsUsedAsync(leader).WithoutHostPool())
             {
                 throw Failure($"Partition {index} of topic {Name} has records, but all must be in partition 0. Copy them to a topic with "
                     + "one partition, and name that in kafkastore.topic.");
@@ -115,9 +116,9 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     /// <summary>Whether a partition has a record of a registry, or has lost records that may have been such.</summary>
     public async Task<bool> IsUsedAsync(TopicLeader leader)
     {
-        long end = await FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
-        bool isUsed = end > 0 && await FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false) > 0;
-        for (long offset = 0; offset < end && !isUsed;) offset = await FetchAsync(leader, offset, Look).ConfigureAwait(false);
+        long end = await FindOffsetAsync(leader, OffsetListing.Latest).WithoutHostPool();
+        bool isUsed = end > 0 && await FindOffsetAsync(leader, OffsetListing.Earliest).WithoutHostPool() > 0;
+        for (long offset = 0; offset < end && !isUsed;) offset = await FetchAsync(leader, offset, Look).WithoutHostPool();
         return isUsed;
 
         void Look(long offset, StoreRecord record) =>
@@ -132,7 +133,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     public async Task<long> FindOffsetAsync(TopicLeader leader, long timestamp)
     {
         ListOffsetsRequest request = new OffsetListing { LeaderEpoch = leader.Epoch }.Request([new(Name, leader.Partition)], timestamp);
-        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).ConfigureAwait(false);
+        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).WithoutHostPool();
         ListedOffset listed = OffsetListing.Results(response).Single();
         ThrowIfError(listed.Error);
         return listed.Offset;
@@ -144,7 +145,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         FetchRequest.FetchPartition wanted =
             new() { Partition = leader.Partition, CurrentLeaderEpoch = leader.Epoch, FetchOffset = offset, PartitionMaxBytes = FetchBytes };
         FetchRequest request = new() { Topics = [new() { Topic = Name, TopicId = leader.TopicId, Partitions = [wanted] }] };
-        FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(_reading, leader.Id, request).ConfigureAwait(false);
+        FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(_reading, leader.Id, request).WithoutHostPool();
         ThrowIfError(response.ErrorCode);
         if (response.Responses is not [{ Partitions: [var data] }]) throw new IOException($"Fetches of topic {Name} are throttled.");
         ThrowIfError(data.ErrorCode);
@@ -173,7 +174,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
             TimeoutMs = AppendTimeoutMs,
             TopicData = [new() { Name = Name, TopicId = leader.TopicId, PartitionData = [new() { Records = batch }] }],
         };
-        ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(_writing, leader.Id, request).ConfigureAwait(false);
+        ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(_writing, leader.Id, request).WithoutHostPool();
         ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
         switch (result.ErrorCode)
         {
@@ -221,7 +222,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     {
         CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, ValidateOnly = isDryRun, Topics = [Describe()] };
         var response =
-            await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(brokers, node.Config.NodeId, request).ConfigureAwait(false);
+            await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(brokers, node.Config.NodeId, request).WithoutHostPool();
         CreateTopicsResponse.CreatableTopicResult result = response.Topics[0];
         if (result.ErrorCode.IsRetriable()) ThrowIfError(result.ErrorCode, result.ErrorMessage);
         return result;
@@ -235,7 +236,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     {
         try
         {
-            return await brokers.CallAsync<TRequest, TResponse>(broker, request, ResponseTimeout).ConfigureAwait(false);
+            return await brokers.CallAsync<TRequest, TResponse>(broker, request, ResponseTimeout).WithoutHostPool();
         }
         catch (TimeoutException)
         {

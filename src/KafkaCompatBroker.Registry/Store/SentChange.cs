@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -17,7 +18,7 @@ internal sealed record SentChange(Uuid TopicId, long Offset, Outcome Outcome)
         if (snapshot.Leader is not { } leader || leader.TopicId != TopicId || snapshot.EndOffset < Offset) throw Unknown();
         if (snapshot.EndOffset == Offset) return null;
         List<bool> matches = [];
-        if (await topic.FetchAsync(leader, Offset, Compare).ConfigureAwait(false) == Offset)
+        if (await topic.FetchAsync(leader, Offset, Compare).WithoutHostPool() == Offset)
         {
             throw new IOException($"Broker {leader.Id} has no records at offset {Offset} yet.");
         }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -31,10 +32,10 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
     public async Task<Snapshot> CatchUpAsync(CancellationToken cancellation)
     {
         long calledTicks = node.Time.GetTimestamp();
-        await _turn.WaitAsync(cancellation).ConfigureAwait(false);
+        await _turn.EnterAsync(cancellation).WithoutHostPool();
         try
         {
-            return _latest is { } shared && shared.ReadAtTicks > calledTicks ? shared : _latest = await ReadAsync().ConfigureAwait(false);
+            return _latest is { } shared && shared.ReadAtTicks > calledTicks ? shared : _latest = await ReadAsync().WithoutHostPool();
         }
         finally
         {
@@ -47,21 +48,21 @@ internal sealed class TopicReader(SchemasTopic topic, RegistryNode node)
         long nowTicks = node.Time.GetTimestamp();
         if (topic.FindLeader() is not { } leader)
         {
-            await topic.ConfirmMissingAsync().ConfigureAwait(false);
+            await topic.ConfirmMissingAsync().WithoutHostPool();
             return new(RegistryState.Empty, null, 0, nowTicks);
         }
 
-        long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).ConfigureAwait(false);
-        if (!leader.IsCompacted && await topic.IsUsedAsync(leader).ConfigureAwait(false)) throw topic.NotCompacted();
-        if (_latest?.Leader != leader) await topic.DemandOtherPartitionsUnusedAsync(leader).ConfigureAwait(false);
+        long end = await topic.FindOffsetAsync(leader, OffsetListing.Latest).WithoutHostPool();
+        if (!leader.IsCompacted && await topic.IsUsedAsync(leader).WithoutHostPool()) throw topic.NotCompacted();
+        if (_latest?.Leader != leader) await topic.DemandOtherPartitionsUnusedAsync(leader).WithoutHostPool();
         (RegistryState state, long offset, int badRecords) = _latest is { } known && CanContinue(known, leader, end)
             ? (known.State, known.EndOffset, known.BadRecords)
-            : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).ConfigureAwait(false), 0);
+            : (RegistryState.Empty, await topic.FindOffsetAsync(leader, OffsetListing.Earliest).WithoutHostPool(), 0);
         List<string> problems = [];
         int logged = 0;
         long expected = offset;
         bool hasReadAll = offset > 0 && ReferenceEquals(state, _latest?.State);
-        while (offset < end) offset = await topic.FetchAsync(leader, offset, Apply).ConfigureAwait(false);
+        while (offset < end) offset = await topic.FetchAsync(leader, offset, Apply).WithoutHostPool();
         if (state.HasRedpandaKeys && _latest?.State.HasRedpandaKeys != true)
         {
             RegistryLog.RedpandaKeys(node.Logger, node.Config.Registry.Topic);

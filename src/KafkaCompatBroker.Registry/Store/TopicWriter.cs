@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Registry.Store;
 
@@ -13,28 +14,28 @@ internal sealed class TopicWriter(SchemasTopic topic, TopicReader reader, OtherR
     /// <summary>Returns when the change is committed, or is no longer needed. Throws as <see cref="SchemasTopic"/> does.</summary>
     public async Task<Outcome> AttemptAsync(CancellationToken cancellation)
     {
-        if (Sent is null) await others.DemandNoneAsync().ConfigureAwait(false);
-        Snapshot snapshot = await reader.CatchUpAsync(cancellation).ConfigureAwait(false);
-        if (Sent is not null && await Sent.IsCommittedAsync(topic, snapshot).ConfigureAwait(false) is { } isCommitted)
+        if (Sent is null) await others.DemandNoneAsync().WithoutHostPool();
+        Snapshot snapshot = await reader.CatchUpAsync(cancellation).WithoutHostPool();
+        if (Sent is not null && await Sent.IsCommittedAsync(topic, snapshot).WithoutHostPool() is { } isCommitted)
         {
             if (isCommitted) return Sent.Outcome;
             Sent = null;
             throw new IOException("Another change came first.");
         }
 
-        Outcome outcome = Sent?.Outcome ?? await decide(snapshot.State).ConfigureAwait(false);
+        Outcome outcome = Sent?.Outcome ?? await decide(snapshot.State).WithoutHostPool();
         if (outcome.Records.Count == 0) return outcome;
         if (snapshot.Leader is not { IsCompacted: true } leader)
         {
-            await (snapshot.Leader is null ? topic.CreateAsync() : topic.AdoptAsync()).ConfigureAwait(false);
+            await (snapshot.Leader is null ? topic.CreateAsync() : topic.AdoptAsync()).WithoutHostPool();
             throw new IOException("The topic of the registry is being created.");
         }
 
-        await AppendAsync(leader, new(leader.TopicId, snapshot.EndOffset, outcome)).ConfigureAwait(false);
+        await AppendAsync(leader, new(leader.TopicId, snapshot.EndOffset, outcome)).WithoutHostPool();
 
         // So that look-ups by id see the change at once. It is committed even if this read fails.
         Task reading = reader.CatchUpAsync(cancellation);
-        await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await reading.SuppressThrowing();
         return outcome;
     }
 
@@ -44,7 +45,7 @@ internal sealed class TopicWriter(SchemasTopic topic, TopicReader reader, OtherR
         Sent = change;
         try
         {
-            if (await topic.TryAppendAsync(leader, change.Offset, change.Outcome.Records).ConfigureAwait(false)) return;
+            if (await topic.TryAppendAsync(leader, change.Offset, change.Outcome.Records).WithoutHostPool()) return;
         }
         catch (RegistryException)
         {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
@@ -41,7 +42,8 @@ internal sealed class KerberosUser
         lock (_gate)
         {
             Task<ISaslClient> next = _last.ContinueWith<ISaslClient>(
-                _ => Begin(host), token, TaskContinuationOptions.LazyCancellation, TaskScheduler.Default);
+                _ => Begin(host), token, TaskContinuationOptions.LazyCancellation | TaskContinuationOptions.HideScheduler,
+                Workers.Scheduler);
             _last = next;
             return next.WaitAsync(token);
         }

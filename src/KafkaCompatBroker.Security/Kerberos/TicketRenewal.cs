@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.Kerberos;
 
@@ -41,9 +42,9 @@ internal sealed class TicketRenewal
     {
         for (double waitMs = firstMs; ;)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waitMs, PauseMsMin, int.MaxValue)), time).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waitMs, PauseMsMin, int.MaxValue)), time).WithoutHostPool();
             if (Renew() is not { } renewed) return;
-            waitMs = Math.Max(pauseMs, await renewed.ConfigureAwait(false));
+            waitMs = Math.Max(pauseMs, await renewed.WithoutHostPool());
         }
 
         Task<double>? Renew() => owner.TryGetTarget(out TicketRenewal? renewal) ? renewal.RenewAsync() : null;
@@ -51,7 +52,7 @@ internal sealed class TicketRenewal
 
     private async Task<double> RenewAsync()
     {
-        string? problem = await RunCommandAsync().ConfigureAwait(false);
+        string? problem = await RunCommandAsync().WithoutHostPool();
         if (problem is not null && problem != _lastProblem) _failed($"The Kerberos ticket is not renewed by {_command} -R: {problem}");
         _lastProblem = problem;
         return DueInMs();
@@ -64,8 +65,8 @@ internal sealed class TicketRenewal
         try
         {
             using Process kinit = Process.Start(start)!;
-            string said = await kinit.StandardError.ReadToEndAsync().ConfigureAwait(false);
-            await kinit.WaitForExitAsync().ConfigureAwait(false);
+            string said = await kinit.StandardError.ReadToEndAsync().WithoutHostPool();
+            await kinit.WaitForExitAsync().WithoutHostPool();
             return kinit.ExitCode == 0 ? null : $"exit code {kinit.ExitCode} {said}".Trim();
         }
         catch (Exception cause) when (cause is Win32Exception or InvalidOperationException)

@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -56,7 +57,7 @@ internal sealed class IssuerEndpoint
     /// <exception cref="IOException">The issuer does not respond, or responds with an error.</exception>
     public async Task<string> SendAsync(Action<HttpRequestMessage>? fill = null)
     {
-        if (IsFile) return await File.ReadAllTextAsync(_address.LocalPath).ConfigureAwait(false);
+        if (IsFile) return await Workers.Run(() => File.ReadAllText(_address.LocalPath)).WithoutHostPool();
         string? distrust = null;
         using SocketsHttpHandler handler = new()
         {
@@ -75,9 +76,9 @@ internal sealed class IssuerEndpoint
             {
                 using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", "application/json" } } };
                 fill?.Invoke(request);
-                using HttpResponseMessage response = await client.SendAsync(request).ConfigureAwait(false);
+                using HttpResponseMessage response = await client.SendAsync(request).WithoutHostPool();
                 return System.Text.Encoding.UTF8.GetString(
-                    await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync().ConfigureAwait(false));
+                    await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync().WithoutHostPool());
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
@@ -87,7 +88,7 @@ internal sealed class IssuerEndpoint
                 }
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs)).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), Workers.Time).WithoutHostPool();
         }
     }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -29,7 +30,7 @@ internal sealed class IssuerKeys
         };
         _refreshTime = TimeSpan.FromMilliseconds(
             Math.Min(int.MaxValue, properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism)));
-        Fetching = Task.Run(FetchAsync);
+        Fetching = Workers.Run(FetchAsync);
     }
 
     /// <summary>The latest fetch. It never faults: after a failure the old keys stay in use.</summary>
@@ -41,7 +42,7 @@ internal sealed class IssuerKeys
         lock (_gate)
         {
             bool isDue = _time.GetElapsedTime(_fetchedTicks) > (_keys.Has(token.KeyId) ? _refreshTime : RefetchBackoff);
-            if (isDue && Fetching.IsCompleted) Fetching = Task.Run(FetchAsync);
+            if (isDue && Fetching.IsCompleted) Fetching = Workers.Run(FetchAsync);
             return isDue ? Fetching : Task.CompletedTask;
         }
     }
@@ -53,7 +54,7 @@ internal sealed class IssuerKeys
     {
         try
         {
-            _keys = JwtKeys.Parse(await _endpoint.SendAsync().ConfigureAwait(false));
+            _keys = JwtKeys.Parse(await _endpoint.SendAsync().WithoutHostPool());
             if (!_keys.HasUsableKey) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -62,7 +63,7 @@ internal sealed class TokenGrant
     {
         try
         {
-            string response = await _endpoint.SendAsync(Fill).ConfigureAwait(false);
+            string response = await _endpoint.SendAsync(Fill).WithoutHostPool();
             if (_endpoint.IsFile) return response.Trim();
             var fields = JsonText.ObjectOf(Encoding.UTF8.GetBytes(response));
             return fields.Text("access_token") ?? fields.Text("id_token") ?? throw new FormatException("the response has no access_token");

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
@@ -41,7 +42,7 @@ internal sealed class TokenHolder
     /// <exception cref="IOException">No new token can be obtained, and the old one has expired.</exception>
     public async Task<ISaslClient> BeginAsync(CancellationToken token)
     {
-        Held held = await Current().WaitAsync(token).ConfigureAwait(false);
+        Held held = await Current().WaitAsync(token).WithoutHostPool();
         return held.Failure is null || NowMs < held.EndsMs ? new OAuthClient(held.Token, _extensions) : throw new IOException(held.Failure);
     }
 
@@ -49,7 +50,11 @@ internal sealed class TokenHolder
     {
         lock (_gate)
         {
-            if (_held is { IsCompletedSuccessfully: true, Result: var old } && NowMs >= old.DueMs) _held = Task.Run(() => RenewAsync(old));
+            if (_held is { IsCompletedSuccessfully: true, Result: var old } && NowMs >= old.DueMs)
+            {
+                _held = Workers.Run(() => RenewAsync(old));
+            }
+
             return _held;
         }
     }
@@ -58,7 +63,7 @@ internal sealed class TokenHolder
     {
         try
         {
-            string token = await _fetch().ConfigureAwait(false);
+            string token = await _fetch().WithoutHostPool();
             long endsMs = JwtToken.Parse(token)?.EndsAtMs ?? throw new IOException("The token is not a JWT with an exp claim.");
             return new Held(token, endsMs, _refresh.DueMs(NowMs, endsMs, Random.Shared.NextDouble()));
         }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.Tls;
 
@@ -23,15 +24,16 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
     public async Task<Stream> SecureAsync(Stream connection, string host, CancellationToken token)
     {
         string? problem = null;
-        SslStream stream = new(connection);
+        SslStream stream = NodeSslStream.Create(connection);
         try
         {
-            await stream.AuthenticateAsClientAsync(Options(host, found => problem = found), token).ConfigureAwait(false);
+            SslClientAuthenticationOptions options = Options(host, found => problem = found);
+            await NodeSslStream.HandshakeAsync(stream, () => stream.AuthenticateAsClientAsync(options, token)).WithoutHostPool();
             return stream;
         }
         catch (AuthenticationException cause)
         {
-            await stream.DisposeAsync().ConfigureAwait(false);
+            await stream.DisposeAsync().WithoutHostPool();
             throw new IOException(problem ?? cause.GetBaseException().Message, cause);
         }
     }

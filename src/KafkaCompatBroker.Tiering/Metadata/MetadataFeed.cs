@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Metadata;
 
@@ -79,15 +80,15 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     public async Task CatchUpAsync(CancellationToken cancellation)
     {
         long earlierRound = Volatile.Read(ref _startedRounds);
-        using AsyncGate.Pass pass = await _reading.EnterAsync(cancellation).ConfigureAwait(false);
+        using AsyncGate.Pass pass = await _reading.EnterAsync(cancellation).WithoutHostPool();
         if (_finishedRound > earlierRound) return;
         long round = Interlocked.Increment(ref _startedRounds);
-        if (!_isLoaded) await LoadCheckpointAsync(cancellation).ConfigureAwait(false);
-        long end = await _source.ListOffsetAsync(OffsetListing.Latest).WaitAsync(cancellation).ConfigureAwait(false);
+        if (!_isLoaded) await LoadCheckpointAsync(cancellation).WithoutHostPool();
+        long end = await _source.ListOffsetAsync(OffsetListing.Latest).WaitAsync(cancellation).WithoutHostPool();
 
         // A checkpoint is compared with the log once, because a power loss may have taken records that the checkpoint has.
         bool mustRead = _finishedRound == 0 || _catalog.NextOffset != end;
-        for (; mustRead; mustRead = _catalog.NextOffset < end) await ReadAsync(end, cancellation).ConfigureAwait(false);
+        for (; mustRead; mustRead = _catalog.NextOffset < end) await ReadAsync(end, cancellation).WithoutHostPool();
         _finishedRound = round;
         if (Math.Abs(_catalog.NextOffset - _checkpointOffset) >= context.Options.CheckpointRecords) WriteCheckpoint();
     }
@@ -98,8 +99,8 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
         cancellation.ThrowIfCancellationRequested();
         RecordBatchBuilder batch = new(new RecordBatchOptions());
         foreach (IMessage record in records) batch.Append(context.NowMs, key: null, RemoteLogRecords.Write(record));
-        await _source.AppendAsync(batch.Build()).WaitAsync(cancellation).ConfigureAwait(false);
-        await CatchUpAsync(cancellation).ConfigureAwait(false);
+        await _source.AppendAsync(batch.Build()).WaitAsync(cancellation).WithoutHostPool();
+        await CatchUpAsync(cancellation).WithoutHostPool();
     }
 
     /// <summary>Writes a new state of segments.</summary>
@@ -122,12 +123,11 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     private async Task ReadAsync(long end, CancellationToken cancellation)
     {
         long offset = _catalog.NextOffset;
-        MetadataBatches read = await _source.ReadAsync(offset, _catalog.LastEpoch, cancellation).WaitAsync(cancellation)
-            .ConfigureAwait(false);
+        MetadataBatches read = await _source.ReadAsync(offset, _catalog.LastEpoch, cancellation).WaitAsync(cancellation).WithoutHostPool();
         if (read.IsOutOfRange)
         {
             // Retention of the topic has deleted records, or the log has lost some that were applied here.
-            long start = await _source.ListOffsetAsync(OffsetListing.Earliest).WaitAsync(cancellation).ConfigureAwait(false);
+            long start = await _source.ListOffsetAsync(OffsetListing.Earliest).WaitAsync(cancellation).WithoutHostPool();
             lock (_lock)
             {
                 if (start < offset) _catalog = new RemoteCatalog();
@@ -174,7 +174,7 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
     {
         Task<RemoteCatalog?> loading = new(() => CatalogCheckpoint.Parse(checkpoints.Store.ReadAll(CheckpointPath), topicId));
         checkpoints.Disk.Start(() => loading.RunSynchronously(TaskScheduler.Default));
-        await ((Task)loading.WaitAsync(cancellation)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await loading.WaitAsync(cancellation).SuppressThrowing();
         cancellation.ThrowIfCancellationRequested();
         if (loading is { IsCompletedSuccessfully: true, Result: { } loaded })
         {

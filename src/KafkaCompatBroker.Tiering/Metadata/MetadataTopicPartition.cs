@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Metadata;
 
@@ -35,7 +36,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
 
         ListOffsetsRequest request = new OffsetListing { LeaderEpoch = placement.LeaderEpoch }.Request([Name], timestamp);
         ListedOffset? listed = OffsetListing.Results(
-            await host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(placement.Leader, request).ConfigureAwait(false))
+            await host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(placement.Leader, request).WithoutHostPool())
                 .FirstOrDefault();
         return listed?.Error == ErrorCode.None ? listed.Offset : throw Failure(listed?.Error ?? ErrorCode.UnknownServerError);
     }
@@ -48,7 +49,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
         if (placement.LeaderEpoch < lastEpoch) throw Failure(ErrorCode.FencedLeaderEpoch);
         if (Local(placement)?.Log is { } log)
         {
-            return await log.OnDiskAsync(() => Read(log, offset, lastEpoch), cancellation).ConfigureAwait(false);
+            return await log.OnDiskAsync(() => Read(log, offset, lastEpoch), cancellation).WithoutHostPool();
         }
 
         FetchRequest.FetchPartition wanted = new()
@@ -61,7 +62,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
         };
         FetchRequest request =
             new() { SessionEpoch = -1, Topics = [new() { Topic = Name.Topic, TopicId = topicId, Partitions = [wanted] }] };
-        FetchResponse response = await host.CallAsync<FetchRequest, FetchResponse>(placement.Leader, request).ConfigureAwait(false);
+        FetchResponse response = await host.CallAsync<FetchRequest, FetchResponse>(placement.Leader, request).WithoutHostPool();
         if (response.Responses is not [{ Partitions: [var data] }]) throw Failure(response.ErrorCode);
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange || data.DivergingEpoch is { EndOffset: >= 0 })
         {
@@ -75,8 +76,8 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
     {
         PartitionImage placement = Placement();
         ErrorCode error = Local(placement) is { } replica
-            ? await replica.AppendAsync(batch).ConfigureAwait(false)
-            : await ProduceAsync(placement.Leader, batch).ConfigureAwait(false);
+            ? await replica.AppendAsync(batch).WithoutHostPool()
+            : await ProduceAsync(placement.Leader, batch).WithoutHostPool();
         if (error != ErrorCode.None) throw Failure(error);
     }
 
@@ -107,7 +108,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
             TimeoutMs = TimeoutMs,
             TopicData = [new() { Name = Name.Topic, TopicId = topicId, PartitionData = [new() { Index = index, Records = batch }] }],
         };
-        ProduceResponse response = await host.CallAsync<ProduceRequest, ProduceResponse>(leader, request).ConfigureAwait(false);
+        ProduceResponse response = await host.CallAsync<ProduceRequest, ProduceResponse>(leader, request).WithoutHostPool();
         return response.Responses is [{ PartitionResponses: [var partition] }] ? partition.ErrorCode : ErrorCode.UnknownServerError;
     }
 

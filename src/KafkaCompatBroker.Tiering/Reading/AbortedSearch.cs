@@ -7,6 +7,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Reading;
@@ -30,7 +31,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
             RemoteSegmentKey key = log.KeyOf(segment);
             byte[] index = segment.Transactions.IndexChecksum == 0 ? [] : await cache
                 .ReadIndexAsync(key, SegmentIndexKind.Transaction, token => LoadAsync(log, feed, segment, token), cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             bool isComplete = RemoteIndexes
                 .CollectAborted(index, (segment.StartOffset, segment.NextOffset, part.EndOffset), from, to, found)
                 ?? throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The transaction index of {key} is malformed.");
@@ -38,7 +39,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
 
             // Before version 4.0 Kafka did not record that a segment has no index, so the search would go through all later ones.
             if (index.Length == 0 && part.IsWhole && part.EndOffset >= to
-                && await FindFirstOpenOffsetAsync(key, segment, cancellation).ConfigureAwait(false) >= to)
+                && await FindFirstOpenOffsetAsync(key, segment, cancellation).WithoutHostPool() >= to)
             {
                 return;
             }
@@ -48,7 +49,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
     private async Task<long> FindFirstOpenOffsetAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)
     {
         if (segment.Transactions.FirstOpenOffset is { } known) return known;
-        byte[] snapshot = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+        byte[] snapshot = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).WithoutHostPool();
 
         // Kafka writes snapshots without producers for old segments that have none.
         long first = ProducerSnapshot.Parse(snapshot) is { Length: > 0 } producers
@@ -60,7 +61,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
     private async Task<byte[]> LoadAsync(PartitionLog log, MetadataFeed feed, RemoteSegment segment, CancellationToken cancellation)
     {
         RemoteSegmentKey key = log.KeyOf(segment);
-        byte[]? found = await ReadStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+        byte[]? found = await ReadStoredAsync(key, segment, cancellation).WithoutHostPool();
         byte[] stored = found ?? [];
         uint checksum = Crc32C.Compute(stored);
         uint? expected = segment.Transactions.IndexChecksum ?? SegmentId.ChecksumIn(segment.Id);
@@ -68,7 +69,7 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         // Kafka stores no empty index, so such a file may have lost its contents.
         if (expected is null ? found is not null : checksum != expected)
         {
-            byte[] replayed = await ReplayAsync(log, feed, segment, stored, cancellation).ConfigureAwait(false);
+            byte[] replayed = await ReplayAsync(log, feed, segment, stored, cancellation).WithoutHostPool();
             if (!replayed.AsSpan().SequenceEqual(stored))
             {
                 // Without a checksum a difference may be right: compaction or an overlapping segment makes entries needless.
@@ -85,11 +86,11 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
     {
         try
         {
-            return await context.Store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).ConfigureAwait(false);
+            return await context.Store.ReadIndexAsync(key, SegmentIndexKind.Transaction, cancellation).WithoutHostPool();
         }
         catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.NotFound)
         {
-            if (!await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false)) throw;
+            if (!await context.IsStoredAsync(key, segment, cancellation).WithoutHostPool()) throw;
             return null;
         }
         catch (ObjectStoreException cause) when (cause.Error == ObjectStoreError.Corrupt)
@@ -107,12 +108,12 @@ internal sealed class AbortedSearch(TieringContext context, DownloadCache cache)
         RemoteSegment? previous = feed.Query(log.Id(), segments => segments.Covering(segment.StartOffset - 1).Where(replica.IsWhole)
             .MinBy(static other => (other.Presence == Presence.Missing, other.NextOffset)));
         byte[] snapshot = previous is null ? [] : await context.Store
-            .ReadIndexOrNoneAsync(log.KeyOf(previous), SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
+            .ReadIndexOrNoneAsync(log.KeyOf(previous), SegmentIndexKind.ProducerSnapshot, cancellation).WithoutHostPool();
         TransactionReplay replay = new(previous?.NextOffset ?? segment.StartOffset, ProducerSnapshot.Parse(snapshot) ?? [], stored);
         BatchCheck check = new(segment, segment.StartOffset);
         RemoteSegmentKey key = log.KeyOf(segment);
         bool isIntact = await context.Store.ScanAsync(key, (0, segment.SizeBytes), context.Options.BlockBytes, Apply, cancellation)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return isIntact ? replay.ToBytes() : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The {key} has wrong bytes.");
 
         bool Apply(in RecordBatchView batch, ReadOnlySpan<byte> following)

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Reading;
 
@@ -40,7 +41,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         while (!destination.IsEmpty)
         {
             Entry entry = await HoldAsync(source.Key, () => FindRange(source, position, destination.Length), cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             (int start, int length) = (position - entry.Start, Math.Min(destination.Length, entry.End - position));
             BulkWork.InPieces(length, (at, count) => entry.Bytes.AsSpan(start + at, count).CopyTo(destination.Span[at..]));
             Release(entry);
@@ -57,7 +58,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     public async Task<byte[]> ReadIndexAsync(
         RemoteSegmentKey key, SegmentIndexKind kind, Func<CancellationToken, Task<byte[]>> load, CancellationToken cancellation)
     {
-        Entry entry = await HoldAsync(key, () => FindIndex(key.SegmentId, kind, load), cancellation).ConfigureAwait(false);
+        Entry entry = await HoldAsync(key, () => FindIndex(key.SegmentId, kind, load), cancellation).WithoutHostPool();
         Release(entry);
         return entry.Bytes;
     }
@@ -142,13 +143,13 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
                 released = (_released ??= new TaskCompletionSource()).Task;
             }
 
-            await released.WaitAsync(cancellation).ConfigureAwait(false);
+            await released.WaitAsync(cancellation).WithoutHostPool();
         }
 
         if (isNew) _ = DownloadAsync(key, entry);
         try
         {
-            await entry.Loaded.Task.WaitAsync(cancellation).ConfigureAwait(false);
+            await entry.Loaded.Task.WaitAsync(cancellation).WithoutHostPool();
             return entry;
         }
         catch
@@ -179,7 +180,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     private async Task DownloadAsync(RemoteSegmentKey key, Entry entry)
     {
         Task<byte[]> download = FetchAsync(key, entry);
-        await ((Task)download).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await download.SuppressThrowing();
         lock (_lock)
         {
             if (download.IsCompletedSuccessfully) entry.Bytes = download.Result;
@@ -199,10 +200,10 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     // After a failure the store may still write to the buffer, so it does not return to the pool.
     private async Task<byte[]> FetchAsync(RemoteSegmentKey key, Entry entry)
     {
-        using AsyncGate.Pass pass = await _downloads.EnterAsync(stopping).ConfigureAwait(false);
-        if (entry.LoadIndex is { } load) return await load(stopping).ConfigureAwait(false);
+        using AsyncGate.Pass pass = await _downloads.EnterAsync(stopping).WithoutHostPool();
+        if (entry.LoadIndex is { } load) return await load(stopping).WithoutHostPool();
         byte[] bytes = Buffers.Rent(entry.Length);
-        await context.Store.ReadAsync(key, entry.Start, bytes.AsMemory(0, entry.Length), stopping).ConfigureAwait(false);
+        await context.Store.ReadAsync(key, entry.Start, bytes.AsMemory(0, entry.Length), stopping).WithoutHostPool();
         return bytes;
     }
 

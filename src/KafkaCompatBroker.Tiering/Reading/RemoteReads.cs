@@ -7,6 +7,7 @@ using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Reading;
@@ -50,7 +51,7 @@ public sealed class RemoteReads
         int truncations = log.Truncations;
         (ErrorCode error, RemoteRead? read) = await RunAsync(
             log, () => ReadWithinQuotaAsync(log, range with { BytesMax = Math.Min(range.BytesMax, BytesMax) }, isCommitted, cancellation))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         bool isDeleted = range.Offset < log.LogStartOffset;
         if (read is not null && !isDeleted && log.Truncations == truncations) return read;
         read?.Dispose();
@@ -74,7 +75,7 @@ public sealed class RemoteReads
     {
         Task<T> reading = Interlocked.Increment(ref _pending) <= _context.Options.PendingReadsMax
             ? read() : Task.FromException<T>(new IOException("More reads are waiting than remote.log.reader.max.pending.tasks allows."));
-        await ((Task)reading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await reading.SuppressThrowing();
         Interlocked.Decrement(ref _pending);
         Exception? cause = reading.Exception?.InnerException;
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, requests: 1, errors: cause is null ? 0 : 1);
@@ -103,15 +104,15 @@ public sealed class RemoteReads
     {
         while (_pace.WaitMs(BytesPerSecondMax, _context.MonotonicMs) is > 0 and var waitMs)
         {
-            await _context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
+            await _context.DelayAsync(waitMs, cancellation).WithoutHostPool();
         }
 
         RemoteRead read;
         for (RemoteRange rest = range; ; rest = rest with { Offset = read.NextOffset })
         {
-            read = await ReadLocalAsync(log, rest, cancellation).ConfigureAwait(false)
-                ?? await ReadAsync(log, await FindAsync(log, rest.Offset, cancellation).ConfigureAwait(false), rest, cancellation)
-                    .ConfigureAwait(false);
+            read = await ReadLocalAsync(log, rest, cancellation).WithoutHostPool()
+                ?? await ReadAsync(log, await FindAsync(log, rest.Offset, cancellation).WithoutHostPool(), rest, cancellation)
+                    .WithoutHostPool();
 
             // Compaction may have removed the last records of a segment, and a consumer moves on only with a batch.
             if (!read.Records.IsEmpty || read.NextOffset <= rest.Offset || read.NextOffset >= range.EndOffset) break;
@@ -122,7 +123,7 @@ public sealed class RemoteReads
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Fetch, bytes: read.Records.Length);
         if (isCommitted && read.HasTransactions)
         {
-            read.AbortedTransactions = await FindAbortedAsync(log, range.Offset, read.NextOffset, cancellation).ConfigureAwait(false);
+            read.AbortedTransactions = await FindAbortedAsync(log, range.Offset, read.NextOffset, cancellation).WithoutHostPool();
         }
 
         return read;
@@ -135,7 +136,7 @@ public sealed class RemoteReads
         {
             range = range with { EndOffset = Math.Min(range.EndOffset, part.EndOffset) };
             RemoteRead read = await _reader.ReadAsync(log.KeyOf(part.Segment), part.Segment, following, range, cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             if (part.Segment.Presence == Presence.Missing) part.Segment.Presence = Presence.Unknown;
             return read;
         }
@@ -143,7 +144,7 @@ public sealed class RemoteReads
         {
             // The next read takes another copy if there is one.
             part.Segment.Presence = Presence.Missing;
-            await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
+            await _metadata.Require(log.Id()).CatchUpAsync(cancellation).WithoutHostPool();
             if (part.Segment.IsCopied) throw;
             throw new MetadataUnavailableException("The segment has expired.", isBrief: true);
         }
@@ -153,7 +154,7 @@ public sealed class RemoteReads
     private async Task<RemoteRead?> ReadLocalAsync(PartitionLog log, RemoteRange range, CancellationToken cancellation)
     {
         if (range.Offset < log.Tier.LocalStartOffset) return null;
-        return await log.OnDiskAsync(Read, cancellation).ConfigureAwait(false);
+        return await log.OnDiskAsync(Read, cancellation).WithoutHostPool();
 
         RemoteRead? Read()
         {
@@ -176,7 +177,7 @@ public sealed class RemoteReads
     private async ValueTask<RemotePart> FindAsync(PartitionLog log, long offset, CancellationToken cancellation)
     {
         if (Find(log, offset) is { } known) return known;
-        await _metadata.Require(log.Id()).CatchUpAsync(cancellation).ConfigureAwait(false);
+        await _metadata.Require(log.Id()).CatchUpAsync(cancellation).WithoutHostPool();
         return Find(log, offset) ?? throw new MetadataUnavailableException(
             $"{RemoteLogRecords.Topic} lists no segment with offset {offset}. If it has lost records, run kafka-broker tier rebuild.",
             isBrief: offset < _metadata.Require(log.Id()).Query(log.Id(), static segments => segments.DeletedEndOffset));
@@ -187,9 +188,9 @@ public sealed class RemoteReads
         // The local segments come first: one that is deleted meanwhile is then below the local start offset.
         IReadOnlyList<AbortedTransaction> local = log.AbortedTransactions(from, to);
         ReplicaExtent replica = log.Extent();
-        await FindAsync(log, replica.LocalStartOffset - 1, cancellation).ConfigureAwait(false);
+        await FindAsync(log, replica.LocalStartOffset - 1, cancellation).WithoutHostPool();
         List<AbortedTransaction> found = [];
-        await _aborted.CollectAsync(log, _metadata.Require(log.Id()), replica, (from, to), found, cancellation).ConfigureAwait(false);
+        await _aborted.CollectAsync(log, _metadata.Require(log.Id()), replica, (from, to), found, cancellation).WithoutHostPool();
         return [.. found.Concat(local).DistinctBy(static aborted => aborted.LastOffset).OrderBy(static aborted => aborted.LastOffset)];
     }
 
@@ -199,17 +200,16 @@ public sealed class RemoteReads
         {
             if (offset >= log.Tier.LocalStartOffset)
             {
-                TimestampedOffset? local = await log.OnDiskAsync(() => log.FindByTimestamp(timestampMs), cancellation)
-                    .ConfigureAwait(false);
+                TimestampedOffset? local = await log.OnDiskAsync(() => log.FindByTimestamp(timestampMs), cancellation).WithoutHostPool();
 
                 // Otherwise local retention has deleted segments that were not searched.
                 if (offset >= log.Tier.LocalStartOffset) return local;
                 continue;
             }
 
-            RemotePart part = await FindAsync(log, offset, cancellation).ConfigureAwait(false);
+            RemotePart part = await FindAsync(log, offset, cancellation).WithoutHostPool();
             if (part.Segment.MaxTimestampMs >= timestampMs
-                && await SearchAsync(log, part, offset, timestampMs, cancellation).ConfigureAwait(false) is { } found)
+                && await SearchAsync(log, part, offset, timestampMs, cancellation).WithoutHostPool() is { } found)
             {
                 return found;
             }
@@ -222,12 +222,11 @@ public sealed class RemoteReads
         PartitionLog log, RemotePart part, long startOffset, long timestampMs, CancellationToken cancellation)
     {
         RemoteSegment segment = part.Segment;
-        byte[] index = await _cache.ReadIndexOrNoneAsync(log.KeyOf(segment), SegmentIndexKind.Time, cancellation).ConfigureAwait(false);
+        byte[] index = await _cache.ReadIndexOrNoneAsync(log.KeyOf(segment), SegmentIndexKind.Time, cancellation).WithoutHostPool();
         long offset = Math.Max(startOffset, RemoteIndexes.FindOffset(index, segment.StartOffset, segment.NextOffset, timestampMs));
         while (offset < part.EndOffset)
         {
-            using RemoteRead read = await ReadAsync(log, part, new(offset, part.EndOffset, SearchBytes), cancellation)
-                .ConfigureAwait(false);
+            using RemoteRead read = await ReadAsync(log, part, new(offset, part.EndOffset, SearchBytes), cancellation).WithoutHostPool();
             if (FirstAtOrAfter(read.Records.Span, timestampMs, startOffset) is { } found) return found;
             offset = read.Records.IsEmpty ? part.EndOffset : read.NextOffset;
         }

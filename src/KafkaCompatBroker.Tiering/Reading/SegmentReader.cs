@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Reading;
 
@@ -32,7 +33,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
     public async Task<RemoteRead> ReadAsync(
         RemoteSegmentKey key, RemoteSegment segment, RemoteSegment? following, RemoteRange range, CancellationToken cancellation)
     {
-        Cursor cursor = await LocateAsync(key, segment, range.Offset, cancellation).ConfigureAwait(false);
+        Cursor cursor = await LocateAsync(key, segment, range.Offset, cancellation).WithoutHostPool();
 
         // The read-ahead of such a slow reader was dropped, and would be again.
         long nowMs = context.MonotonicMs;
@@ -49,7 +50,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
             {
                 Task reading = cache.ReadAsync(source, position, buffer.AsMemory(0, length), cancellation);
                 cache.Prefetch(source, position, length);
-                await reading.ConfigureAwait(false);
+                await reading.WithoutHostPool();
                 read = Take(key, segment, (buffer, length), range, ref cursor, ref wanted);
             }
             finally
@@ -85,7 +86,7 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 
         Cursor start = new(0, segment.StartOffset);
         if (offset <= segment.StartOffset) return start;
-        byte[] index = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).ConfigureAwait(false);
+        byte[] index = await cache.ReadIndexOrNoneAsync(key, SegmentIndexKind.Offset, cancellation).WithoutHostPool();
         (int position, long lastOffset) = RemoteIndexes.FindPosition(index, segment.StartOffset, offset);
         return position <= 0 || position >= segment.SizeBytes || lastOffset < segment.StartOffset
             ? start : new Cursor(position, NextOffset: -1, lastOffset);

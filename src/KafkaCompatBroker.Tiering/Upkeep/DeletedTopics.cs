@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -47,17 +48,17 @@ internal sealed class DeletedTopics(UpkeepServices services)
         }
 
         attempts.AddRange(services.Metadata.Led().Select(feed => FinishInterruptedAsync(feed, cancellation)));
-        await Task.WhenAll(attempts).ConfigureAwait(false);
+        await Task.WhenAll(attempts).WithoutHostPool();
     }
 
     private async Task DeleteAsync(TopicIdPartition id, string topic, bool isLastLeader, CancellationToken cancellation)
     {
         if (services.Metadata.Find(id) is { } feed)
         {
-            await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+            await feed.CatchUpAsync(cancellation).WithoutHostPool();
             RemoteSegment[] left = feed.Query(
                 id, segments => segments.All.Where(segment => isLastLeader || segment.State < RemoteSegmentState.DeleteStarted).ToArray());
-            await services.Deleter.DeleteAsync(feed, topic, id, left, cancellation).ConfigureAwait(false);
+            await services.Deleter.DeleteAsync(feed, topic, id, left, cancellation).WithoutHostPool();
         }
 
         _pending.TryRemove(id, out _);
@@ -65,7 +66,7 @@ internal sealed class DeletedTopics(UpkeepServices services)
 
     private async Task FinishInterruptedAsync(MetadataFeed feed, CancellationToken cancellation)
     {
-        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        await feed.CatchUpAsync(cancellation).WithoutHostPool();
         foreach ((TopicIdPartition id, string topic) in feed.FindInterruptedDeletions(
             topicId => Context.Host.Image.Topic(topicId) is not null))
         {
@@ -73,7 +74,7 @@ internal sealed class DeletedTopics(UpkeepServices services)
             RemoteSegment[] begun =
                 feed.Query(id, static segments =>
                     segments.All.Where(static segment => segment.State == RemoteSegmentState.DeleteStarted).ToArray());
-            await services.Deleter.DeleteAsync(feed, topic, id, begun, cancellation).ConfigureAwait(false);
+            await services.Deleter.DeleteAsync(feed, topic, id, begun, cancellation).WithoutHostPool();
         }
     }
 }

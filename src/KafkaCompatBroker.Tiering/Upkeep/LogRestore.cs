@@ -9,6 +9,7 @@ using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 using ProducerSnapshot = KafkaCompatBroker.Storage.Checkpoints.ProducerSnapshot;
 
@@ -36,7 +37,7 @@ public sealed class LogRestore
     public async Task<FollowerStart?> FindFollowerStartAsync(PartitionLog log, int leaderId, int leaderEpoch)
     {
         Task<FollowerStart?> finding = FindAsync(log, leaderId, leaderEpoch);
-        await ((Task)finding).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await finding.SuppressThrowing();
         Exception? cause = finding.Exception?.InnerException;
         _context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Restore, requests: 1, errors: cause is null ? 0 : 1);
         if (cause is not null) _context.Failures.Failed(Work, log.TopicPartition, cause);
@@ -49,11 +50,11 @@ public sealed class LogRestore
     internal async Task ResumeLeaderAsync(Leadership leader, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
-        (RemoteSegment? last, long deletedEnd) = await FindRemoteEndAsync(leader, cancellation).ConfigureAwait(false);
+        (RemoteSegment? last, long deletedEnd) = await FindRemoteEndAsync(leader, cancellation).WithoutHostPool();
 
         // Remote segments that have expired since this one was copied are found by the correction of the log start offset.
-        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, log.LogStartOffset, cancellation).ConfigureAwait(false);
-        await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).ConfigureAwait(false);
+        LogHead? head = last is null ? null : await ReadHeadAsync(log, last, log.LogStartOffset, cancellation).WithoutHostPool();
+        await log.OnDiskAsync(() => leader.Replica.Resume(leader.Epoch, Restore), cancellation).WithoutHostPool();
 
         void Restore(PartitionLog current)
         {
@@ -79,7 +80,7 @@ public sealed class LogRestore
         PartitionImage? placement = _context.Host.Image.Topic(log.TopicId)?.Partition(log.TopicPartition.Partition);
         if (end > 0 && placement is { Isr.Length: > 1 }) return default;
         MetadataFeed? feed = _metadata.Find(log.Id());
-        if (feed is not null) await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        if (feed is not null) await feed.CatchUpAsync(cancellation).WithoutHostPool();
         RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
             .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
             .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset, segment.Presence != Presence.Missing)));
@@ -94,7 +95,7 @@ public sealed class LogRestore
         long deletedEnd = feed?.Query(log.Id(), static segments => segments.DeletedEndOffset) ?? 0;
         if (last is null && deletedEnd == 0)
         {
-            last = await new UnlistedSegments(_context, _marker, leader, feed).FindLastAsync(cancellation).ConfigureAwait(false);
+            last = await new UnlistedSegments(_context, _marker, leader, feed).FindLastAsync(cancellation).WithoutHostPool();
         }
 
         return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
@@ -121,9 +122,9 @@ public sealed class LogRestore
     private async Task<FollowerStart?> FindAsync(PartitionLog log, int leaderId, int leaderEpoch)
     {
         long pending = log.LogEndOffset == 0 && _context.Host.Values.Boolean("follower.fetch.last.tiered.offset.enable")
-            ? await ListAsync(log, leaderId, leaderEpoch, EarliestPendingUpload).ConfigureAwait(false) ?? -1 : -1;
-        if (await ListAsync(log, leaderId, leaderEpoch, EarliestLocal).ConfigureAwait(false) is not { } localStart
-            || await ListAsync(log, leaderId, leaderEpoch, OffsetListing.Earliest).ConfigureAwait(false) is not { } logStart)
+            ? await ListAsync(log, leaderId, leaderEpoch, EarliestPendingUpload).WithoutHostPool() ?? -1 : -1;
+        if (await ListAsync(log, leaderId, leaderEpoch, EarliestLocal).WithoutHostPool() is not { } localStart
+            || await ListAsync(log, leaderId, leaderEpoch, OffsetListing.Earliest).WithoutHostPool() is not { } logStart)
         {
             return null;
         }
@@ -131,14 +132,14 @@ public sealed class LogRestore
         long target = Math.Max(localStart, pending);
         if (target <= logStart) return new FollowerStart(logStart, Head: null);
         MetadataFeed feed = _metadata.Require(log.Id());
-        await feed.CatchUpAsync(_stopping).ConfigureAwait(false);
+        await feed.CatchUpAsync(_stopping).WithoutHostPool();
         foreach (RemoteSegment segment in feed.Query(
             log.Id(), segments => segments.Covering(target - 1)
                 .OrderBy(static next => (next.Presence == Presence.Missing, next.NextOffset)).ToArray()))
         {
-            if (await IsOfLeaderAsync(log, leaderId, leaderEpoch, segment).ConfigureAwait(false))
+            if (await IsOfLeaderAsync(log, leaderId, leaderEpoch, segment).WithoutHostPool())
             {
-                return new FollowerStart(logStart, await ReadHeadAsync(log, segment, logStart, _stopping).ConfigureAwait(false));
+                return new FollowerStart(logStart, await ReadHeadAsync(log, segment, logStart, _stopping).WithoutHostPool());
             }
         }
 
@@ -151,7 +152,7 @@ public sealed class LogRestore
         ListOffsetsRequest request = new OffsetListing { ReplicaId = _context.Host.BrokerId, LeaderEpoch = leaderEpoch }
             .Request([log.TopicPartition], timestamp);
         ListOffsetsResponse response = await _context.Host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request)
-            .WaitAsync(_stopping).ConfigureAwait(false);
+            .WaitAsync(_stopping).WithoutHostPool();
         return OffsetListing.Offsets(response).FirstOrDefault()?.Offset;
     }
 
@@ -167,7 +168,7 @@ public sealed class LogRestore
         };
         OffsetForLeaderEpochResponse response = await _context.Host
             .CallAsync<OffsetForLeaderEpochRequest,
-            OffsetForLeaderEpochResponse>(leaderId, request).WaitAsync(_stopping).ConfigureAwait(false);
+            OffsetForLeaderEpochResponse>(leaderId, request).WaitAsync(_stopping).WithoutHostPool();
         return response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } end] }]
             ? end.LeaderEpoch == segment.LastEpoch && end.EndOffset >= segment.NextOffset
             : throw new OperationCanceledException("The leader has changed.");
@@ -180,8 +181,8 @@ public sealed class LogRestore
         byte[] checkpoint;
         try
         {
-            snapshot = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).ConfigureAwait(false);
-            checkpoint = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).ConfigureAwait(false);
+            snapshot = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.ProducerSnapshot, cancellation).WithoutHostPool();
+            checkpoint = await _context.Store.ReadIndexAsync(key, SegmentIndexKind.LeaderEpochs, cancellation).WithoutHostPool();
         }
         catch (ObjectStoreException failure) when (failure.Error == ObjectStoreError.NotFound)
         {

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
@@ -36,7 +37,7 @@ internal sealed class RecurringWork(TieringContext context, string name, TopicPa
     private async Task RunAsync(CancellationToken cancellation)
     {
         Task work = run(cancellation);
-        await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await work.SuppressThrowing();
         Exception? cause = work.Exception?.InnerException;
         if (cause is not null) context.Failures.Failed(name, partition, cause);
         else if (work.IsCompletedSuccessfully) context.Failures.Succeeded(name, partition);

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -13,7 +14,7 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
     public async Task<RemoteSegment[]> ExpireAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
-        await CorrectLogStartAsync(leader, feed, cancellation).ConfigureAwait(false);
+        await CorrectLogStartAsync(leader, feed, cancellation).WithoutHostPool();
         LogConfig config = log.Config;
         if (config.IsDeleted)
         {
@@ -21,14 +22,14 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
             long start = feed.Query(log.Id(), segments => new RemoteRetention(config.RetentionMs, config.RetentionBytes).LogStartOffset(
                 segments, before, log.Tier.SegmentsFrom(before.CopiedEndOffset(segments)).Sum(static local => (long)local.SizeBytes),
                     context.NowMs));
-            await MoveLogStartAsync(leader, start, cancellation).ConfigureAwait(false);
+            await MoveLogStartAsync(leader, start, cancellation).WithoutHostPool();
         }
 
         ReplicaExtent replica = log.Extent();
         leader.ThrowIfEnded();
         RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs, config.IsDeleted ? config.RetentionMs : -1);
         RemoteSegment[] garbage = feed.Query(log.Id(), segments => rules.In(segments, replica));
-        if (garbage.Length > 0) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).ConfigureAwait(false);
+        if (garbage.Length > 0) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).WithoutHostPool();
         RemoteSegment[] divergent = feed.Query(log.Id(), segments => segments.All
             .Where(segment => segment.LastEpoch < leader.Epoch && replica.DivergesFrom(segment)).Except(garbage).ToArray());
         if (divergent.Length > leader.DivergentSegments)
@@ -49,21 +50,21 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
         if (first == replica.LogStartOffset) return;
 
         // If the metadata was lost rather than the records deleted, a higher log start offset would later delete them.
-        if (first > deletedEnd && await FindUnlistedAsync(log, feed, first, cancellation).ConfigureAwait(false) is { } unlisted)
+        if (first > deletedEnd && await FindUnlistedAsync(log, feed, first, cancellation).WithoutHostPool() is { } unlisted)
         {
             throw new IOException(
                 $"The store has {unlisted}, which {RemoteLogRecords.Topic} does not list as copied. "
                 + "Restore the metadata with kafka-broker tier rebuild.");
         }
 
-        await MoveLogStartAsync(leader, first, cancellation).ConfigureAwait(false);
+        await MoveLogStartAsync(leader, first, cancellation).WithoutHostPool();
         TieringLog.LogStartCorrected(context.Logger, log.TopicPartition, log.LogStartOffset);
     }
 
     private async Task<RemoteSegmentKey?> FindUnlistedAsync(
         PartitionLog log, MetadataFeed feed, long endOffset, CancellationToken cancellation)
     {
-        await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
+        await marker.RequireAsync(mayBeNew: true, cancellation).WithoutHostPool();
         await foreach (StoredSegment stored in context.Store.ListAsync(log.TopicPartition.Topic, log.Id(), cancellation)
             .ConfigureAwait(false))
         {
@@ -90,6 +91,6 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
                 leader.ThrowIfEnded();
                 leader.Replica.DeleteRecordsBefore(Math.Min(offset, log.HighWatermark));
             },
-            cancellation).ConfigureAwait(false);
+            cancellation).WithoutHostPool();
     }
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 using KafkaCompatBroker.Tiering.Reading;
 
@@ -24,8 +25,7 @@ internal sealed class ReplicaSync(TieringContext context)
         if (feed.Query(log.Id(), segments => RemoteEpochs.Find(segments, replica)) is not { } found) return;
         IEnumerable<EpochStart> epochs = found.Select(static entry => new EpochStart(entry.Epoch, entry.StartOffset));
         bool hasChanged = await log
-            .OnDiskAsync(() => log.Tier.ReplaceEpochsBefore(replica.LocalStartOffset, epochs, truncations), cancellation)
-            .ConfigureAwait(false);
+            .OnDiskAsync(() => log.Tier.ReplaceEpochsBefore(replica.LocalStartOffset, epochs, truncations), cancellation).WithoutHostPool();
         if (hasChanged) TieringLog.EpochsRestored(context.Logger, log.TopicPartition);
     }
 
@@ -41,18 +41,18 @@ internal sealed class ReplicaSync(TieringContext context)
         RemoteSegment[] listed = feed.Query(log.Id(), replica.CopiesToFind);
         foreach (RemoteSegment segment in listed)
         {
-            using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).ConfigureAwait(false);
+            using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).WithoutHostPool();
             RemoteSegmentKey key = log.KeyOf(segment);
             await (segment.IsSuspect ? CheckAsync(key, segment, cancellation) : context.IsStoredAsync(key, segment, cancellation))
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         }
 
-        long dueEnd = await log.OnDiskAsync(() => log.Tier.DueLocalEnd(context.NowMs), cancellation).ConfigureAwait(false);
+        long dueEnd = await log.OnDiskAsync(() => log.Tier.DueLocalEnd(context.NowMs), cancellation).WithoutHostPool();
         long proved = Math.Max(replica.LocalStartOffset, log.Tier.ProvedEndOffset);
         while (proved < dueEnd && feed.Query(log.Id(), segments => replica.FoundCopyOf(segments, proved)) is { } copy)
         {
-            using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).ConfigureAwait(false);
-            if (await CheckAsync(log.KeyOf(copy), copy, cancellation).ConfigureAwait(false)) proved = copy.NextOffset;
+            using AsyncGate.Pass pass = await _lookups.EnterAsync(cancellation).WithoutHostPool();
+            if (await CheckAsync(log.KeyOf(copy), copy, cancellation).WithoutHostPool()) proved = copy.NextOffset;
             else listed = [.. listed, copy];
         }
 
@@ -61,15 +61,15 @@ internal sealed class ReplicaSync(TieringContext context)
         if (end != log.Tier.CopiedEndOffset || proved != log.Tier.ProvedEndOffset)
         {
             // On a single node, a power loss must not take the record of a copy whose local segment is gone.
-            await feed.FlushAsync(cancellation).ConfigureAwait(false);
-            await log.OnDiskAsync(() => log.Tier.NoteCopied(end, proved, truncations), cancellation).ConfigureAwait(false);
+            await feed.FlushAsync(cancellation).WithoutHostPool();
+            await log.OnDiskAsync(() => log.Tier.NoteCopied(end, proved, truncations), cancellation).WithoutHostPool();
         }
 
         long next = Math.Max(end, replica.LocalStartOffset);
         if (Array.Find(listed, segment => segment.StartOffset <= next && segment.NextOffset > next) is not { } missing) return null;
 
         // It may just have expired.
-        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
+        await feed.CatchUpAsync(cancellation).WithoutHostPool();
         return missing.IsCopied ? missing : null;
     }
 
@@ -83,13 +83,13 @@ internal sealed class ReplicaSync(TieringContext context)
             foreach (SegmentIndexKind kind in Enum.GetValues<SegmentIndexKind>())
             {
                 if (kind == SegmentIndexKind.Transaction && checksum is null or 0) continue;
-                await context.Store.ReadIndexAsync(key, kind, cancellation).ConfigureAwait(false);
+                await context.Store.ReadIndexAsync(key, kind, cancellation).WithoutHostPool();
             }
 
             BatchCheck check = new(segment, segment.StartOffset);
             int from = checksum is null || segment.IsSuspect ? 0 : segment.SizeBytes;
             isIntact = await context.Store.ScanAsync(key, (from, segment.SizeBytes), context.Options.BlockBytes, check.Accept, cancellation)
-                .ConfigureAwait(false) && await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false);
+                .WithoutHostPool() && await context.IsStoredAsync(key, segment, cancellation).WithoutHostPool();
         }
         catch (ObjectStoreException failure) when (failure.Error is ObjectStoreError.NotFound or ObjectStoreError.Corrupt)
         {

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -22,21 +23,21 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
     /// <summary>Copies one segment. When it returns, the metadata lists the segment as copied.</summary>
     public async Task CopyAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
     {
-        using AsyncGate.Pass pass = await _copies.EnterAsync(cancellation).ConfigureAwait(false);
+        using AsyncGate.Pass pass = await _copies.EnterAsync(cancellation).WithoutHostPool();
         PartitionLog log = leader.Log;
         context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, requests: 1);
         try
         {
-            RemoteSegment segment = await UploadAsync(leader, feed, local, cancellation).ConfigureAwait(false);
+            RemoteSegment segment = await UploadAsync(leader, feed, local, cancellation).WithoutHostPool();
 
             // A follower's segment may have been truncated and refilled during the upload.
             leader.ThrowIfEnded();
             await feed.WriteAsync(log.TopicPartition.Topic, log.Id(), [segment], RemoteSegmentState.CopyFinished, cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             leader.Unfinished = null;
             if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is not { IsCopied: true } listed)
             {
-                await context.Store.DeleteAsync(log.KeyOf(segment), cancellation).ConfigureAwait(false);
+                await context.Store.DeleteAsync(log.KeyOf(segment), cancellation).WithoutHostPool();
                 throw new IOException($"Another leader has deleted {log.KeyOf(segment)} during its copy.");
             }
 
@@ -54,13 +55,13 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
     private async Task<RemoteSegment> UploadAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
-        await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
+        await marker.RequireAsync(mayBeNew: true, cancellation).WithoutHostPool();
 
         // A retry keeps its segment id, so an outage of the store adds no records and does not read the segment again and again.
         if (leader.Unfinished?.Local != local)
         {
             CopyableSegment prepared = await log.OnDiskAsync(
-                () => log.Tier.PrepareCopy(local, context.NowMs, BulkWork.Advance), cancellation).ConfigureAwait(false);
+                () => log.Tier.PrepareCopy(local, context.NowMs, BulkWork.Advance), cancellation).WithoutHostPool();
             leader.Unfinished = new UnfinishedCopy(local, prepared, Describe(log, local, prepared));
         }
 
@@ -69,7 +70,7 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         leader.ThrowIfEnded();
         if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is null)
         {
-            await feed.WriteAsync([record], cancellation).ConfigureAwait(false);
+            await feed.WriteAsync([record], cancellation).WithoutHostPool();
         }
 
         SegmentContents contents = new(
@@ -77,10 +78,10 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
             files.TransactionIndex);
 
         // The upload may be waiting for a local disk that hangs.
-        await context.Store.CopyAsync(record, contents, cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+        await context.Store.CopyAsync(record, contents, cancellation).WaitAsync(cancellation).WithoutHostPool();
 
         // A store may confirm what it has received and then keep less. That must be noticed while the local segment still exists.
-        return await context.IsStoredAsync(log.KeyOf(segment), segment, cancellation).ConfigureAwait(false)
+        return await context.IsStoredAsync(log.KeyOf(segment), segment, cancellation).WithoutHostPool()
             ? segment
             : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store does not return all of the {log.KeyOf(segment)}.");
     }
@@ -104,7 +105,7 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         double position = _pace.Charge(bytes, BytesPerSecondMax, context.MonotonicMs);
         while (_pace.WaitMs(BytesPerSecondMax, context.MonotonicMs, position) is > 0 and var waitMs)
         {
-            await context.DelayAsync(waitMs, cancellation).ConfigureAwait(false);
+            await context.DelayAsync(waitMs, cancellation).WithoutHostPool();
         }
     }
 
@@ -114,12 +115,11 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
 
         public async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
         {
-            await copier.TakeQuotaAsync(destination.Length, cancellation).ConfigureAwait(false);
+            await copier.TakeQuotaAsync(destination.Length, cancellation).WithoutHostPool();
             try
             {
                 // Not cancellable, because the store may reuse the destination as soon as this returns.
-                await leader.Log.OnDiskAsync(() => files.Read((int)position, destination.Span), CancellationToken.None)
-                    .ConfigureAwait(false);
+                await leader.Log.OnDiskAsync(() => files.Read((int)position, destination.Span), CancellationToken.None).WithoutHostPool();
             }
             catch (IOException)
             {

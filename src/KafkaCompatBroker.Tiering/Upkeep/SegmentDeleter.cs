@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -25,21 +26,21 @@ internal sealed class SegmentDeleter(TieringContext context, StoreMarker marker)
         foreach (RemoteSegment[] some in segments.Where(static segment => segment.State < RemoteSegmentState.DeleteStarted)
             .Chunk(RecordsPerBatch))
         {
-            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteStarted, cancellation).ConfigureAwait(false);
+            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteStarted, cancellation).WithoutHostPool();
         }
 
-        using AsyncGate.Pass pass = await _deletions.EnterAsync(cancellation).ConfigureAwait(false);
+        using AsyncGate.Pass pass = await _deletions.EnterAsync(cancellation).WithoutHostPool();
         foreach (RemoteSegment[] some in segments.Chunk(RecordsPerBatch))
         {
             // In the wrong store every deletion would succeed, and the objects would stay in the right one for ever.
-            await marker.RequireAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
+            await marker.RequireAsync(mayBeNew: false, cancellation).WithoutHostPool();
             foreach (RemoteSegment segment in some)
             {
                 await DeleteAsync(new RemoteSegmentKey(topic, id.TopicId, id.Partition, segment.StartOffset, segment.Id), cancellation)
-                    .ConfigureAwait(false);
+                    .WithoutHostPool();
             }
 
-            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteFinished, cancellation).ConfigureAwait(false);
+            await feed.WriteAsync(topic, id, some, RemoteSegmentState.DeleteFinished, cancellation).WithoutHostPool();
         }
 
         TieringLog.Deleted(context.Logger, segments.Count, new TopicPartition(topic, id.Partition));
@@ -50,7 +51,7 @@ internal sealed class SegmentDeleter(TieringContext context, StoreMarker marker)
         context.Counts.Add(key.Topic, RemoteOperation.Delete, requests: 1);
         try
         {
-            await context.Store.DeleteAsync(key, cancellation).ConfigureAwait(false);
+            await context.Store.DeleteAsync(key, cancellation).WithoutHostPool();
         }
         catch (Exception cause) when (cause is not OperationCanceledException)
         {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -33,7 +34,7 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
     /// <exception cref="IOException">The store is not this cluster's, or has failed.</exception>
     public async Task RequireAsync(bool mayBeNew, CancellationToken cancellation)
     {
-        if (await TryConfirmAsync(mayBeNew, cancellation).ConfigureAwait(false)) return;
+        if (await TryConfirmAsync(mayBeNew, cancellation).WithoutHostPool()) return;
         throw new IOException(
             $"{context.Store.Location} has neither this cluster's marker nor its segments, so nothing is copied or deleted. Mount the "
             + "volume, or correct the bucket and key.prefix. If this is the right store, create an empty object there named "
@@ -43,37 +44,36 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
     /// <summary>Marks a store that has segments of this cluster, unless that was seen to be done.</summary>
     public async Task MarkOnceAsync(CancellationToken cancellation)
     {
-        if (!_wasConfirmed) _wasConfirmed = await TryConfirmAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
+        if (!_wasConfirmed) _wasConfirmed = await TryConfirmAsync(mayBeNew: false, cancellation).WithoutHostPool();
     }
 
     /// <summary>Like <see cref="RequireAsync"/>, with false for a store that is not this cluster's.</summary>
     public async Task<bool> TryConfirmAsync(bool mayBeNew, CancellationToken cancellation)
     {
         string clusterId = context.Host.ClusterId;
-        if (await Markers.ExistsAsync(clusterId, cancellation).ConfigureAwait(false)) return true;
-        using AsyncGate.Pass pass = await _searching.EnterAsync(cancellation).ConfigureAwait(false);
-        if (await Markers.ExistsAsync(clusterId, cancellation).ConfigureAwait(false)) return true;
+        if (await Markers.ExistsAsync(clusterId, cancellation).WithoutHostPool()) return true;
+        using AsyncGate.Pass pass = await _searching.EnterAsync(cancellation).WithoutHostPool();
+        if (await Markers.ExistsAsync(clusterId, cancellation).WithoutHostPool()) return true;
         if (context.MonotonicMs < _nextSearchMs) return false;
-        Evidence evidence = await SearchAsync(cancellation).ConfigureAwait(false);
+        Evidence evidence = await SearchAsync(cancellation).WithoutHostPool();
 
         // Every partition retries, and one search reads all of the metadata.
         if (evidence == Evidence.SegmentsMissing) _nextSearchMs = context.MonotonicMs + Math.Min(context.Options.IntervalMs, int.MaxValue);
         if (evidence == Evidence.SegmentsMissing || (evidence == Evidence.None && !mayBeNew)) return false;
-        await Markers.WriteAsync(clusterId, cancellation).ConfigureAwait(false);
+        await Markers.WriteAsync(clusterId, cancellation).WithoutHostPool();
         TieringLog.Marked(context.Logger, context.Store.Location, Markers.KeyOf(clusterId));
         return true;
     }
 
     private async Task<Evidence> SearchAsync(CancellationToken cancellation)
     {
-        Evidence evidence = await SearchListedAsync(cancellation).ConfigureAwait(false);
+        Evidence evidence = await SearchListedAsync(cancellation).WithoutHostPool();
         if (evidence == Evidence.SegmentFound) return evidence;
 
         // A partition of the metadata that is offline must not stop the first copies of all others.
-        await Task.WhenAll(metadata.All().Select(feed => feed.CatchUpAsync(cancellation)))
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(metadata.All().Select(feed => feed.CatchUpAsync(cancellation))).SuppressThrowing();
         cancellation.ThrowIfCancellationRequested();
-        evidence = await SearchListedAsync(cancellation).ConfigureAwait(false);
+        evidence = await SearchListedAsync(cancellation).WithoutHostPool();
         if (evidence == Evidence.SegmentFound) return evidence;
 
         // All segments have expired, but the store to which they were copied has a marker.
@@ -84,7 +84,7 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
             .Take(TriedSegmentsMax).ToArray())
         {
             IAsyncEnumerable<StoredSegment> stored = context.Store.ListAsync(log.TopicPartition.Topic, log.Id(), cancellation);
-            if (await stored.AnyAsync(cancellation).ConfigureAwait(false)) return Evidence.SegmentFound;
+            if (await stored.AnyAsync(cancellation).WithoutHostPool()) return Evidence.SegmentFound;
             evidence = Evidence.SegmentsMissing;
         }
 
@@ -99,7 +99,7 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
         {
             // Of an empty segment nothing would be read.
             if (segment.SizeBytes == 0) continue;
-            if (await context.IsStoredAsync(key, segment, cancellation).ConfigureAwait(false)) return Evidence.SegmentFound;
+            if (await context.IsStoredAsync(key, segment, cancellation).WithoutHostPool()) return Evidence.SegmentFound;
             if (segment.IsCopied) evidence = Evidence.SegmentsMissing;
         }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -104,37 +105,37 @@ internal sealed class TieredPartition
         if (log.Config.Tiering is null || log.IsOffline) return;
         if (leader is not null && _replica.Role.AwaitsRemoteEnd)
         {
-            await _services.Restore.ResumeLeaderAsync(leader, cancellation).ConfigureAwait(false);
+            await _services.Restore.ResumeLeaderAsync(leader, cancellation).WithoutHostPool();
         }
 
         MetadataFeed? feed = _services.Metadata.Find(log.Id());
         if (feed is null && leader is null) return;
-        if (feed is null) await _services.Metadata.CreateTopicAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        if (feed is null) await _services.Metadata.CreateTopicAsync().WaitAsync(cancellation).WithoutHostPool();
         feed ??= _services.Metadata.Require(log.Id());
-        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
-        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).ConfigureAwait(false);
-        if (await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false) is { } missing)
+        await feed.CatchUpAsync(cancellation).WithoutHostPool();
+        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).WithoutHostPool();
+        if (await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).WithoutHostPool() is { } missing)
         {
-            await ReportMissingAsync(leader, log, missing, cancellation).ConfigureAwait(false);
+            await ReportMissingAsync(leader, log, missing, cancellation).WithoutHostPool();
         }
 
         // Another cluster's tier.garbage=delete must see the marker, also if this one copies nothing.
         if (feed.Query(log.Id(), static segments => segments.CopiedCount > 0))
         {
-            await _services.Marker.MarkOnceAsync(cancellation).ConfigureAwait(false);
+            await _services.Marker.MarkOnceAsync(cancellation).WithoutHostPool();
         }
 
-        while (leader is not null && await FindDueAsync(log, cancellation).ConfigureAwait(false) is { } due)
+        while (leader is not null && await FindDueAsync(log, cancellation).WithoutHostPool() is { } due)
         {
-            await _services.Copier.CopyAsync(leader, feed, due, cancellation).ConfigureAwait(false);
-            await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).ConfigureAwait(false);
+            await _services.Copier.CopyAsync(leader, feed, due, cancellation).WithoutHostPool();
+            await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).WithoutHostPool();
             if (log.Tier.CopiedEndOffset < due.NextOffset) return;
         }
     }
 
     private async Task ReportMissingAsync(Leadership? leader, PartitionLog log, RemoteSegment missing, CancellationToken cancellation)
     {
-        await _services.Marker.RequireAsync(mayBeNew: false, cancellation).ConfigureAwait(false);
+        await _services.Marker.RequireAsync(mayBeNew: false, cancellation).WithoutHostPool();
         string store = _services.Context.Store.Location;
         if (leader is null || log.Config.Tiering is not { IsCopyDisabled: false })
         {
@@ -155,7 +156,7 @@ internal sealed class TieredPartition
         LocalSegment oldest = uncopied[0];
         if (oldest.IsActive || !CopyPlan.IsStable(oldest.NextOffset, log.LastStableOffset)) return null;
         long timestampMs = config.CopyLagMs > 0
-            ? await log.OnDiskAsync(() => log.Tier.TimestampOf(oldest), cancellation).ConfigureAwait(false) : 0;
+            ? await log.OnDiskAsync(() => log.Tier.TimestampOf(oldest), cancellation).WithoutHostPool() : 0;
         long newerBytes = uncopied.Skip(1).Sum(static segment => (long)segment.SizeBytes);
         return new CopyPlan(config.CopyLagMs, config.CopyLagBytes).IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
     }
@@ -165,15 +166,15 @@ internal sealed class TieredPartition
         if (_leader is not { HasDeletedAll: false } leader || _replica.Role.AwaitsRemoteEnd) return;
         PartitionLog log = leader.Log;
         if (_services.Metadata.Find(log.Id()) is not { } feed) return;
-        await feed.CatchUpAsync(cancellation).ConfigureAwait(false);
-        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).ConfigureAwait(false);
+        await feed.CatchUpAsync(cancellation).WithoutHostPool();
+        await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).WithoutHostPool();
         LogConfig config = log.Config;
         bool deletesAll = config is { Tiering: null, DeletesRemoteOnDisable: true };
         RemoteSegment[] garbage = config.Tiering is not null
-            ? await _services.Expiry.ExpireAsync(leader, feed, cancellation).ConfigureAwait(false)
+            ? await _services.Expiry.ExpireAsync(leader, feed, cancellation).WithoutHostPool()
             : feed.Query(log.Id(), segments => segments.All.Where(segment => deletesAll && segment.LastEpoch <= leader.Epoch).ToArray());
-        if (deletesAll) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).ConfigureAwait(false);
-        await _services.Deleter.DeleteAsync(feed, Name.Topic, log.Id(), garbage, cancellation).ConfigureAwait(false);
+        if (deletesAll) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).WithoutHostPool();
+        await _services.Deleter.DeleteAsync(feed, Name.Topic, log.Id(), garbage, cancellation).WithoutHostPool();
         leader.HasDeletedAll = deletesAll;
     }
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -30,9 +31,9 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         List<StoredSegment> unlisted;
         try
         {
-            await RequireResponseAsync(cancellation).ConfigureAwait(false);
-            if (isLossLikely) await marker.RequireAsync(mayBeNew: true, cancellation).ConfigureAwait(false);
-            unlisted = await ListAsync(cancellation).ConfigureAwait(false);
+            await RequireResponseAsync(cancellation).WithoutHostPool();
+            if (isLossLikely) await marker.RequireAsync(mayBeNew: true, cancellation).WithoutHostPool();
+            unlisted = await ListAsync(cancellation).WithoutHostPool();
         }
         catch (Exception cause) when (FailureReports.IsExpected(cause))
         {
@@ -48,7 +49,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         foreach (StoredSegment stored in
             new[] { unlisted.MaxBy(static segment => segment.Key.StartOffset), unlisted.MaxBy(static segment => segment.ModifiedMs) })
         {
-            candidates.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).ConfigureAwait(false)));
+            candidates.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool()));
         }
 
         return candidates.Where(segment => segment.LastEpoch < leader.Epoch)
@@ -62,7 +63,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
         try
         {
-            await context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline.Token).ConfigureAwait(false);
+            await context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline.Token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

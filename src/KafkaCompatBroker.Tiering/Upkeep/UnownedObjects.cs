@@ -1,5 +1,6 @@
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
@@ -37,7 +38,7 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
     public async Task RunAsync(CancellationToken cancellation)
     {
         if (context.Options.Garbage == GarbagePolicy.Off || context.MonotonicMs < _dueMs) return;
-        Dictionary<Uuid, UnknownTopic> unknown = IsResponsible ? await SearchAsync(cancellation).ConfigureAwait(false) : [];
+        Dictionary<Uuid, UnknownTopic> unknown = IsResponsible ? await SearchAsync(cancellation).WithoutHostPool() : [];
 
         // A topic with a recent object is in use: by another cluster, or by this one if the image is behind.
         long oldMs = context.NowMs - context.Options.GarbageIntervalMs;
@@ -45,12 +46,12 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
         foreach (UnknownTopic topic in unknown.Values.Where(topic => topic.ModifiedMs <= oldMs))
         {
             if (context.Host.Image.Topic(topic.Id) is not null) continue;
-            bool? hasThisPrefix = await context.Store.HasThisPrefixAsync(topic.Sample, cancellation).ConfigureAwait(false);
+            bool? hasThisPrefix = await context.Store.HasThisPrefixAsync(topic.Sample, cancellation).WithoutHostPool();
             if (hasThisPrefix != true) topic.Deletable.Clear();
             if (hasThisPrefix != false) unowned.Add(topic);
         }
 
-        await DeleteAsync(unowned.FindAll(static topic => topic.Deletable.Count > 0), cancellation).ConfigureAwait(false);
+        await DeleteAsync(unowned.FindAll(static topic => topic.Deletable.Count > 0), cancellation).WithoutHostPool();
         _foundBefore = [.. unowned.Select(static topic => topic.Id)];
         _dueMs = context.MonotonicMs + context.Options.GarbageIntervalMs;
         Volatile.Write(ref _bytes, unowned.Sum(static topic => topic.Bytes));
@@ -73,7 +74,7 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
     private async Task DeleteAsync(List<UnknownTopic> topics, CancellationToken cancellation)
     {
         if (topics.Count == 0) return;
-        if (await FindObstacleAsync(cancellation).ConfigureAwait(false) is { } reason)
+        if (await FindObstacleAsync(cancellation).WithoutHostPool() is { } reason)
         {
             NotDeleted(context.Logger, context.Store.Location, reason);
             return;
@@ -84,7 +85,7 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
             // The manifests show the prefix, so complete segments go last.
             foreach (StoredSegment segment in topic.Deletable.OrderBy(static segment => segment.IsComplete))
             {
-                await context.Store.DeleteAsync(segment.Key, cancellation).ConfigureAwait(false);
+                await context.Store.DeleteAsync(segment.Key, cancellation).WithoutHostPool();
                 topic.Bytes -= segment.SizeBytes;
             }
 
@@ -94,12 +95,12 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
 
     private async Task<string?> FindObstacleAsync(CancellationToken cancellation)
     {
-        if (await context.Store.Markers.FindOtherAsync(context.Host.ClusterId, cancellation).ConfigureAwait(false) is { } other)
+        if (await context.Store.Markers.FindOtherAsync(context.Host.ClusterId, cancellation).WithoutHostPool() is { } other)
         {
             return $"another cluster uses the same prefix. If that cluster no longer exists, delete its marker {other}";
         }
 
-        return await marker.TryConfirmAsync(mayBeNew: false, cancellation).ConfigureAwait(false)
+        return await marker.TryConfirmAsync(mayBeNew: false, cancellation).WithoutHostPool()
             ? null : "this cluster has copied nothing to it, so it may be another's";
     }
 

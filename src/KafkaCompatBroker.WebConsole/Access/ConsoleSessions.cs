@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
@@ -85,7 +86,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         Credentials credentials = given.TextOrNull("token") is { Length: > 0 } token
             ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
         Login login = await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, cancellation)
-            .ConfigureAwait(false)
+            .WithoutHostPool()
             ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
         string key = RandomNumberGenerator.GetHexString(KeyLength);
         lock (_lock)

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Access;
 
@@ -47,7 +48,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
 
         string key = KeyOf(service, request, header);
         Login? login = Recall(key, listeners)
-            ?? await LogInAsync(service, request, Credentials.OfHeader(header), listeners, key, cancellation).ConfigureAwait(false);
+            ?? await LogInAsync(service, request, Credentials.OfHeader(header), listeners, key, cancellation).WithoutHostPool();
         return login?.Principal;
     }
 
@@ -84,11 +85,11 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
             // Before the turn, so that a slow issuer delays nobody else.
             byte[] message = credentials.Clients[0]().First();
             await Task.WhenAll(listeners.Select(listener => listener.Sasl!.PrepareFor(SaslMechanisms.OAuth, message)))
-                .WaitAsync(cancellation).ConfigureAwait(false);
+                .WaitAsync(cancellation).WithoutHostPool();
         }
 
         Login? login = null;
-        return await _attempts.RunAsync(request, AttemptAsync, cancellation).ConfigureAwait(false) is null
+        return await _attempts.RunAsync(request, AttemptAsync, cancellation).WithoutHostPool() is null
             ? login : throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Too many authentications are waiting. Try again.");
 
         async Task<HttpResponse?> AttemptAsync(HttpRequest queued, CancellationToken _)
@@ -100,7 +101,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
                 .OfType<Login>().FirstOrDefault();
             if (login is null)
             {
-                await FailAsync(service, queued.RemoteAddress, credentials, listeners).ConfigureAwait(false);
+                await FailAsync(service, queued.RemoteAddress, credentials, listeners).WithoutHostPool();
                 return null;
             }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -20,7 +21,7 @@ internal static class AclCalls
             HostFilter = null,
             Operation = (sbyte)AclOperation.Any,
             PermissionType = (sbyte)AclPermission.Any,
-        }).ConfigureAwait(false);
+        }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return call.PageOf(response.Resources.SelectMany(static resource => resource.Acls, static (resource, acl) => Describe(new()
         {
@@ -37,7 +38,7 @@ internal static class AclCalls
     /// <summary>Whether this broker would authorize an operation for a principal, and why.</summary>
     public static async Task<JsonObject> CheckAsync(ConsoleCall call)
     {
-        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        await call.Link.DemandDescribeAsync().WithoutHostPool();
         Arguments given = call.Given;
         string host = given.TextOrNull("host") ?? "";
         AclAuthorizer rules = call.Node.Authorizer ?? throw RefusedCallException.Invalid(ErrorCode.SecurityDisabled.Message());
@@ -51,7 +52,7 @@ internal static class AclCalls
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [Read(call.Given)] })
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
@@ -69,7 +70,7 @@ internal static class AclCalls
             ResourceNameFilter = acl.ResourceName,
             PatternTypeFilter = acl.ResourcePatternType,
         };
-        var response = await call.Link.SendAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.FilterResults[0].ErrorCode, response.FilterResults[0].ErrorMessage);
         return [];
     }

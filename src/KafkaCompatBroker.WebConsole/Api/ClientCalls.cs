@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -9,7 +10,7 @@ internal static class ClientCalls
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
+        await call.Link.DemandDescribeAsync().WithoutHostPool();
         IEnumerable<JsonObject> rows =
             from client in call.Node.Clients
             group client by client with { IsThrottled = false } into same
@@ -29,8 +30,8 @@ internal static class ClientCalls
     /// <summary>The last values that clients have pushed to this node (KIP-714).</summary>
     public static async Task<JsonObject> ListMetricsAsync(ConsoleCall call)
     {
-        await call.Link.DemandDescribeAsync().ConfigureAwait(false);
-        List<PushedMetric> pushed = await call.Node.ReadPushedMetricsAsync(Prefix).ConfigureAwait(false);
+        await call.Link.DemandDescribeAsync().WithoutHostPool();
+        List<PushedMetric> pushed = await call.Node.ReadPushedMetricsAsync(Prefix).WithoutHostPool();
         ListPage<PushedMetric> page = new(call.Given, pushed, static metric => $"{metric["client_id"]} {metric.Name}");
         return page.ToJson(static metric => new JsonObject
         {

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -21,7 +22,7 @@ internal static class ConfigCalls
             IncludeSynonyms = true,
             IncludeDocumentation = true,
         };
-        var response = await call.Link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         ListPage<DescribeConfigsResponse.DescribeConfigsResourceResult> page = new(
             call.Given, response.Results[0].Configs, static config => config.Name,
@@ -50,8 +51,7 @@ internal static class ConfigCalls
             ConfigOperation = config.TextOrNull("value") is null ? Delete : Set,
         });
         var response = await call.Link.SendAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] }, broker)
-            .ConfigureAwait(false);
+            new() { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] }, broker).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }
@@ -59,11 +59,11 @@ internal static class ConfigCalls
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
-            new() { ResourceTypes = [(sbyte)ConfigResourceType.ClientMetrics] }).ConfigureAwait(false);
+            new() { ResourceTypes = [(sbyte)ConfigResourceType.ClientMetrics] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode);
         ListPage<string> page =
             new(call.Given, response.ConfigResources.Select(static resource => resource.ResourceName), static name => name);
-        var values = await FindValuesAsync(call.Link, ConfigResourceType.ClientMetrics, page.Rows, keys: null).ConfigureAwait(false);
+        var values = await FindValuesAsync(call.Link, ConfigResourceType.ClientMetrics, page.Rows, keys: null).WithoutHostPool();
         return page.ToJson(name => new JsonObject { ["name"] = name, ["configs"] = values.GetValueOrDefault(name) });
     }
 
@@ -78,7 +78,7 @@ internal static class ConfigCalls
             ConfigurationKeys = keys,
         });
         var response = await link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(new() { Resources = [.. resources] })
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return response.Results.Where(static result => result.ErrorCode == ErrorCode.None).ToDictionary(
             static result => result.ResourceName,
             static result => new JsonObject(

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -10,21 +11,21 @@ internal static class GroupCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ListPage<GroupSummary> page = new(
             call.Given, overview.Snapshot.Groups.Values, static summary => summary.Name,
             static (summary, column) => column == "lag" ? summary.Lag : null);
         var details = page.Rows.ToDictionary(static summary => summary.Name, summary => GroupDetails.SendAsync(call.Link, summary));
         return await page.ToJsonAsync(
-            async row => await SummarizeAsync(call, overview, row, await details[row.Name].ConfigureAwait(false)).ConfigureAwait(false),
-            call.Cancellation).ConfigureAwait(false);
+            async row => await SummarizeAsync(call, overview, row, await details[row.Name].WithoutHostPool()).WithoutHostPool(),
+            call.Cancellation).WithoutHostPool();
     }
 
     /// <summary>The group, and a page of its partitions.</summary>
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        (ClusterOverview overview, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
-        GroupDetails? details = await GroupDetails.SendAsync(call.Link, group).ConfigureAwait(false);
+        (ClusterOverview overview, GroupSummary group) = await FindAsync(call).WithoutHostPool();
+        GroupDetails? details = await GroupDetails.SendAsync(call.Link, group).WithoutHostPool();
         ListPage<GroupPosition> page = new(
             call.Given, group.Positions.OrderBy(static position => position.Partition.Index), static position => position.Partition.Topic,
             static (position, column) => column == "lag" ? position.Lag : null);
@@ -35,9 +36,9 @@ internal static class GroupCalls
             ["committed"] = position.Committed,
             ["end"] = position.Log?.End,
             ["lag"] = position.Lag,
-            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).ConfigureAwait(false),
-        }, call.Cancellation).ConfigureAwait(false);
-        response["group"] = await SummarizeAsync(call, overview, group, details).ConfigureAwait(false);
+            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).WithoutHostPool(),
+        }, call.Cancellation).WithoutHostPool();
+        response["group"] = await SummarizeAsync(call, overview, group, details).WithoutHostPool();
         response["may"] = (details?.AuthorizedOperations ?? default).ToJson();
         response["members"] = (details?.Members ?? []).ToJson(static member => new JsonObject
         {
@@ -53,16 +54,16 @@ internal static class GroupCalls
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        (_, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
+        (_, GroupSummary group) = await FindAsync(call).WithoutHostPool();
         var response = await call.Link.SendAsync<DeleteGroupsRequest, DeleteGroupsResponse>(
-            new() { GroupsNames = [group.Name] }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupsNames = [group.Name] }, group.Coordinator).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> RemoveMemberAsync(ConsoleCall call)
     {
-        (_, GroupSummary group) = await FindAsync(call).ConfigureAwait(false);
+        (_, GroupSummary group) = await FindAsync(call).WithoutHostPool();
         LeaveGroupRequest.MemberIdentity member = new()
         {
             MemberId = call.Given.Text("member"),
@@ -70,7 +71,7 @@ internal static class GroupCalls
             Reason = "removed in the console",
         };
         var response = await call.Link.SendAsync<LeaveGroupRequest, LeaveGroupResponse>(
-            new() { GroupId = group.Name, Members = [member] }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupId = group.Name, Members = [member] }, group.Coordinator).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode);
         RefusedCallException.ThrowIfError(response.Members[0].ErrorCode);
         return [];
@@ -80,7 +81,7 @@ internal static class GroupCalls
     public static async Task<(ClusterOverview Picture, GroupSummary Group)> FindAsync(ConsoleCall call)
     {
         string name = call.Given.TextOrNull("group") ?? "";
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         return overview.Snapshot.Groups.TryGetValue(name, out GroupSummary? group) ? (overview, group)
             : throw new RefusedCallException(HttpStatusCode.NotFound, $"There is no group {name} that you may see.");
     }
@@ -99,7 +100,7 @@ internal static class GroupCalls
             ["topics"] =
                 group.Positions.Select(static position => position.Partition.Topic).Distinct().Order(StringComparer.Ordinal).ToJson(),
             ["lag"] = group.Lag,
-            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(worst, overview.Snapshot).ConfigureAwait(false),
+            ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(worst, overview.Snapshot).WithoutHostPool(),
             ["trend"] = overview.TrendOf(group.Name).ToJson(),
         };
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -46,7 +47,7 @@ internal sealed class ListPage<T>
         foreach (T row in Rows)
         {
             cancellation.ThrowIfCancellationRequested();
-            rows.Add(await write(row).ConfigureAwait(false));
+            rows.Add(await write(row).WithoutHostPool());
         }
 
         return ToJson(new JsonArray([.. rows]));

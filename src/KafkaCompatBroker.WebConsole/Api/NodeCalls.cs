@@ -3,6 +3,7 @@ using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -14,10 +15,10 @@ internal static class NodeCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        var status = await call.Link.SendAsync<DescribeBalanceRequest, DescribeBalanceResponse>(new()).ConfigureAwait(false);
+        var status = await call.Link.SendAsync<DescribeBalanceRequest, DescribeBalanceResponse>(new()).WithoutHostPool();
         RefusedCallException.ThrowIfError(status.ErrorCode, status.ErrorMessage);
         var listed = await call.Link.SendAsync<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(new())
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         RefusedCallException.ThrowIfError(listed.ErrorCode, listed.ErrorMessage);
         return new JsonObject
         {
@@ -49,7 +50,7 @@ internal static class NodeCalls
 
     public static async Task<JsonObject> AlterAsync(ConsoleCall call)
     {
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         AlterBalanceRequest request = new()
         {
             Operation = (sbyte)call.Given.Choice<BalanceOperation>("operation"),
@@ -61,7 +62,7 @@ internal static class NodeCalls
             Disks = overview.Snapshot.Directories.ToArray(static broker =>
                 DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value }))),
         };
-        var response = await call.Link.SendAsync<AlterBalanceRequest, AlterBalanceResponse>(request).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<AlterBalanceRequest, AlterBalanceResponse>(request).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return new JsonObject { ["partitions"] = response.Partitions.Length, ["bytes"] = response.BytesToCopy };
     }
@@ -76,7 +77,7 @@ internal static class NodeCalls
             Replicas = replicas.Length > 0 ? replicas : null,
         };
         var response = await call.Link.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            new() { Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }] }).ConfigureAwait(false);
+            new() { Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         RefusedCallException.ThrowIfError(response.Responses[0].Partitions[0].ErrorCode, response.Responses[0].Partitions[0].ErrorMessage);
         return [];
@@ -86,7 +87,7 @@ internal static class NodeCalls
     public static async Task<JsonObject> ElectAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync<ElectLeadersRequest, ElectLeadersResponse>(new() { TopicPartitions = null })
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, null);
         ErrorCode[] results =
             [.. response.ReplicaElectionResults.SelectMany(static topic => topic.PartitionResult, static (_, result) => result.ErrorCode)];

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -24,7 +25,7 @@ internal static class OffsetCalls
         long at = target is Target.Start or Target.End ? 0 : call.Given.Number<long>("at");
         int? index = call.Given.NumberOrNull<int>("partition");
         call.Session.Cache.Invalidate();
-        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
+        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
         var committed =
             group.Positions.ToDictionary(static position => position.Partition.Key, static position => (long?)position.Committed);
         HashSet<string> topics =
@@ -33,7 +34,7 @@ internal static class OffsetCalls
             topics.Contains(candidate.Topic) && (index ?? candidate.Index) == candidate.Index
             && (target != Target.Shift || committed.ContainsKey(candidate.Key)));
         if (partitions.Count == 0) throw RefusedCallException.Invalid("The group has no such partition.");
-        var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).ConfigureAwait(false) : overview.Snapshot.Ranges;
+        var logs = target == Target.Time ? await call.Link.FindRangesAsync(partitions, at).WithoutHostPool() : overview.Snapshot.Ranges;
         return new() { ["offsets"] = partitions.OrderBy(static partition => partition.Topic, StringComparer.Ordinal).ToJson(Plan) };
 
         JsonObject Plan(LedPartition partition)
@@ -60,12 +61,12 @@ internal static class OffsetCalls
 
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
-        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).ConfigureAwait(false);
+        (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
         ILookup<string, (int, long)> offsets = call.Given.Items("offsets")
             .ToLookup(static item => item.Text("topic"), static item => (item.Number<int>("partition"), item.Number<long>("offset")));
         List<ErrorCode> errors = await (group.Type == GroupSummary.Share
             ? StartSharesAsync(call.Link, group, offsets)
-            : CommitAsync(call.Link, group, offsets, overview.Snapshot)).ConfigureAwait(false);
+            : CommitAsync(call.Link, group, offsets, overview.Snapshot)).WithoutHostPool();
         ErrorCode error = errors.Find(static code => code != ErrorCode.None);
         RefusedCallException.ThrowIfError(
             error,
@@ -90,7 +91,7 @@ internal static class OffsetCalls
                 }),
         });
         var response = await link.SendAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
         return [.. response.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }
 
@@ -107,7 +108,7 @@ internal static class OffsetCalls
             }),
         });
         var response = await link.SendAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
         return response.ErrorCode != ErrorCode.None ? [response.ErrorCode]
             : [.. response.Responses.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }

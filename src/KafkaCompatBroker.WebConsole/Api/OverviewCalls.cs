@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 using Microsoft.Extensions.Logging;
 
@@ -15,11 +16,11 @@ internal static class OverviewCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ClusterSnapshot snapshot = overview.Snapshot;
         bool hasController = call.Node.HasActiveController;
         bool asksQuorum = hasController && snapshot.AuthorizedOperations.Has(AclOperation.Describe);
-        JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).ConfigureAwait(false) : null;
+        JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).WithoutHostPool() : null;
         return new()
         {
             ["hasController"] = asksQuorum ? voters is not null : hasController,
@@ -32,7 +33,7 @@ internal static class OverviewCalls
                 ["topics"] = problem.Topics.Order(StringComparer.Ordinal).Take(TopicsNamedMax).ToJson(),
                 ["moreTopics"] = Math.Max(0, problem.Topics.Length - TopicsNamedMax),
             }),
-            ["damage"] = await Task.Run(() => DescribeDamage(call.Node, snapshot)).ConfigureAwait(false),
+            ["damage"] = await Workers.Run(() => DescribeDamage(call.Node, snapshot)).WithoutHostPool(),
             ["topics"] = snapshot.Topics.Count(static topic => !topic.IsInternal),
             ["partitions"] = snapshot.Topics.Sum(static topic => topic.IsInternal ? 0 : topic.Partitions.Length),
             ["groups"] = snapshot.Groups.Count,
@@ -92,7 +93,7 @@ internal static class OverviewCalls
     {
         DescribeQuorumRequest request = new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
         var response = await call.Link.TrySendAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, call.Node.Config.NodeId)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         if (response?.Topics is not [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }]) return null;
         return quorum.CurrentVoters.OrderBy(static voter => voter.ReplicaId).ToJson(voter => new JsonObject
         {

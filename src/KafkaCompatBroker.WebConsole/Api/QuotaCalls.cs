@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -9,7 +10,7 @@ internal static class QuotaCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return call.PageOf((response.Entries ?? []).SelectMany(static entry => entry.Values, static (entry, quota) => new JsonObject
         {
@@ -30,7 +31,7 @@ internal static class QuotaCalls
             Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
         };
         var response = await call.Link.SendAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage);
         return [];
     }

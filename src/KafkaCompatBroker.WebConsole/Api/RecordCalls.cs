@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Records;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
@@ -40,7 +41,7 @@ internal static class RecordCalls
         Arguments given = call.Given;
         Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
         (TextFilter text, FieldFilter fields) = (new(SearchTextOf(given, "text")), new(SearchTextOf(given, "where")));
-        Topic topic = await FindReadableAsync(call).ConfigureAwait(false);
+        Topic topic = await FindReadableAsync(call).WithoutHostPool();
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
         Dictionary<int, OffsetRange> cursor = [];
@@ -51,7 +52,7 @@ internal static class RecordCalls
 
         Dictionary<TopicPartition, OffsetRange> logs = await (origin == Origin.Time
             ? call.Link.FindRangesAsync(partitions, given.Number<long>("at"))
-            : call.Link.FindRangesAsync(partitions)).ConfigureAwait(false);
+            : call.Link.FindRangesAsync(partitions)).WithoutHostPool();
         long first = origin == Origin.Offset ? given.Number<long>("at") : 0;
         List<(LedPartition Partition, OffsetRange Range)> ranges =
         [
@@ -63,7 +64,7 @@ internal static class RecordCalls
             IsBackward = origin is Origin.Newest or Origin.Live,
             FieldBytesMax = ListedFieldBytesMax,
         };
-        (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).ConfigureAwait(false);
+        (List<FoundRecord> found, List<PartitionScan> scans) = await InTurnAsync(call, search, ranges, RecordsMax).WithoutHostPool();
         foreach ((PartitionScan scan, (_, OffsetRange range)) in scans.Zip(ranges))
         {
             cursor[scan.Index] = origin == Origin.Live ? range : scan.Rest;
@@ -84,19 +85,19 @@ internal static class RecordCalls
     /// <summary>One record, whole.</summary>
     public static async Task<JsonObject> ReadAsync(ConsoleCall call)
     {
-        LedPartition partition = LedPartition.Of(await FindReadableAsync(call).ConfigureAwait(false), call.Given.Number<int>("partition"));
+        LedPartition partition = LedPartition.Of(await FindReadableAsync(call).WithoutHostPool(), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
         RecordSearch search =
             new(call.Link, DecoderOf(call), new(""), new(""), call.WorkAsync, call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
-        (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).ConfigureAwait(false);
+        (List<FoundRecord> found, _) = await InTurnAsync(call, search, [(partition, new(offset, offset + 1))], 1).WithoutHostPool();
         return found.FirstOrDefault()?.Json
             ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{partition.Key} has no record at that offset, or no longer.");
     }
 
     public static async Task<JsonObject> SendAsync(ConsoleCall call)
     {
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
-        byte[]? key = await EncodeAsync(call, "key").ConfigureAwait(false), value = await EncodeAsync(call, "value").ConfigureAwait(false);
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
+        byte[]? key = await EncodeAsync(call, "key").WithoutHostPool(), value = await EncodeAsync(call, "value").WithoutHostPool();
         int count = topic.Partitions.Length;
         LedPartition partition = LedPartition.Of(
             topic, call.Given.NumberOrNull<int>("partition") ?? (key is null ? Random.Shared.Next(count) : Murmur2.Partition(key, count)));
@@ -109,7 +110,7 @@ internal static class RecordCalls
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
             TopicData = [new() { Name = partition.Topic, TopicId = partition.TopicId, PartitionData = [data] }],
         };
-        var response = await call.Link.SendAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).ConfigureAwait(false);
+        var response = await call.Link.SendAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).WithoutHostPool();
         ProduceResponse.PartitionProduceResponse sent = response.Responses[0].PartitionResponses[0];
         RefusedCallException.ThrowIfError(sent.ErrorCode, sent.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? sent.ErrorMessage);
         return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
@@ -119,7 +120,7 @@ internal static class RecordCalls
     public static async Task<JsonObject> DeleteAllAsync(ConsoleCall call)
     {
         const long HighWatermark = -1;
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
         if (partitions.Exists(static partition => partition.Leader < 0)) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
         DeleteRecordsResponse[] responses = await Task.WhenAll(
@@ -128,7 +129,7 @@ internal static class RecordCalls
                 by partition.Leader into led
             select call.Link.SendAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
                 new() { Topics = [new() { Name = topic.Name!, Partitions = [.. led] }], TimeoutMs = ClusterLink.ChangeTimeoutMs }, led.Key))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
         {
             RefusedCallException.ThrowIfError(
@@ -146,11 +147,11 @@ internal static class RecordCalls
         if (given is null || call.Given.TextOrNull($"{field}Subject") is not { Length: > 0 } subject) return given;
         string? message = call.Given.TextOrNull($"{field}Message") is { Length: > 0 } name ? name : null;
         string json = Arguments.TextOf(field, given);
-        (int id, ParsedSchema schema) = await call.DemandRegistry().FindLatestAsync(subject, call.Cancellation).ConfigureAwait(false);
+        (int id, ParsedSchema schema) = await call.DemandRegistry().FindLatestAsync(subject, call.Cancellation).WithoutHostPool();
         try
         {
             return await call.WorkAsync(budget => WireFormat.Frame(id, schema.Encode(json, JsonStyle.Readable, message, budget)))
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         }
         catch (InvalidPayloadException cause)
         {
@@ -170,7 +171,7 @@ internal static class RecordCalls
     // A fetch would be refused, too, but an empty topic needs none.
     private static async Task<Topic> FindReadableAsync(ConsoleCall call)
     {
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
         return new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.Read)
             ? topic : throw RefusedCallException.Forbidden($"{call.Session.Principal} may not read {topic.Name}.");
     }
@@ -183,10 +184,10 @@ internal static class RecordCalls
     private static async Task<(List<FoundRecord>, List<PartitionScan>)> InTurnAsync(
         ConsoleCall call, RecordSearch search, List<(LedPartition, OffsetRange)> ranges, int limit)
     {
-        await call.Session.ReadingTurn.WaitAsync(call.Cancellation).ConfigureAwait(false);
+        await call.Session.ReadingTurn.EnterAsync(call.Cancellation).WithoutHostPool();
         try
         {
-            return await search.RunAsync(ranges, limit, call.Cancellation).ConfigureAwait(false);
+            return await search.RunAsync(ranges, limit, call.Cancellation).WithoutHostPool();
         }
         finally
         {

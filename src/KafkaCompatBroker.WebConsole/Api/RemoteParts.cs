@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -17,12 +18,12 @@ internal static class RemoteParts
     public static async Task AddAsync(
         ConsoleCall call, MetadataResponse.MetadataResponseTopic topic, ClusterSnapshot snapshot, JsonObject description)
     {
-        if (!await IsTieredAsync(call, topic).ConfigureAwait(false)) return;
+        if (!await IsTieredAsync(call, topic).WithoutHostPool()) return;
         List<LedPartition> partitions = [.. LedPartition.AllOf(topic)];
         Task<long?[]> finding = Task.WhenAll(partitions.ToArray(
             partition => call.Node.FindRemoteBytesAsync(new TopicIdPartition(partition.TopicId, partition.Index))));
-        Dictionary<TopicPartition, long> copied = await LogRanges.SendAsync(call.Link, partitions, LatestTiered).ConfigureAwait(false);
-        long?[] sizes = await finding.ConfigureAwait(false);
+        Dictionary<TopicPartition, long> copied = await LogRanges.SendAsync(call.Link, partitions, LatestTiered).WithoutHostPool();
+        long?[] sizes = await finding.WithoutHostPool();
         long?[] uncopied = partitions.ToArray(partition =>
             snapshot.Ranges.GetValueOrDefault(partition.Key) is { } range && copied.TryGetValue(partition.Key, out long last)
                 ? range.End - range.Clamp(last + 1) : (long?)null);
@@ -47,7 +48,7 @@ internal static class RemoteParts
         }
 
         Dictionary<string, JsonObject> configs =
-            await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, [topic.Name!], [Enable]).ConfigureAwait(false);
+            await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, [topic.Name!], [Enable]).WithoutHostPool();
         return configs.GetValueOrDefault(topic.Name!)?[Enable]?.ToString() == "true";
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -11,15 +12,15 @@ internal static class SubjectCalls
     {
         RegistryLink registry = call.DemandRegistry();
         List<string> names = await registry.GetAsync(
-            "/subjects", static all => all.AsArray().Select(static name => $"{name}").ToList(), call.Cancellation).ConfigureAwait(false);
+            "/subjects", static all => all.AsArray().Select(static name => $"{name}").ToList(), call.Cancellation).WithoutHostPool();
         return await new ListPage<string>(call.Given, names, static name => name).ToJsonAsync(SummarizeAsync, call.Cancellation)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
 
         async Task<JsonObject> SummarizeAsync(string name)
         {
-            JsonObject latest = await ReadVersionAsync(call, name, "latest").ConfigureAwait(false);
+            JsonObject latest = await ReadVersionAsync(call, name, "latest").WithoutHostPool();
             latest.Remove("schema");
-            latest["level"] = await ReadLevelAsync(call, name).ConfigureAwait(false);
+            latest["level"] = await ReadLevelAsync(call, name).WithoutHostPool();
             return latest;
         }
     }
@@ -30,10 +31,10 @@ internal static class SubjectCalls
         RegistryLink registry = call.DemandRegistry();
         string subject = call.Given.Text("subject");
         JsonObject version =
-            await ReadVersionAsync(call, subject, $"{call.Given.NumberOrNull<int>("version") ?? -1}").ConfigureAwait(false);
+            await ReadVersionAsync(call, subject, $"{call.Given.NumberOrNull<int>("version") ?? -1}").WithoutHostPool();
         version["versions"] = await registry.GetAsync($"{RegistryLink.PathOf(subject)}/versions", static all => all, call.Cancellation)
-            .ConfigureAwait(false);
-        version["level"] = await ReadLevelAsync(call, subject).ConfigureAwait(false);
+            .WithoutHostPool();
+        version["level"] = await ReadLevelAsync(call, subject).WithoutHostPool();
         return version;
     }
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
@@ -17,7 +18,7 @@ internal static class TopicCalls
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         bool wantsInternal = call.Given.Flag("internal");
         HashSet<string> stars = [.. call.Given.Items("stars").Select(static star => star.Text("topic"))];
         ListPage<Topic> page = new(
@@ -27,7 +28,7 @@ internal static class TopicCalls
             .Where(static topic => new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
             .Select(static topic => topic.Name!);
         Dictionary<string, JsonObject> configs =
-            await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, configurable, RetentionKeys).ConfigureAwait(false);
+            await ConfigCalls.FindValuesAsync(call.Link, ConfigResourceType.Topic, configurable, RetentionKeys).WithoutHostPool();
         return page.ToJson(topic =>
         {
             JsonObject row = Summarize(topic, overview);
@@ -38,8 +39,8 @@ internal static class TopicCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).ConfigureAwait(false);
-        ClusterOverview overview = await call.GetOverviewAsync().ConfigureAwait(false);
+        Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
+        ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ClusterSnapshot snapshot = overview.Snapshot;
         JsonObject response = Summarize(topic, overview);
         response["may"] = new AuthorizedOperations(topic.TopicAuthorizedOperations).ToJson();
@@ -60,7 +61,7 @@ internal static class TopicCalls
                 ["rate"] = overview.WrittenTo([key]),
             };
         });
-        await RemoteParts.AddAsync(call, topic, snapshot, response).ConfigureAwait(false);
+        await RemoteParts.AddAsync(call, topic, snapshot, response).WithoutHostPool();
         return response;
     }
 
@@ -75,7 +76,7 @@ internal static class TopicCalls
                 new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
         };
         var response = await call.Link.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).ConfigureAwait(false);
+            new() { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
         return [];
     }
@@ -86,7 +87,7 @@ internal static class TopicCalls
         {
             Topics = [new() { Name = call.Given.Text("topic"), Count = call.Given.Number<int>("partitions"), Assignments = null }],
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
-        }).ConfigureAwait(false);
+        }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
@@ -94,7 +95,7 @@ internal static class TopicCalls
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { Topics = [new() { Name = call.Given.Text("topic") }], TimeoutMs = ClusterLink.ChangeTimeoutMs }).ConfigureAwait(false);
+            new() { Topics = [new() { Name = call.Given.Text("topic") }], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }

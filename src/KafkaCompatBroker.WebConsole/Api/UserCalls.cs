@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
@@ -15,7 +16,7 @@ internal static class UserCalls
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
         var response = await call.Link.SendAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-            new() { Users = null }).ConfigureAwait(false);
+            new() { Users = null }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         IEnumerable<JsonObject> rows =
             from user in response.Results
@@ -53,7 +54,7 @@ internal static class UserCalls
     private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
     {
         var response = await call.Link.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
@@ -42,7 +43,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     {
         try
         {
-            return await _brokers.CallAsync<TRequest, TResponse>(broker, request, PartTimeout).ConfigureAwait(false);
+            return await _brokers.CallAsync<TRequest, TResponse>(broker, request, PartTimeout).WithoutHostPool();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
@@ -54,12 +55,12 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
     /// <summary>The operations on the cluster for which the user is authorized.</summary>
     public async Task<AuthorizedOperations> FindAuthorizedOperationsAsync() =>
-        new((await DescribeAsync().ConfigureAwait(false)).ClusterAuthorizedOperations);
+        new((await DescribeAsync().WithoutHostPool()).ClusterAuthorizedOperations);
 
     /// <summary>Guards data that no Kafka API returns: the user needs Describe on the cluster.</summary>
     public async Task DemandDescribeAsync()
     {
-        if (!(await FindAuthorizedOperationsAsync().ConfigureAwait(false)).Has(AclOperation.Describe))
+        if (!(await FindAuthorizedOperationsAsync().WithoutHostPool()).Has(AclOperation.Describe))
         {
             RefusedCallException.ThrowIfError(ErrorCode.ClusterAuthorizationFailed);
         }
@@ -75,11 +76,11 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
             Topics = names?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
             AllowAutoTopicCreation = false,
             IncludeTopicAuthorizedOperations = true,
-        }).ConfigureAwait(false)).Topics;
+        }).WithoutHostPool()).Topics;
 
     public async Task<Topic> FindTopicAsync(string name)
     {
-        Topic topic = (await FindTopicsAsync([name]).ConfigureAwait(false))[0];
+        Topic topic = (await FindTopicsAsync([name]).WithoutHostPool())[0];
         RefusedCallException.ThrowIfError(
             topic.ErrorCode, topic.ErrorCode == ErrorCode.UnknownTopicOrPartition ? $"There is no topic {name}." : null);
         return topic;
@@ -87,7 +88,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
     /// <summary>Batches from an offset on, at least one; none when the offset has left the log. Good until the frame is reused.</summary>
     public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, ReusedFrame frame) =>
-        (await FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).ConfigureAwait(false)).Records.GetValueOrDefault();
+        (await FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).WithoutHostPool()).Records.GetValueOrDefault();
 
     /// <summary>The same with the partition's whole response, and optionally with the isolation level read_committed.</summary>
     public async Task<FetchResponse.PartitionData> FetchAsync(
@@ -97,7 +98,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         FetchRequest request = new() { Topics = [new() { Topic = partition.Topic, TopicId = partition.TopicId, Partitions = [wanted] }] };
         request.IsolationLevel = isCommitted ? (sbyte)1 : (sbyte)0;
         FetchResponse response =
-            await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).ConfigureAwait(false);
+            await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode);
         if (response.Responses is not [{ Partitions: [var data] }])
         {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Topic = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataResponseTopic;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
@@ -46,18 +47,17 @@ internal sealed class ClusterSnapshot
 
     public static async Task<ClusterSnapshot> TakeAsync(ClusterLink link, long nowMs)
     {
-        DescribeClusterResponse cluster = await link.DescribeAsync().ConfigureAwait(false);
-        Topic[] topics = await link.FindTopicsAsync().ConfigureAwait(false);
+        DescribeClusterResponse cluster = await link.DescribeAsync().WithoutHostPool();
+        Topic[] topics = await link.FindTopicsAsync().WithoutHostPool();
         List<LedPartition> partitions = [.. topics.SelectMany(LedPartition.AllOf)];
         int[] live = cluster.Brokers.Where(static broker => !broker.IsFenced).ToArray(static broker => broker.BrokerId);
         // Before the ends of the logs, so that no group seems to be ahead of them.
         CoordinatedGroups?[] responses =
-            await Task.WhenAll(live.ToArray(id => CoordinatedGroups.SendAsync(link, id))).ConfigureAwait(false);
+            await Task.WhenAll(live.ToArray(id => CoordinatedGroups.SendAsync(link, id))).WithoutHostPool();
         CoordinatedGroups[] coordinated = [.. responses.OfType<CoordinatedGroups>()];
         int[] responding = coordinated.ToArray(static groups => groups.Broker);
         bool seesDirectories = new AuthorizedOperations(cluster.ClusterAuthorizedOperations).Has(AclOperation.Describe);
-        var ranges = await link.FindRangesAsync(partitions.FindAll(partition => responding.Contains(partition.Leader)))
-            .ConfigureAwait(false);
+        var ranges = await link.FindRangesAsync(partitions.FindAll(partition => responding.Contains(partition.Leader))).WithoutHostPool();
         return new ClusterSnapshot
         {
             AtMs = nowMs,
@@ -66,7 +66,7 @@ internal sealed class ClusterSnapshot
             Partitions = partitions,
             Ranges = ranges,
             Groups = Place(coordinated, partitions, ranges),
-            Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).ConfigureAwait(false),
+            Directories = await DescribeDirectoriesAsync(link, seesDirectories ? responding : []).WithoutHostPool(),
             Unresponsive = [.. live.Except(responding)],
         };
     }
@@ -75,7 +75,7 @@ internal sealed class ClusterSnapshot
         ClusterLink link, int[] brokers)
     {
         DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.ToArray(
-            id => link.TrySendAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, id))).ConfigureAwait(false);
+            id => link.TrySendAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, id))).WithoutHostPool();
         return brokers.Zip(responses).Where(static pair => pair.Second is { ErrorCode: ErrorCode.None })
             .ToDictionary(static pair => pair.First, static pair => pair.Second!.Results);
     }

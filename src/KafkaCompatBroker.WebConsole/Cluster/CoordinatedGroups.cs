@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -10,15 +11,15 @@ internal sealed record CoordinatedGroups(
     /// <summary>Null when the broker does not respond.</summary>
     public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker)
     {
-        if (await link.TrySendAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).ConfigureAwait(false) is not { } listed)
+        if (await link.TrySendAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).WithoutHostPool() is not { } listed)
         {
             return null;
         }
 
         ILookup<bool, string> names = listed.Groups.ToLookup(
             static entry => entry.GroupType.Equals(GroupSummary.Share, StringComparison.OrdinalIgnoreCase), static entry => entry.GroupId);
-        IEnumerable<Commit> commits = names.Contains(false) ? await OfConsumersAsync(link, broker, names[false]).ConfigureAwait(false) : [];
-        IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).ConfigureAwait(false) : [];
+        IEnumerable<Commit> commits = names.Contains(false) ? await OfConsumersAsync(link, broker, names[false]).WithoutHostPool() : [];
+        IEnumerable<Commit> starts = names.Contains(true) ? await OfSharesAsync(link, broker, names[true]).WithoutHostPool() : [];
         return new(
             broker, listed.Groups,
             commits.Concat(starts).Where(static commit => commit.Offset >= 0).ToLookup(static commit => commit.Group));
@@ -30,7 +31,7 @@ internal sealed record CoordinatedGroups(
         {
             Groups = names.ToArray(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null }),
         };
-        var response = await link.TrySendAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).ConfigureAwait(false);
+        var response = await link.TrySendAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).WithoutHostPool();
         return from fetched in response?.Groups ?? []
                from topic in fetched.Topics
                from partition in topic.Partitions
@@ -46,7 +47,7 @@ internal sealed record CoordinatedGroups(
                 new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
         };
         var response = await link.TrySendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(request, broker)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return from fetched in response?.Groups ?? []
                from topic in fetched.Topics
                from partition in topic.Partitions

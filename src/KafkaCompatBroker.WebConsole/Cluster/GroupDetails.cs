@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -18,7 +19,7 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
     private static async Task<GroupDetails?> OfClassicAsync(ClusterLink link, GroupSummary group)
     {
         var response = await link.TrySendAsync<DescribeGroupsRequest, DescribeGroupsResponse>(
-            new() { Groups = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).ConfigureAwait(false);
+            new() { Groups = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -31,7 +32,7 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
     private static async Task<GroupDetails?> OfConsumersAsync(ClusterLink link, GroupSummary group)
     {
         var response = await link.TrySendAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -43,7 +44,7 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
     private static async Task<GroupDetails?> OfSharesAsync(ClusterLink link, GroupSummary group)
     {
         var response = await link.TrySendAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -55,7 +56,7 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
     private static async Task<GroupDetails?> OfStreamsAsync(ClusterLink link, GroupSummary group)
     {
         var response = await link.TrySendAsync<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).ConfigureAwait(false);
+            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members

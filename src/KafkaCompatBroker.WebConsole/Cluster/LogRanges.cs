@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -21,7 +22,7 @@ internal static class LogRanges
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindRangesAsync(this ClusterLink link, List<LedPartition> partitions)
     {
         Dictionary<TopicPartition, long>[] both = await Task.WhenAll(
-            SendAsync(link, partitions, OffsetListing.Earliest), SendAsync(link, partitions, OffsetListing.Latest)).ConfigureAwait(false);
+            SendAsync(link, partitions, OffsetListing.Earliest), SendAsync(link, partitions, OffsetListing.Latest)).WithoutHostPool();
         return both[1].Where(end => both[0].ContainsKey(end.Key))
             .ToDictionary(static end => end.Key, end => new OffsetRange(Math.Min(both[0][end.Key], end.Value), end.Value));
     }
@@ -30,8 +31,8 @@ internal static class LogRanges
     public static async Task<Dictionary<TopicPartition, OffsetRange>> FindRangesAsync(
         this ClusterLink link, List<LedPartition> partitions, long sinceMs)
     {
-        Dictionary<TopicPartition, OffsetRange> ranges = await link.FindRangesAsync(partitions).ConfigureAwait(false);
-        Dictionary<TopicPartition, long> firsts = await SendAsync(link, partitions, Math.Max(0, sinceMs)).ConfigureAwait(false);
+        Dictionary<TopicPartition, OffsetRange> ranges = await link.FindRangesAsync(partitions).WithoutHostPool();
+        Dictionary<TopicPartition, long> firsts = await SendAsync(link, partitions, Math.Max(0, sinceMs)).WithoutHostPool();
         return ranges.Where(range => firsts.ContainsKey(range.Key)).ToDictionary(
             static range => range.Key,
             range => range.Value with { Start = firsts[range.Key] < 0 ? range.Value.End : range.Value.Clamp(firsts[range.Key]) });
@@ -42,8 +43,7 @@ internal static class LogRanges
     {
         ListOffsetsResponse?[] responses = await Task.WhenAll(
             partitions.Where(static partition => partition.Leader >= 0).GroupBy(static partition => partition.Leader)
-                .ToArray(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key)))
-            .ConfigureAwait(false);
+                .ToArray(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key))).WithoutHostPool();
         return responses.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
             .ToDictionary(static result => result.Partition, static result => result.Offset);
     }

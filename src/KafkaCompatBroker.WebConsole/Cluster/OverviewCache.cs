@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -25,8 +26,8 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
             bool isFresh = node.NowMs < _freshUntilMs && _topics == image.TopicsById;
             if (_current is { IsFaulted: false } known && _acls == image.Acls && (isFresh || !known.IsCompleted)) return known;
             (_acls, _topics, _freshUntilMs) = (image.Acls, image.TopicsById, node.NowMs + FreshMs);
-            return _current = Task.Run(
-                async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).ConfigureAwait(false), _last));
+            return _current = Workers.Run(
+                async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).WithoutHostPool(), _last));
         }
     }
 

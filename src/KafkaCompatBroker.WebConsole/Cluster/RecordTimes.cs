@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
@@ -27,7 +28,7 @@ internal sealed class RecordTimes(ClusterLink link)
             if (_known.Count >= KnownMax) _known.Clear();
             try
             {
-                ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new ReusedFrame()).ConfigureAwait(false);
+                ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new ReusedFrame()).WithoutHostPool();
                 _known[(partition, offset)] = timeMs = TimeOf(bytes.Span);
             }
             catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))

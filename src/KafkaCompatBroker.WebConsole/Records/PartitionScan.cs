@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -46,19 +47,19 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     /// <summary>Reads the next part of the range, of bounded size.</summary>
     public async Task ReadAsync()
     {
-        if (search.IsBackward) await ReadWindowAsync().ConfigureAwait(false);
-        else _unread = _unread with { Start = await FetchAsync(_unread.Start).ConfigureAwait(false) };
+        if (search.IsBackward) await ReadWindowAsync().WithoutHostPool();
+        else _unread = _unread with { Start = await FetchAsync(_unread.Start).WithoutHostPool() };
     }
 
     private async Task ReadWindowAsync()
     {
         long start = _unread.End - Math.Min(_windowOffsets, _unread.Count);
         long bytesBefore = search.BytesRead;
-        for (long offset = start; offset < _unread.End; offset = await FetchAsync(offset).ConfigureAwait(false))
+        for (long offset = start; offset < _unread.End; offset = await FetchAsync(offset).WithoutHostPool())
         {
             if (offset > start && search.IsOutOfTime)
             {
-                await GiveUpWindowAsync(offset - start).ConfigureAwait(false);
+                await GiveUpWindowAsync(offset - start).WithoutHostPool();
                 return;
             }
 
@@ -88,19 +89,19 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
     private async Task<long> FetchAsync(long offset)
     {
         (ReadOnlyMemory<byte> bytes, Dictionary<long, string> transactions) =
-            await search.FetchAsync(partition, offset, _fetchBytes).ConfigureAwait(false);
+            await search.FetchAsync(partition, offset, _fetchBytes).WithoutHostPool();
         long next = offset;
-        while (await search.LookAsync(LookAtBatches).ConfigureAwait(false) is { } missing)
+        while (await search.LookAsync(LookAtBatches).WithoutHostPool() is { } missing)
         {
             // The batch is then read again, from the record that needs the schema.
-            await search.Decoder.LoadAsync(missing).ConfigureAwait(false);
+            await search.Decoder.LoadAsync(missing).WithoutHostPool();
         }
 
         if (next >= _unread.End || HasEnough) return Math.Min(next, _unread.End);
         _fetchBytes = Math.Min(FetchBytesMax, _fetchBytes * 4);
         if (next > offset) return next;
         // Retention has taken the offset meanwhile, or nothing follows it.
-        long start = await search.FindStartAsync(partition).ConfigureAwait(false);
+        long start = await search.FindStartAsync(partition).WithoutHostPool();
         return start > offset ? Math.Min(start, _unread.End) : _unread.End;
 
         SchemaUse? LookAtBatches()

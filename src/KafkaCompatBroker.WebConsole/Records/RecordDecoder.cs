@@ -9,6 +9,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -51,7 +52,7 @@ internal sealed class RecordDecoder(string topic, RegistryLink? registry, Cancel
         try
         {
             string subject = use.IsKey ? $"{topic}-key" : $"{topic}-value";
-            _schemas[use] = (await registry!.FindAsync(use.Id, subject, cancellation).ConfigureAwait(false), null);
+            _schemas[use] = (await registry!.FindAsync(use.Id, subject, cancellation).WithoutHostPool(), null);
         }
         catch (RefusedCallException cause)
         {

@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -61,7 +62,7 @@ internal sealed class RecordSearch(
                 foreach (PartitionScan scan in scans.Where(scan => scan.MustRead && HasTime()))
                 {
                     cancellation.ThrowIfCancellationRequested();
-                    await ReadAsync(scan).ConfigureAwait(false);
+                    await ReadAsync(scan).WithoutHostPool();
                 }
             }
 
@@ -114,20 +115,20 @@ internal sealed class RecordSearch(
     /// <inheritdoc cref="TransactionStates.FetchAsync"/>
     public async Task<(ReadOnlyMemory<byte>, Dictionary<long, string>)> FetchAsync(LedPartition partition, long offset, int bytesMax)
     {
-        var fetched = await TransactionStates.FetchAsync(link, partition, offset, bytesMax, _frame).ConfigureAwait(false);
+        var fetched = await TransactionStates.FetchAsync(link, partition, offset, bytesMax, _frame).WithoutHostPool();
         BytesRead += fetched.Batches.Length;
         return fetched;
     }
 
     public async Task<long> FindStartAsync(LedPartition partition) =>
-        (await link.FindRangesAsync([partition]).ConfigureAwait(false)).GetValueOrDefault(partition.Key)?.Start
+        (await link.FindRangesAsync([partition]).WithoutHostPool()).GetValueOrDefault(partition.Key)?.Start
         ?? throw new IOException($"The leader of {partition.Key} does not respond.");
 
     private async Task ReadAsync(PartitionScan scan)
     {
         try
         {
-            await scan.ReadAsync().ConfigureAwait(false);
+            await scan.ReadAsync().WithoutHostPool();
             HasProgressed = true;
         }
         catch (RefusedCallException cause) when (HasProgressed && cause.Status == HttpStatusCode.ServiceUnavailable)

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Records;
@@ -17,16 +18,16 @@ internal static class TransactionStates
     {
         // Only a fetch of committed records lists the aborted transactions, but it ends at the first open one.
         FetchResponse.PartitionData data =
-            await link.FetchAsync(partition, offset, bytesMax, isCommitted: true, frame).ConfigureAwait(false);
+            await link.FetchAsync(partition, offset, bytesMax, isCommitted: true, frame).WithoutHostPool();
         if (data.Records is { IsEmpty: false } || data.LastStableOffset == data.HighWatermark)
         {
             return (data.Records.GetValueOrDefault(), OfStable(data));
         }
 
-        data = await link.FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).ConfigureAwait(false);
+        data = await link.FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).WithoutHostPool();
         var response = await link.SendAsync<DescribeProducersRequest, DescribeProducersResponse>(
             new() { Topics = [new() { Name = partition.Topic, PartitionIndexes = [partition.Index] }] }, partition.Leader)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         Dictionary<long, long> openSince = response.Topics.SelectMany(static topic => topic.Partitions)
             .SelectMany(static described => described.ActiveProducers).Where(static producer => producer.CurrentTxnStartOffset >= 0)
             .ToDictionary(static producer => producer.ProducerId, static producer => producer.CurrentTxnStartOffset);

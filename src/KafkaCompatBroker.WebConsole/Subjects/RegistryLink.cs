@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Subjects;
 
@@ -35,7 +36,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
     {
         Demand(permission);
         byte[]? bytes = body is null ? null : Encoding.UTF8.GetBytes(body.ToJsonString());
-        RegistryResponse response = await transport.SendAsync(method, target, bytes, cancellation).ConfigureAwait(false);
+        RegistryResponse response = await transport.SendAsync(method, target, bytes, cancellation).WithoutHostPool();
         try
         {
             JsonNode json = JsonNode.Parse(response.Body.Span) ?? throw new FormatException();
@@ -51,9 +52,9 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
     /// <exception cref="RefusedCallException">The schema cannot be fetched or parsed.</exception>
     public async Task<ParsedSchema> FindAsync(int id, string subject, CancellationToken cancellation)
     {
-        string context = await FindContextAsync(id, subject, cancellation).ConfigureAwait(false)
-            ?? await SearchContextsAsync(id, cancellation).ConfigureAwait(false);
-        return await ParseAsync(id, context, cancellation).ConfigureAwait(false);
+        string context = await FindContextAsync(id, subject, cancellation).WithoutHostPool()
+            ?? await SearchContextsAsync(id, cancellation).WithoutHostPool();
+        return await ParseAsync(id, context, cancellation).WithoutHostPool();
     }
 
     public async Task<RegisteredSchema> FindLatestAsync(string subject, CancellationToken cancellation)
@@ -61,8 +62,8 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         (int id, string context) = await GetAsync(
             $"{PathOf(subject)}/versions/latest",
             static latest => ((int?)latest["id"] ?? throw new FormatException(), SchemaRegistryClient.ContextOf($"{latest["subject"]}")),
-            cancellation).ConfigureAwait(false);
-        return new(id, await ParseAsync(id, context, cancellation).ConfigureAwait(false));
+            cancellation).WithoutHostPool();
+        return new(id, await ParseAsync(id, context, cancellation).WithoutHostPool());
     }
 
     private async Task<string?> FindContextAsync(int id, string subject, CancellationToken cancellation)
@@ -73,7 +74,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
                 $"/schemas/ids/{id}/versions?deleted=true&subject={Uri.EscapeDataString(subject)}",
                 static versions => versions.AsArray().Select(static version => SchemaRegistryClient.ContextOf($"{version?["subject"]}"))
                     .FirstOrDefault(),
-                cancellation).ConfigureAwait(false);
+                cancellation).WithoutHostPool();
         }
         catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
         {
@@ -86,7 +87,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         try
         {
             _contexts ??= await GetAsync("/contexts", static all => all.AsArray().Select(static name => $"{name}").ToList(), cancellation)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         }
         catch (RefusedCallException cause) when (cause.Status == HttpStatusCode.NotFound)
         {
@@ -96,7 +97,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
         List<string> found = [];
         foreach (string context in _contexts.Except([SchemaRegistryClient.DefaultContext]).Take(ContextsSearchedMax))
         {
-            if (await FindContextAsync(id, $":{context}:", cancellation).ConfigureAwait(false) is { } having) found.Add(having);
+            if (await FindContextAsync(id, $":{context}:", cancellation).WithoutHostPool() is { } having) found.Add(having);
         }
 
         return found switch
@@ -113,7 +114,7 @@ internal sealed class RegistryLink(IRegistryTransport transport, SchemaRegistryC
     {
         try
         {
-            return await client.GetSchemaAsync(id, context, cancellation).ConfigureAwait(false);
+            return await client.GetSchemaAsync(id, context, cancellation).WithoutHostPool();
         }
         catch (Exception cause) when (cause is InvalidSchemaException or WorkBudgetException)
         {

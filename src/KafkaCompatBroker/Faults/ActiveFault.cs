@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Faults;
@@ -6,7 +7,7 @@ namespace KafkaCompatBroker.Faults;
 /// <summary>A validated request fault and its counts. The nodes of a cluster share one instance. Thread-safe.</summary>
 internal sealed class ActiveFault
 {
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Completion _ended = new();
     private long _remaining;
     private int _affected;
 

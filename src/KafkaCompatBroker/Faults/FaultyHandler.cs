@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Faults;
 
@@ -32,7 +33,7 @@ internal sealed class FaultyHandler(HandlerEntry handler, RequestFaults faults, 
         IMessage? response;
         try
         {
-            response = await ErrorResponses.ServeAsync(request).ConfigureAwait(false);
+            response = await ErrorResponses.ServeAsync(request).WithoutHostPool();
         }
         finally
         {
@@ -41,8 +42,7 @@ internal sealed class FaultyHandler(HandlerEntry handler, RequestFaults faults, 
 
         if (request.Fault is not { } fault) return response;
         Task released = Task.WhenAny(fault.Ended, cleared);
-        await released.WaitAsync(fault.Settings.Delay, request.Context.Session.Closed)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await released.WaitAsync(fault.Settings.Delay, Workers.Time, request.Context.Session.Closed).SuppressThrowing();
         return fault.Settings.DropResponse ? throw new CloseConnectionException("an injected fault dropped the response") : response;
     }
 }

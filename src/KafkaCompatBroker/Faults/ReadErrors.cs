@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Faults;
 
@@ -11,7 +12,7 @@ internal static class ReadErrors
 {
     public static async ValueTask<IMessage?> FetchAsync(InterceptedRequest request)
     {
-        var response = (FetchResponse)(await request.HandleAsync().ConfigureAwait(false))!;
+        var response = (FetchResponse)(await request.HandleAsync().WithoutHostPool())!;
         foreach (var topic in Failing(request, response.Responses, topic => request.NameOf(topic.Topic, topic.TopicId)))
         {
             topic.Partitions = Array.ConvertAll(topic.Partitions, partition => new FetchResponse.PartitionData
@@ -28,7 +29,7 @@ internal static class ReadErrors
 
     public static async ValueTask<IMessage?> ListOffsetsAsync(InterceptedRequest request)
     {
-        var response = (ListOffsetsResponse)(await request.HandleAsync().ConfigureAwait(false))!;
+        var response = (ListOffsetsResponse)(await request.HandleAsync().WithoutHostPool())!;
         foreach (var topic in Failing(request, response.Topics, static topic => topic.Name))
         {
             topic.Partitions = Array.ConvertAll(topic.Partitions, partition => new ListOffsetsResponse.ListOffsetsPartitionResponse
@@ -43,7 +44,7 @@ internal static class ReadErrors
 
     public static async ValueTask<IMessage?> MetadataAsync(InterceptedRequest request)
     {
-        var response = (MetadataResponse)(await request.HandleAsync().ConfigureAwait(false))!;
+        var response = (MetadataResponse)(await request.HandleAsync().WithoutHostPool())!;
         foreach (var topic in Failing(request, response.Topics, static topic => topic.Name))
         {
             (topic.ErrorCode, topic.Partitions) = (request.Error, []);

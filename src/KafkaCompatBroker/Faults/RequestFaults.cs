@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Faults;
 
@@ -7,7 +8,7 @@ internal sealed class RequestFaults
 {
     private readonly Lock _gate = new();
     private volatile ActiveFault[] _faults = [];
-    private volatile TaskCompletionSource _cleared = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile Completion _cleared = new();
 
     public bool IsEmpty => Array.TrueForAll(_faults, static fault => fault.IsOver);
 
@@ -30,8 +31,8 @@ internal sealed class RequestFaults
     {
         lock (_gate)
         {
-            TaskCompletionSource cleared = _cleared;
-            (_faults, _cleared) = ([], new(TaskCreationOptions.RunContinuationsAsynchronously));
+            Completion cleared = _cleared;
+            (_faults, _cleared) = ([], new());
             cleared.SetResult();
         }
     }

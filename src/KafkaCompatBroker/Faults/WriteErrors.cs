@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Faults;
 
@@ -13,7 +14,7 @@ internal static class WriteErrors
     {
         ProduceRequest produce = request.Read<ProduceRequest>();
         (produce.TopicData, var failing) = Split(request, produce.TopicData, topic => request.NameOf(topic.Name, topic.TopicId));
-        if (failing is []) return await request.HandleAsync().ConfigureAwait(false);
+        if (failing is []) return await request.HandleAsync().WithoutHostPool();
 
         ProduceResponse.TopicProduceResponse[] errors = Array.ConvertAll(failing, topic => new ProduceResponse.TopicProduceResponse
         {
@@ -21,7 +22,7 @@ internal static class WriteErrors
             TopicId = topic.TopicId,
             PartitionResponses = Array.ConvertAll(topic.PartitionData, partition => Refuse(request, topic, partition)),
         });
-        var rest = produce.TopicData is [] ? null : (ProduceResponse?)await request.HandleAsync(produce).ConfigureAwait(false);
+        var rest = produce.TopicData is [] ? null : (ProduceResponse?)await request.HandleAsync(produce).WithoutHostPool();
         if (produce.Acks == 0) throw new CloseConnectionException("an injected fault failed a produce with acks=0");
         rest ??= new();
         rest.Responses = [.. rest.Responses, .. errors];
@@ -32,7 +33,7 @@ internal static class WriteErrors
     {
         OffsetCommitRequest commit = request.Read<OffsetCommitRequest>();
         (commit.Topics, var failing) = Split(request, commit.Topics, topic => request.NameOf(topic.Name, topic.TopicId));
-        if (failing is []) return await request.HandleAsync().ConfigureAwait(false);
+        if (failing is []) return await request.HandleAsync().WithoutHostPool();
 
         var errors = failing.Select(topic => new OffsetCommitResponse.OffsetCommitResponseTopic
         {
@@ -44,7 +45,7 @@ internal static class WriteErrors
                 ErrorCode = request.Error,
             }),
         });
-        var rest = commit.Topics is [] ? null : (OffsetCommitResponse?)await request.HandleAsync(commit).ConfigureAwait(false);
+        var rest = commit.Topics is [] ? null : (OffsetCommitResponse?)await request.HandleAsync(commit).WithoutHostPool();
         return new OffsetCommitResponse { Topics = [.. rest?.Topics ?? [], .. errors] };
     }
 
@@ -52,7 +53,7 @@ internal static class WriteErrors
     {
         TxnOffsetCommitRequest commit = request.Read<TxnOffsetCommitRequest>();
         (commit.Topics, var failing) = Split(request, commit.Topics, topic => request.NameOf(topic.Name, topic.TopicId));
-        if (failing is []) return await request.HandleAsync().ConfigureAwait(false);
+        if (failing is []) return await request.HandleAsync().WithoutHostPool();
 
         var errors = failing.Select(topic => new TxnOffsetCommitResponse.TxnOffsetCommitResponseTopic
         {
@@ -64,7 +65,7 @@ internal static class WriteErrors
                 ErrorCode = request.Error,
             }),
         });
-        var rest = commit.Topics is [] ? null : (TxnOffsetCommitResponse?)await request.HandleAsync(commit).ConfigureAwait(false);
+        var rest = commit.Topics is [] ? null : (TxnOffsetCommitResponse?)await request.HandleAsync(commit).WithoutHostPool();
         return new TxnOffsetCommitResponse { Topics = [.. rest?.Topics ?? [], .. errors] };
     }
 
@@ -72,10 +73,10 @@ internal static class WriteErrors
     {
         CreateTopicsRequest creation = request.Read<CreateTopicsRequest>();
         (creation.Topics, var failing) = Split(request, creation.Topics, static topic => topic.Name);
-        if (failing is []) return await request.HandleAsync().ConfigureAwait(false);
+        if (failing is []) return await request.HandleAsync().WithoutHostPool();
 
         var errors = WholeRequestErrors.To(new CreateTopicsRequest { Topics = failing }, request.Error, request.Error.Text());
-        var rest = creation.Topics is [] ? null : (CreateTopicsResponse?)await request.HandleAsync(creation).ConfigureAwait(false);
+        var rest = creation.Topics is [] ? null : (CreateTopicsResponse?)await request.HandleAsync(creation).WithoutHostPool();
         return new CreateTopicsResponse { Topics = [.. rest?.Topics ?? [], .. errors.Topics] };
     }
 

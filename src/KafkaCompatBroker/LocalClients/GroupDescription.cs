@@ -1,9 +1,9 @@
-using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -34,10 +34,10 @@ internal sealed record GroupDescription(string Type, string State, IReadOnlyList
         var streams = (await SendAsync<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(new() { GroupIds = [group] })).Groups[0];
         return Exists(streams.ErrorCode) ? Of(streams) : null;
 
-        ConfiguredTaskAwaitable<TResponse> SendAsync<TRequest, TResponse>(TRequest request)
+        NodeTaskAwaiter<TResponse> SendAsync<TRequest, TResponse>(TRequest request)
             where TRequest : IRequest<TRequest>
             where TResponse : IMessage<TResponse> =>
-            client.SendAsync<TRequest, TResponse>(request, coordinator).ConfigureAwait(false);
+            client.SendAsync<TRequest, TResponse>(request, coordinator).WithoutHostPool();
 
         bool Exists(ErrorCode error)
         {

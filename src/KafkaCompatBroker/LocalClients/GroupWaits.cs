@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -13,7 +14,7 @@ internal sealed class GroupWaits(LocalClient client, string group)
 
     public async Task<string?> CheckMembersAsync(int members)
     {
-        GroupDescription? found = await GroupDescription.FindAsync(client, group).ConfigureAwait(false);
+        GroupDescription? found = await GroupDescription.FindAsync(client, group).WithoutHostPool();
         if (members == 0) return found is { Members.Count: > 0 } ? found.ToString() : null;
         if (found is null) return NoGroup;
         if (found.State != "Stable" || found.Members.Count != members) return found.ToString();
@@ -30,7 +31,7 @@ internal sealed class GroupWaits(LocalClient client, string group)
 
     public async Task<string?> CheckConsumedAsync(string topic)
     {
-        GroupDescription? found = await GroupDescription.FindAsync(client, group).ConfigureAwait(false);
+        GroupDescription? found = await GroupDescription.FindAsync(client, group).WithoutHostPool();
         string state = found?.ToString() ?? NoGroup;
         TopicPartition[] partitions = [.. PartitionsOf(client.Image, topic)];
         if (partitions is []) return $"The topic does not exist. {state}";
@@ -38,14 +39,14 @@ internal sealed class GroupWaits(LocalClient client, string group)
         Dictionary<int, long> committed = found switch
         {
             null => [],
-            { Type: GroupDescription.ShareType } => await FetchShareOffsetsAsync(partitions).ConfigureAwait(false),
-            _ => await FetchOffsetsAsync(partitions).ConfigureAwait(false),
+            { Type: GroupDescription.ShareType } => await FetchShareOffsetsAsync(partitions).WithoutHostPool(),
+            _ => await FetchOffsetsAsync(partitions).WithoutHostPool(),
         };
         List<string> behind = [];
         foreach (TopicPartition partition in partitions)
         {
             long offset = committed.GetValueOrDefault(partition.Partition, -1);
-            if (await DescribeLagAsync(partition, offset).ConfigureAwait(false) is { } lag) behind.Add($"\n  {partition}: {lag}");
+            if (await DescribeLagAsync(partition, offset).WithoutHostPool() is { } lag) behind.Add($"\n  {partition}: {lag}");
         }
 
         return behind is [] ? null : $"{state}\nNot consumed:{string.Concat(behind)}";
@@ -58,13 +59,13 @@ internal sealed class GroupWaits(LocalClient client, string group)
     private async Task<string?> DescribeLagAsync(TopicPartition partition, long committed)
     {
         PartitionCursor rest = new(client, partition, Math.Max(0, committed));
-        long end = await rest.ListOffsetAsync(OffsetListing.Latest).ConfigureAwait(false);
+        long end = await rest.ListOffsetAsync(OffsetListing.Latest).WithoutHostPool();
         if (committed >= end) return null;
 
         string offsets = $"{(committed < 0 ? "no committed offset" : $"committed offset {committed}")}, end offset {end}";
-        long stable = await rest.ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).ConfigureAwait(false);
+        long stable = await rest.ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).WithoutHostPool();
         if (stable < end) return $"{offsets}, open transaction from offset {stable}";
-        await rest.ReadAsync(enough: 1).ConfigureAwait(false);
+        await rest.ReadAsync(enough: 1).WithoutHostPool();
         return rest.Records is [] ? null : offsets;
     }
 
@@ -73,7 +74,7 @@ internal sealed class GroupWaits(LocalClient client, string group)
         OffsetFetchRequest.OffsetFetchRequestTopics[] topics = partitions.ByTopic(
             static (name, indexes) => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = name, PartitionIndexes = indexes });
         OffsetFetchResponse response = await client.SendAsync<OffsetFetchRequest, OffsetFetchResponse>(
-            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator(), TopicNamesVersion).ConfigureAwait(false);
+            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator(), TopicNamesVersion).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
         return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
             .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.CommittedOffset);
@@ -84,7 +85,7 @@ internal sealed class GroupWaits(LocalClient client, string group)
         var topics = partitions.ByTopic(static (name, indexes) =>
             new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic { TopicName = name, Partitions = indexes });
         var response = await client.SendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator()).ConfigureAwait(false);
+            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator()).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
         return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
             .Where(static partition => partition.ErrorCode == ErrorCode.None)

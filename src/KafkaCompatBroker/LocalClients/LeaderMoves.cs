@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -16,7 +17,7 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
     /// <summary>Returns the new leader's id, once all healthy nodes know it.</summary>
     public async Task<int> MoveAsync(TopicPartition partition, int? target, CancellationToken token)
     {
-        await Polling.UntilAsync($"moving the leader of {partition}", StepAsync, timeout: null, token).ConfigureAwait(false);
+        await Polling.UntilAsync($"moving the leader of {partition}", StepAsync, timeout: null, token).WithoutHostPool();
         return target!.Value;
 
         async Task<string?> StepAsync()
@@ -27,10 +28,10 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
             if (current.Replicas[0] != leader)
             {
                 await ReassignAsync(partition, [leader, .. current.Replicas.Except([leader]).Take(current.Replicas.Length - 1)])
-                    .ConfigureAwait(false);
+                    .WithoutHostPool();
             }
 
-            if (current.Leader != leader) await ElectAsync(partition).ConfigureAwait(false);
+            if (current.Leader != leader) await ElectAsync(partition).WithoutHostPool();
             var informed = client.Images.Where(node => Find(node.Image, partition)?.Leader == leader);
             int[] uninformed = [.. healthyNodes().Except(informed.Select(static node => node.NodeId))];
             return uninformed is [] ? null : $"Broker {leader} is not yet the leader in the metadata of broker {uninformed[0]}.";
@@ -41,15 +42,15 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
     public async Task<int> MoveCoordinatorAsync(CoordinatorKind kind, string key, int? target, CancellationToken token)
     {
         string topic = kind == CoordinatorKind.Group ? TopicName.GroupMetadata : TopicName.TransactionState;
-        await Polling.RetryAsync($"finding the coordinator of {key}", FindAsync, token).ConfigureAwait(false);
-        return await MoveAsync(client.CoordinatorPartition(topic, key)!.Value, target, token).ConfigureAwait(false);
+        await Polling.RetryAsync($"finding the coordinator of {key}", FindAsync, token).WithoutHostPool();
+        return await MoveAsync(client.CoordinatorPartition(topic, key)!.Value, target, token).WithoutHostPool();
 
         // The request creates the internal topic if no client has needed it yet.
         async Task FindAsync()
         {
             if (client.Image.Topic(topic) is not null) return;
             FindCoordinatorResponse response = await client.SendAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-                new() { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).ConfigureAwait(false);
+                new() { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).WithoutHostPool();
             LocalClient.Check(response.Coordinators[0].ErrorCode, $"Topic {topic}");
         }
     }
@@ -68,7 +69,7 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
             Topics = [new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Replicas = replicas }] }],
         };
         var response = await client.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(request)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         LocalClient.Check(response.ErrorCode, $"Partition {partition}", response.ErrorMessage);
         var result = response.Responses[0].Partitions[0];
         LocalClient.Check(result.ErrorCode, $"Partition {partition}", result.ErrorMessage);
@@ -77,7 +78,7 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
     private async Task ElectAsync(TopicPartition partition)
     {
         ElectLeadersResponse response = await client.SendAsync<ElectLeadersRequest, ElectLeadersResponse>(
-            new() { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] }).ConfigureAwait(false);
+            new() { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] }).WithoutHostPool();
         LocalClient.Check(response.ErrorCode, $"Partition {partition}");
         var result = response.ReplicaElectionResults[0].PartitionResult[0];
         if (result.ErrorCode == ErrorCode.ElectionNotNeeded) return;

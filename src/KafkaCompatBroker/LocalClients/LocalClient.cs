@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -75,8 +76,9 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
         RequestContext context = CreateContext(node, TRequest.ApiKey, Math.Min(highest, handler.Versions.Highest));
         try
         {
-            // Handlers expect a thread without a synchronization context.
-            byte[] response = await Task.Run(() => HandleAsync(handler, context, request)).WaitAsync(RequestTimeout).ConfigureAwait(false);
+            // On a thread of its own, so that the timeout also ends a handler that blocks.
+            byte[] response = await Workers.Run(() => HandleAsync(handler, context, request)).WaitAsync(RequestTimeout, Workers.Time)
+                .WithoutHostPool();
             return ForwardedRequest.Decode<TResponse>(response, context);
         }
         catch (Exception cause) when (cause is TimeoutException or CloseConnectionException or IOException || server.IsStopped)
@@ -92,13 +94,13 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
         request.Write(body, context.ApiVersion);
         try
         {
-            return ForwardedRequest.Encode((await handler.CallAsync(context, body.ToArray()).ConfigureAwait(false))!, context);
+            return ForwardedRequest.Encode((await handler.CallAsync(context, body.ToArray()).WithoutHostPool())!, context);
         }
         finally
         {
             context.DisposeLeases();
-            // A handler may complete on a network thread. The test must not continue there: a blocking call would stop the node.
-            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            // A handler may complete on a network thread. The caller must not continue there: a blocking call would stop the node.
+            await Workers.Switch();
         }
     }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -22,14 +23,14 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
     /// <summary>Reads up to the current last stable offset, or until there are enough records.</summary>
     public async Task ReadAsync(int enough = int.MaxValue)
     {
-        long end = await ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).ConfigureAwait(false);
+        long end = await ListOffsetAsync(OffsetListing.Latest, isReadCommitted: true).WithoutHostPool();
         while (_position < end && Records.Count < enough)
         {
             long before = _position;
-            FetchResponse.PartitionData data = await FetchAsync().ConfigureAwait(false);
+            FetchResponse.PartitionData data = await FetchAsync().WithoutHostPool();
             if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
-                _position = Math.Max(_position, await ListOffsetAsync(OffsetListing.Earliest).ConfigureAwait(false));
+                _position = Math.Max(_position, await ListOffsetAsync(OffsetListing.Earliest).WithoutHostPool());
             }
             else
             {
@@ -45,7 +46,7 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
     {
         OffsetListing listing = new() { IsReadCommitted = isReadCommitted, TimeoutMs = FetchWaitMs };
         ListOffsetsResponse response = await client.SendAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            listing.Request([partition], timestamp), client.LeaderOf(partition)).ConfigureAwait(false);
+            listing.Request([partition], timestamp), client.LeaderOf(partition)).WithoutHostPool();
         ListedOffset listed = OffsetListing.Results(response).Single();
         LocalClient.Check(listed.Error, $"Partition {partition}");
         return listed.Offset;
@@ -61,7 +62,7 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
             Topics = RecordFetcher.Wanted([partition], _ => _position, FetchBytesMax),
         };
         FetchResponse response = await client.SendAsync<FetchRequest, FetchResponse>(
-            request, client.LeaderOf(partition), RecordFetcher.NamesHighest).ConfigureAwait(false);
+            request, client.LeaderOf(partition), RecordFetcher.NamesHighest).WithoutHostPool();
         LocalClient.Check(response.ErrorCode, $"Partition {partition}");
         return response.Responses[0].Partitions[0];
     }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -25,9 +26,9 @@ internal static class Polling
         {
             token.ThrowIfCancellationRequested();
             bool isLast = Stopwatch.GetElapsedTime(started) >= limit;
-            if (await TryAsync(attempt).WaitAsync(token).ConfigureAwait(false) is not { } state) return;
+            if (await TryAsync(attempt).WaitAsync(token).WithoutHostPool() is not { } state) return;
             if (isLast) throw new TimeoutException($"Timed out after {limit.TotalSeconds} s {activity}. {state}");
-            await Task.Delay(intervalMs, token).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(intervalMs), Workers.Time, token).OnWorker().WithoutHostPool();
         }
     }
 
@@ -36,7 +37,7 @@ internal static class Polling
         activity,
         async () =>
         {
-            await operation().ConfigureAwait(false);
+            await operation().WithoutHostPool();
             return null;
         },
         timeout: null, token);
@@ -45,7 +46,7 @@ internal static class Polling
     {
         try
         {
-            return await attempt().ConfigureAwait(false);
+            return await attempt().WithoutHostPool();
         }
         catch (RetriableException cause)
         {

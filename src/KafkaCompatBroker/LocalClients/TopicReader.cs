@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.LocalClients;
 
 /// <summary>Reads a topic from its beginning, for one call of a test.</summary>
@@ -7,23 +9,23 @@ internal sealed class TopicReader(LocalClient client, string topic)
 
     public async Task<IReadOnlyList<KafkaRecord>> ReadAsync(CancellationToken token)
     {
-        await Polling.RetryAsync($"reading topic {topic}", ReadExistingAsync, token).ConfigureAwait(false);
+        await Polling.RetryAsync($"reading topic {topic}", ReadExistingAsync, token).WithoutHostPool();
         return Records();
 
         async Task ReadExistingAsync()
         {
-            if (!await TryReadAsync().ConfigureAwait(false)) throw new KafkaBrokerException($"Topic {topic} does not exist.");
+            if (!await TryReadAsync().WithoutHostPool()) throw new KafkaBrokerException($"Topic {topic} does not exist.");
         }
     }
 
     public async Task<IReadOnlyList<KafkaRecord>> WaitAsync(int count, TimeSpan? timeout, CancellationToken token)
     {
-        await Polling.UntilAsync($"waiting for {count} record(s) in topic {topic}", CheckAsync, timeout, token).ConfigureAwait(false);
+        await Polling.UntilAsync($"waiting for {count} record(s) in topic {topic}", CheckAsync, timeout, token).WithoutHostPool();
         return Records();
 
         async Task<string?> CheckAsync()
         {
-            if (!await TryReadAsync().ConfigureAwait(false)) return "The topic does not exist.";
+            if (!await TryReadAsync().WithoutHostPool()) return "The topic does not exist.";
             int found = _partitions.Sum(static partition => partition.Records.Count);
             return found >= count ? null : $"It has {found} committed record(s).";
         }
@@ -35,7 +37,7 @@ internal sealed class TopicReader(LocalClient client, string topic)
     {
         if (client.Image.Topic(topic) is not { } found) return false;
         while (_partitions.Count < found.Partitions.Length) _partitions.Add(new(client, new(topic, _partitions.Count)));
-        foreach (PartitionCursor partition in _partitions) await partition.ReadAsync().ConfigureAwait(false);
+        foreach (PartitionCursor partition in _partitions) await partition.ReadAsync().WithoutHostPool();
         return true;
     }
 }

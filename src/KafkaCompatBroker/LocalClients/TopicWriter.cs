@@ -2,6 +2,7 @@ using System.IO.Hashing;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.LocalClients;
 
@@ -18,21 +19,21 @@ internal sealed class TopicWriter(LocalClient client, string topic)
     {
         int partitions = 0;
         InitProducerIdResponse producer = new();
-        await Polling.RetryAsync(_activity, PrepareAsync, token).ConfigureAwait(false);
+        await Polling.RetryAsync(_activity, PrepareAsync, token).WithoutHostPool();
         // The lookup is built first, so that nothing is written if a record names a missing partition.
         foreach (IGrouping<int, KafkaRecord> ofPartition in records.ToLookup(record => PartitionOf(record, partitions)))
         {
             foreach (byte[] batch in Batches(ofPartition, producer))
             {
-                await Polling.RetryAsync(_activity, () => AppendAsync(new(topic, ofPartition.Key), batch), token).ConfigureAwait(false);
+                await Polling.RetryAsync(_activity, () => AppendAsync(new(topic, ofPartition.Key), batch), token).WithoutHostPool();
             }
         }
 
         async Task PrepareAsync()
         {
-            partitions = await CountPartitionsAsync().ConfigureAwait(false);
+            partitions = await CountPartitionsAsync().WithoutHostPool();
             producer = await client.SendAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null })
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             LocalClient.Check(producer.ErrorCode, "The producer id");
         }
     }
@@ -83,7 +84,7 @@ internal sealed class TopicWriter(LocalClient client, string topic)
                 TimeoutMs = RequestTimeoutMs,
                 Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1 }],
             };
-            var result = (await client.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(request).ConfigureAwait(false)).Topics[0];
+            var result = (await client.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(request).WithoutHostPool()).Topics[0];
             ErrorCode error = result.ErrorCode == ErrorCode.TopicAlreadyExists ? ErrorCode.None : result.ErrorCode;
             LocalClient.Check(error, $"Topic {topic}", result.ErrorMessage);
         }
@@ -100,7 +101,7 @@ internal sealed class TopicWriter(LocalClient client, string topic)
             TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition.Partition, Records = batch }] }],
         };
         ProduceResponse response = await client.SendAsync<ProduceRequest, ProduceResponse>(
-            request, client.LeaderOf(partition), TopicNamesVersion).ConfigureAwait(false);
+            request, client.LeaderOf(partition), TopicNamesVersion).WithoutHostPool();
         ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
         string? detail = result.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? result.ErrorMessage;
         LocalClient.Check(result.ErrorCode, $"Partition {partition}", detail);

@@ -15,7 +15,8 @@ internal sealed class ClusterSetup
     /// <exception cref="KafkaBrokerException">The options contradict each other, or have a property that they reject.</exception>
     public ClusterSetup(KafkaBrokerOptions options, IReadOnlyList<Dictionary<string, string>> nodes)
     {
-        UnknownProperties.Report(options);
+        GuardedLoggers loggers = new(options.LoggerFactory ?? NullLoggerFactory.Instance);
+        UnknownProperties.Report(options, loggers);
         Security = new SecuritySetup(options);
         foreach (Dictionary<string, string> properties in nodes)
         {
@@ -27,7 +28,7 @@ internal sealed class ClusterSetup
             foreach (string name in InternalPartitionCounts) properties.TryAdd(name, nodes.Count.ToString(CultureInfo.InvariantCulture));
         }
 
-        Nodes = [.. nodes.Select(node => new LocalNode(node, options.LoggerFactory ?? NullLoggerFactory.Instance, options.DataDirectory))];
+        Nodes = [.. nodes.Select(node => new LocalNode(node, loggers, options.DataDirectory))];
     }
 
     public SecuritySetup Security { get; }

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Setup;
 
@@ -19,9 +20,9 @@ internal sealed class FirstCoordinatorLookup(HandlerEntry handler)
 
     public override async ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {
-        var response = (FindCoordinatorResponse)(await handler.CallAsync(context, body).ConfigureAwait(false))!;
+        var response = (FindCoordinatorResponse)(await handler.CallAsync(context, body).WithoutHostPool())!;
         bool isMissing = response.ErrorCode == ErrorCode.CoordinatorNotAvailable
             || response.Coordinators.Any(static coordinator => coordinator.ErrorCode == ErrorCode.CoordinatorNotAvailable);
-        return isMissing ? await handler.CallAsync(context, body).ConfigureAwait(false) : response;
+        return isMissing ? await handler.CallAsync(context, body).WithoutHostPool() : response;
     }
 }

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.LocalClients;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Setup;
 
@@ -17,11 +18,11 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
         // A request may name a user only once.
         foreach (ScramHash hash in options.Users.Count > 0 ? [ScramHash.Sha256, ScramHash.Sha512] : Array.Empty<ScramHash>())
         {
-            await Polling.RetryAsync("creating the users", () => StoreUsersAsync(hash), token).ConfigureAwait(false);
+            await Polling.RetryAsync("creating the users", () => StoreUsersAsync(hash), token).WithoutHostPool();
         }
 
-        if (options.Acls.Count > 0) await Polling.RetryAsync("creating the ACLs", StoreAclsAsync, token).ConfigureAwait(false);
-        await client.WaitForMetadataAsync(token).ConfigureAwait(false);
+        if (options.Acls.Count > 0) await Polling.RetryAsync("creating the ACLs", StoreAclsAsync, token).WithoutHostPool();
+        await client.WaitForMetadataAsync(token).WithoutHostPool();
     }
 
     private static IEnumerable<CreateAclsRequest.AclCreation> Describe(KafkaAcl acl)
@@ -66,14 +67,14 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
                 SaltedPassword = hash.Salt(user.Value, salt, ScramIterations),
             };
         var response = await client.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
-            new() { Upsertions = [.. upsertions] }).ConfigureAwait(false);
+            new() { Upsertions = [.. upsertions] }).WithoutHostPool();
         foreach (var result in response.Results) LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
     }
 
     private async Task StoreAclsAsync()
     {
         CreateAclsRequest request = new() { Creations = [.. options.Acls.SelectMany(Describe)] };
-        CreateAclsResponse response = await client.SendAsync<CreateAclsRequest, CreateAclsResponse>(request).ConfigureAwait(false);
+        CreateAclsResponse response = await client.SendAsync<CreateAclsRequest, CreateAclsResponse>(request).WithoutHostPool();
         foreach ((var acl, var result) in request.Creations.Zip(response.Results))
         {
             LocalClient.Check(result.ErrorCode, $"The ACL of {acl.Principal} on {acl.ResourceName}", result.ErrorMessage);

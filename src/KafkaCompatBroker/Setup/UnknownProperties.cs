@@ -11,7 +11,7 @@ internal static partial class UnknownProperties
     private const string NameCharacters = "abcdefghijklmnopqrstuvwxyz.";
 
     /// <exception cref="KafkaBrokerException">A property is unknown, and the options reject such properties.</exception>
-    public static void Report(KafkaBrokerOptions options)
+    public static void Report(KafkaBrokerOptions options, ILoggerFactory loggers)
     {
         string[] problems =
         [
@@ -20,7 +20,7 @@ internal static partial class UnknownProperties
         ];
         if (problems is []) return;
         if (options.RejectUnknownProperties) throw new KafkaBrokerException(string.Join(' ', problems));
-        if (options.LoggerFactory?.CreateLogger<KafkaBroker>() is not { } logger) return;
+        ILogger logger = loggers.CreateLogger<KafkaBroker>();
         foreach (string problem in problems) LogIgnored(logger, problem);
     }
 

@@ -11,6 +11,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Groups;
@@ -71,11 +72,11 @@ public sealed class GroupCoordinator(
         }
     }
 
-    private static void Resolve(CoordinatorRuntime<GroupShard> runtime, int partition, TopicResolution resolution) => Task.Run(() =>
+    private static void Resolve(CoordinatorRuntime<GroupShard> runtime, int partition, TopicResolution resolution) => Workers.Run(() =>
     {
         IReadOnlyDictionary<string, IReadOnlySet<string>> found = resolution.Run();
         return runtime.ExecuteAsync<TopicResolution>(
-            partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).AsTask();
+            partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).ToTask();
     });
 
     /// <summary>The current settings, parsed once for each configuration change.</summary>

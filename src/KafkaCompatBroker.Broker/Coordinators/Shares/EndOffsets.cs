@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -18,7 +19,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
         if (leader == host.BrokerId) return FindLocal(name);
         try
         {
-            return await FindRemoteAsync(leader, name).ConfigureAwait(false);
+            return await FindRemoteAsync(leader, name).WithoutHostPool();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
@@ -38,7 +39,7 @@ public sealed class EndOffsets(PartitionHost host, PeerConnections peers, TimeSp
     {
         ListOffsetsRequest request = new OffsetListing().Request([name], OffsetListing.Latest);
         ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, timeout)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return OffsetListing.Offsets(response).FirstOrDefault()?.Offset;
     }
 }

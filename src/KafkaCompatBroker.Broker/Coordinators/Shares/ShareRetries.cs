@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -37,7 +38,7 @@ public sealed class ShareRetries(TimeProvider time)
             T response;
             try
             {
-                response = await attempt().ConfigureAwait(false);
+                response = await attempt().WithoutHostPool();
             }
             catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
             {
@@ -45,7 +46,7 @@ public sealed class ShareRetries(TimeProvider time)
             }
 
             if (!IsRetriable(errorOf(response)) || time.GetElapsedTime(began) > RetryTimeout) return response;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time).WithoutHostPool();
         }
 
         return unreachable;

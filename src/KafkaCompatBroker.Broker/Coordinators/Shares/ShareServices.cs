@@ -9,6 +9,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -66,6 +67,6 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
     private static void Prune(PartitionHost host, int index, PruneShareState prune)
     {
         host.Find(TopicName.ShareGroupState, index, out Partition? partition);
-        if (partition?.Log.LogStartOffset < prune.Offset) Task.Run(() => partition.DeleteRecordsBefore(prune.Offset, out _, out _));
+        if (partition?.Log.LogStartOffset < prune.Offset) Workers.Run(() => partition.DeleteRecordsBefore(prune.Offset, out _, out _));
     }
 }

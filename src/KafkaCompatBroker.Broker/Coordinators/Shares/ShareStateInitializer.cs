@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Groups.Share;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -17,9 +18,9 @@ public sealed class ShareStateInitializer(ShareStates states, CoordinatorRuntime
     public async Task RunAsync(int shardPartition, InitializeShareState request)
     {
         ErrorCode[] errors = await Task.WhenAll(request.Partitions.ToArray(partition => states.InitializeAsync(
-            new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, NoOffset))).ConfigureAwait(false);
+            new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, NoOffset))).WithoutHostPool();
         (Uuid Topic, int Partition)[] done = [.. request.Partitions.Where((_, index) => errors[index] == ErrorCode.None)];
         await groups.ExecuteAsync<InitializeShareState>(
-            shardPartition, (shard, step, reply) => shard.ShareStateInitialized(step, request, done, reply)).ConfigureAwait(false);
+            shardPartition, (shard, step, reply) => shard.ShareStateInitialized(step, request, done, reply)).WithoutHostPool();
     }
 }

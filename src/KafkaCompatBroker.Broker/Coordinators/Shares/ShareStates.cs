@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
@@ -35,7 +36,7 @@ public sealed class ShareStates(
     /// <summary>Initializes the state of a share partition with a start offset (-1: wherever the first member begins).</summary>
     public async Task<ErrorCode> InitializeAsync(SharePartitionKey key, int stateEpoch, long startOffset) => (await ExecuteAsync(
         key, (shard, step, reply) => shard.Initialize(step, key, stateEpoch, startOffset, reply),
-        leader => InitializeRemoteAsync(leader, key, stateEpoch, startOffset)).ConfigureAwait(false)).Error;
+        leader => InitializeRemoteAsync(leader, key, stateEpoch, startOffset)).WithoutHostPool()).Error;
 
     /// <summary>Deletes the state of a partition.</summary>
     public Task<ShareStateResult> DeleteAsync(SharePartitionKey key) =>
@@ -45,7 +46,7 @@ public sealed class ShareStates(
     public async ValueTask<ShareStateResult> ExecuteLocalAsync(
         SharePartitionKey key, Action<ShareStateShard, ShardStep, Reply<ShareStateResult>> command)
     {
-        ShardResult<ShareStateResult> response = await runtime.ExecuteAsync(key.CoordinatorKey, command).ConfigureAwait(false);
+        ShardResult<ShareStateResult> response = await runtime.ExecuteAsync(key.CoordinatorKey, command).WithoutHostPool();
         return response.Response ?? ShareStateResult.Refused(response.Error);
     }
 
@@ -54,20 +55,20 @@ public sealed class ShareStates(
         Func<int, Task<ShareStateResult>> sendRemote)
     {
         return _keepsNothing ? ShareStateResult.Done
-            : await attempts.RunAsync(ExecuteOnceAsync, static response => response.Error, NoCoordinator).ConfigureAwait(false);
+            : await attempts.RunAsync(ExecuteOnceAsync, static response => response.Error, NoCoordinator).WithoutHostPool();
 
         async ValueTask<ShareStateResult> ExecuteOnceAsync()
         {
             if (cluster.Image.Topic(TopicName.ShareGroupState) is not { } topic)
             {
-                await creation.CreateAsync([TopicName.ShareGroupState], CancellationToken.None).ConfigureAwait(false);
+                await creation.CreateAsync([TopicName.ShareGroupState], CancellationToken.None).WithoutHostPool();
                 return NoCoordinator;
             }
 
             int leader = topic.Partitions[JavaHash.CoordinatorPartition(key.CoordinatorKey, topic.Partitions.Length)].Leader;
             ShareStateResult response = leader < 0 ? NoCoordinator
-                : leader == cluster.NodeId ? await ExecuteLocalAsync(key, command).ConfigureAwait(false)
-                : await sendRemote(leader).ConfigureAwait(false);
+                : leader == cluster.NodeId ? await ExecuteLocalAsync(key, command).WithoutHostPool()
+                : await sendRemote(leader).WithoutHostPool();
 
             // The coordinator may learn of a new topic later than this broker.
             return response.Error == ErrorCode.UnknownTopicOrPartition
@@ -92,8 +93,7 @@ public sealed class ShareStates(
         };
         InitializeShareGroupStateResponse response =
             await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
-                leader, request, ShareRetries.Timeout)
-                .ConfigureAwait(false);
+                leader, request, ShareRetries.Timeout).WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
@@ -107,7 +107,7 @@ public sealed class ShareStates(
         };
         ReadShareGroupStateResponse response =
             await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
             {
@@ -127,7 +127,7 @@ public sealed class ShareStates(
         };
         WriteShareGroupStateResponse response =
             await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
@@ -141,8 +141,7 @@ public sealed class ShareStates(
         };
         ReadShareGroupStateSummaryResponse response =
             await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                leader, request, ShareRetries.Timeout)
-                .ConfigureAwait(false);
+                leader, request, ShareRetries.Timeout).WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, result.LeaderEpoch, result.StartOffset, result.DeliveryCompleteCount))
             : ShareStateResult.Refused(ErrorCode.UnknownServerError);
@@ -157,7 +156,7 @@ public sealed class ShareStates(
         };
         DeleteShareGroupStateResponse response =
             await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -54,7 +55,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
     private async Task SendAsync(Dictionary<long, Waiting> batch)
     {
         Task<WriteTxnMarkersResponse> call = send(new() { Markers = batch.Values.ToArray(static waiting => waiting.Marker) });
-        await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await call.SuppressThrowing();
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {
             if (batch.Remove(result.ProducerId, out Waiting? completed)) completed.Response.SetResult(result);
@@ -75,7 +76,7 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
 
     private sealed record Waiting(WriteTxnMarkersRequest.WritableTxnMarker Marker)
     {
-        public TaskCompletionSource<WriteTxnMarkersResponse.WritableTxnMarkerResult?> Response { get; } =
-            new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public Completion<WriteTxnMarkersResponse.WritableTxnMarkerResult?> Response { get; } =
+            new();
     }
 }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
@@ -44,9 +45,9 @@ public sealed class MarkerDelivery(
     {
         try
         {
-            if (await WriteAllAsync(markers).ConfigureAwait(false))
+            if (await WriteAllAsync(markers).WithoutHostPool())
             {
-                await CompleteAsync(shardPartition, markers).ConfigureAwait(false);
+                await CompleteAsync(shardPartition, markers).WithoutHostPool();
             }
         }
         catch (OperationCanceledException)
@@ -70,12 +71,12 @@ public sealed class MarkerDelivery(
         TopicPartition[] left = [.. markers.Partitions];
         for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
-            (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).ConfigureAwait(false);
+            (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).WithoutHostPool();
             if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced)) return false;
 
             left = outcomes.Where(static outcome => !IsSettled(outcome.Error)).ToArray(static outcome => outcome.Partition);
             if (left.Length == 0) return true;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).OnWorker().WithoutHostPool();
         }
     }
 
@@ -83,9 +84,9 @@ public sealed class MarkerDelivery(
     {
         for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
         {
-            ErrorCode error = await coordinator.MarkersWrittenAsync(shardPartition, markers).ConfigureAwait(false);
+            ErrorCode error = await coordinator.MarkersWrittenAsync(shardPartition, markers).WithoutHostPool();
             if (error is ErrorCode.None or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress) return;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).OnWorker().WithoutHostPool();
         }
     }
 
@@ -111,7 +112,7 @@ public sealed class MarkerDelivery(
             }
         }
 
-        return [.. (await Task.WhenAll(works).ConfigureAwait(false)).SelectMany(static outcomes => outcomes)];
+        return [.. (await Task.WhenAll(works).WithoutHostPool()).SelectMany(static outcomes => outcomes)];
     }
 
     private int LeaderOf(TopicPartition name)
@@ -125,7 +126,7 @@ public sealed class MarkerDelivery(
         TransactionMarker marker = new(
             markers.Producer.ProducerId, markers.Producer.ProducerEpoch, markers.CoordinatorEpoch, markers.IsCommit,
             markers.TransactionVersion);
-        return [(partition, await writer.WriteAsync(partition, marker).ConfigureAwait(false))];
+        return [(partition, await writer.WriteAsync(partition, marker).WithoutHostPool())];
     }
 
     private async Task<(TopicPartition Partition, ErrorCode Error)[]> WriteRemoteAsync(
@@ -147,11 +148,11 @@ public sealed class MarkerDelivery(
         };
         MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(
             request => peers.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(id, request, CallTimeout),
-            static send => Task.Run(send)));
+            static send => Workers.Run(send)));
         try
         {
             WriteTxnMarkersResponse.WritableTxnMarkerResult? result = await batches.SendAsync(marker)
-                .WaitAsync(_stopped.Token).ConfigureAwait(false);
+                .WaitAsync(_stopped.Token).WithoutHostPool();
             Dictionary<TopicPartition, ErrorCode> errors = (result?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode)))

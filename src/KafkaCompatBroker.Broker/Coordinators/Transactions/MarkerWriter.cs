@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -26,7 +27,7 @@ public sealed class MarkerWriter(
         if (partition is null) return error;
         if (name.Topic == TopicName.GroupMetadata)
         {
-            return OfGroups(await groupMarkers(name.Partition, marker).ConfigureAwait(false));
+            return OfGroups(await groupMarkers(name.Partition, marker).WithoutHostPool());
         }
 
         await partition.Log.Disk.SwitchIfSlow();
@@ -34,7 +35,7 @@ public sealed class MarkerWriter(
         byte[] batch = ControlRecords.EndTransactionMarker(
             marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, nowMs);
         AppendOutcome outcome = partition.AppendMarker(batch, marker.TransactionVersion, nowMs, out PartitionView after);
-        return await OwnAppends.CommittedAsync(partition, outcome, after, timers, commitTimeoutMs).ConfigureAwait(false);
+        return await OwnAppends.CommittedAsync(partition, outcome, after, timers, commitTimeoutMs).WithoutHostPool();
     }
 
     // The sender of markers handles leader errors, not coordinator errors.

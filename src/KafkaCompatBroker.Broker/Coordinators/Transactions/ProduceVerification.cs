@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -53,7 +54,7 @@ public sealed class ProduceVerification(string transactionalId, TransactionSuppo
     {
         Partition[] unverified = _partitions.Where(static pair => pair.Value.Error == ErrorCode.None).ToArray(static pair => pair.Key);
         ErrorCode[] errors = await verifier.VerifyAsync(_claim, unverified.ToArray(static partition => partition.Name), support, token)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         for (int i = 0; i < unverified.Length; i++)
         {
             _partitions[unverified[i]] = (_partitions[unverified[i]].Guard, support.Translate(errors[i]));

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Coordination.Coordinators;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -21,10 +22,10 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         {
             return await ExecuteAsync(
                 request.TransactionalId, (shard, step, spare, reply) => shard.InitProducerId(step, request, spare, reply), token)
-                    .ConfigureAwait(false);
+                    .WithoutHostPool();
         }
 
-        (ErrorCode error, long producerId) = await producerIds.NextAsync(token).ConfigureAwait(false);
+        (ErrorCode error, long producerId) = await producerIds.NextAsync(token).WithoutHostPool();
         return error == ErrorCode.None ? new ProducerResult(ErrorCode.None, producerId, 0) : new ProducerResult(error);
     }
 
@@ -32,13 +33,13 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     public async Task<ErrorCode> AddPartitionsAsync(
         ProducerClaim claim, IReadOnlyList<TopicPartition> partitions, short clientVersion, CancellationToken token) =>
         (await ExecuteAsync(claim.TransactionalId, (shard, step, _, reply) =>
-            shard.AddPartitions(step, claim, partitions, clientVersion, reply), token).ConfigureAwait(false)).Error;
+            shard.AddPartitions(step, claim, partitions, clientVersion, reply), token).WithoutHostPool()).Error;
 
     /// <summary>Checks which partitions are part of a transaction.</summary>
     public async Task<VerificationResult> VerifyAsync(ProducerClaim claim, IReadOnlyList<TopicPartition> partitions)
     {
         ShardResult<VerificationResult> response = await runtime.ExecuteAsync<VerificationResult>(
-            claim.TransactionalId, (shard, step, reply) => shard.Verify(step, claim, partitions, reply)).ConfigureAwait(false);
+            claim.TransactionalId, (shard, step, reply) => shard.Verify(step, claim, partitions, reply)).WithoutHostPool();
         return response.Response ?? new VerificationResult(response.Error, []);
     }
 
@@ -53,7 +54,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     {
         ShardResult<DescribeTransactionsResponse.TransactionStateData> response =
             await runtime.ReadAsync<DescribeTransactionsResponse.TransactionStateData>(
-            transactionalId, (shard, step, reply) => shard.Describe(step, transactionalId, reply)).ConfigureAwait(false);
+            transactionalId, (shard, step, reply) => shard.Describe(step, transactionalId, reply)).WithoutHostPool();
         return response.Response
             ?? new DescribeTransactionsResponse.TransactionStateData { TransactionalId = transactionalId, ErrorCode = response.Error };
     }
@@ -62,7 +63,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     public async Task<ListTransactionsResponse> ListAsync(TransactionFilter filter)
     {
         ShardResult<ListTransactionsResponse>[] results = await runtime.ReadAllAsync<ListTransactionsResponse>(
-            (shard, step, reply) => shard.List(step, filter, reply)).ConfigureAwait(false);
+            (shard, step, reply) => shard.List(step, filter, reply)).WithoutHostPool();
         // A shard that has moved meanwhile is listed by its new coordinator.
         ErrorCode error = Array.Find(results, response => response.Error is not (ErrorCode.None or ErrorCode.NotCoordinator)).Error;
         return error != ErrorCode.None
@@ -78,7 +79,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
     {
         ShardResult<ProducerResult> response = await runtime.ExecuteAsync<ProducerResult>(
             shardPartition, (shard, step, reply) => shard.MarkersWritten(step, markers.Producer, markers.DecidedMs, reply))
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         if (response.Error != ErrorCode.None) return response.Error;
 
         // Resume the requests that wait for the completion now, not at the next deadline.
@@ -86,30 +87,30 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         {
             if (shard.DeadlineMs <= step.NowMs) shard.Tick(step);
             step.Respond(reply, new ProducerResult(ErrorCode.None));
-        }).AsTask();
+        }).ToTask();
         return ErrorCode.None;
     }
 
     /// <summary>Aborts a transaction that has timed out. If that fails, the shard requests it again.</summary>
     public async Task AbortOverdueAsync(int shardPartition, AbortWithNewId overdue)
     {
-        (ErrorCode error, long spare) = await producerIds.NextAsync(CancellationToken.None).ConfigureAwait(false);
+        (ErrorCode error, long spare) = await producerIds.NextAsync(CancellationToken.None).WithoutHostPool();
         if (error == ErrorCode.None)
         {
             await runtime.ExecuteAsync<ProducerResult>(
-                shardPartition, (shard, step, reply) => shard.AbortOverdue(step, overdue, spare, reply)).ConfigureAwait(false);
+                shardPartition, (shard, step, reply) => shard.AbortOverdue(step, overdue, spare, reply)).WithoutHostPool();
         }
     }
 
     private async Task<ProducerResult> ExecuteAsync(
         string transactionalId, Action<TransactionShard, ShardStep, long, Reply<ProducerResult>> command, CancellationToken token)
     {
-        ProducerResult response = await OnceAsync(transactionalId, NoSpare, command).ConfigureAwait(false);
+        ProducerResult response = await OnceAsync(transactionalId, NoSpare, command).WithoutHostPool();
         while (response.NeedsProducerId)
         {
-            (ErrorCode error, long spare) = await producerIds.NextAsync(token).ConfigureAwait(false);
+            (ErrorCode error, long spare) = await producerIds.NextAsync(token).WithoutHostPool();
             if (error != ErrorCode.None) return new ProducerResult(error);
-            response = await OnceAsync(transactionalId, spare, command).ConfigureAwait(false);
+            response = await OnceAsync(transactionalId, spare, command).WithoutHostPool();
         }
 
         return response;
@@ -119,7 +120,7 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         string transactionalId, long spare, Action<TransactionShard, ShardStep, long, Reply<ProducerResult>> command)
     {
         ShardResult<ProducerResult> response = await runtime.ExecuteAsync<ProducerResult>(
-            transactionalId, (shard, step, reply) => command(shard, step, spare, reply)).ConfigureAwait(false);
+            transactionalId, (shard, step, reply) => command(shard, step, spare, reply)).WithoutHostPool();
         return response.Response ?? new ProducerResult(response.Error);
     }
 }

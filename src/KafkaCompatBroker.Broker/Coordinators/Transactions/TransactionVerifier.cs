@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -22,15 +23,15 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         TopicImage? topic = image.Topic(TopicName.TransactionState);
         int leader = topic?.Partition(JavaHash.CoordinatorPartition(claim.TransactionalId, topic.Partitions.Length))?.Leader ?? -1;
         if (leader < 0) return Same(partitions, ErrorCode.CoordinatorNotAvailable);
-        if (leader != cluster.NodeId) return await VerifyRemoteAsync(leader, claim, partitions, support).ConfigureAwait(false);
+        if (leader != cluster.NodeId) return await VerifyRemoteAsync(leader, claim, partitions, support).WithoutHostPool();
         if (support == TransactionSupport.AddsPartitions)
         {
             return Same(
                 partitions,
-                await coordinator.AddPartitionsAsync(claim, partitions, TransactionState.EpochBumpVersion, token).ConfigureAwait(false));
+                await coordinator.AddPartitionsAsync(claim, partitions, TransactionState.EpochBumpVersion, token).WithoutHostPool());
         }
 
-        VerificationResult response = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
+        VerificationResult response = await coordinator.VerifyAsync(claim, partitions).WithoutHostPool();
         return response.Error != ErrorCode.None
             ? Same(partitions, response.Error)
             : partitions.ToArray(partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : ErrorCode.None);
@@ -62,7 +63,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         try
         {
             AddPartitionsToTxnResponse response = await peers.CallAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-                leader, request, timeout).ConfigureAwait(false);
+                leader, request, timeout).WithoutHostPool();
             Dictionary<TopicPartition, ErrorCode> errors = response.ResultsByTransaction
                 .SelectMany(static transaction => transaction.TopicResults)
                 .SelectMany(static topic =>

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -19,5 +20,5 @@ public sealed class AlterPartitionReassignmentsHandler(ControllerShell controlle
 
     public async ValueTask<AlterPartitionReassignmentsResponse> HandleAsync(
         RequestContext context, AlterPartitionReassignmentsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync(context, (active, _) => active.AlterPartitionReassignments(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.AlterPartitionReassignments(request), token).WithoutHostPool();
 }

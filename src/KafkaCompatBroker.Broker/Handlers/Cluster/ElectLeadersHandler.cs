@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -28,7 +29,7 @@ public sealed class ElectLeadersHandler(ControllerShell controller) : IRequestHa
         RequestContext context, ElectLeadersRequest request, CancellationToken token) =>
         request.TimeoutMs <= 0 && request.TopicPartitions is not { Length: 0 }
             ? TimedOut(request, context.ApiVersion)
-            : await controller.ExecuteAsync(context, (active, _) => active.ElectLeaders(request), token).ConfigureAwait(false);
+            : await controller.ExecuteAsync(context, (active, _) => active.ElectLeaders(request), token).WithoutHostPool();
 
     // v0 has no top-level error, so each partition carries it.
     private static ElectLeadersResponse TimedOut(ElectLeadersRequest request, short version) => version > 0

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.FindCoordinatorResponse;
 
@@ -54,7 +55,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
     public async ValueTask<FindCoordinatorResponse> HandleAsync(
         RequestContext context, FindCoordinatorRequest request, CancellationToken token)
     {
-        await cluster.Failover;
+        await cluster.Failover.WithoutHostPool();
         bool isOne = context.ApiVersion < FirstVersionWithManyKeys;
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;
         string? topic = TopicOf(context.ApiVersion, request.KeyType);
@@ -63,7 +64,7 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
         if (topic is not null && image.Topic(topic) is null
             && found.Any(static coordinator => coordinator.ErrorCode == ErrorCode.CoordinatorNotAvailable))
         {
-            await creation.CreateAsync([topic], token);
+            await creation.CreateAsync([topic], token).WithoutHostPool();
         }
 
         return isOne ? ForOneKey(found[0]) : new() { Coordinators = found };

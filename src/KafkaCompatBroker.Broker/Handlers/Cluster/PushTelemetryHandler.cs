@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -16,5 +17,5 @@ public sealed class PushTelemetryHandler(TelemetryReception reception) : IReques
 
     public async ValueTask<PushTelemetryResponse> HandleAsync(
         RequestContext context, PushTelemetryRequest request, CancellationToken token) =>
-        new() { ErrorCode = await reception.PushAsync(context, request).ConfigureAwait(false) };
+        new() { ErrorCode = await reception.PushAsync(context, request).WithoutHostPool() };
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -16,5 +17,5 @@ public sealed class UnregisterBrokerHandler(ControllerShell controller) : IReque
 
     public async ValueTask<UnregisterBrokerResponse> HandleAsync(
         RequestContext context, UnregisterBrokerRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync(context, (active, _) => active.UnregisterBroker(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.UnregisterBroker(request), token).WithoutHostPool();
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -18,5 +19,5 @@ public sealed class UnregisterControllerHandler(ControllerShell controller)
 
     public async ValueTask<UnregisterControllerResponse> HandleAsync(
         RequestContext context, UnregisterControllerRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync(context, (active, _) => active.UnregisterController(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.UnregisterController(request), token).WithoutHostPool();
 }

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -25,14 +26,14 @@ public sealed class UpdateFeaturesHandler(ControllerShell controller, IQuorumVie
     {
         if (Array.Find(request.FeatureUpdates, static update => update.Feature == FeatureNames.KRaftVersion) is not { } ofQuorum)
         {
-            return await DecideAsync(context, request, request.ValidateOnly, token).ConfigureAwait(false);
+            return await DecideAsync(context, request, request.ValidateOnly, token).WithoutHostPool();
         }
 
-        UpdateFeaturesResponse response = await DecideAsync(context, request, validateOnly: true, token).ConfigureAwait(false);
+        UpdateFeaturesResponse response = await DecideAsync(context, request, validateOnly: true, token).WithoutHostPool();
         if (response.ErrorCode != ErrorCode.None) return response;
-        KRaftVersionOutcome outcome = await quorum.UpgradeAsync(ofQuorum.MaxVersionLevel, request.ValidateOnly).ConfigureAwait(false);
+        KRaftVersionOutcome outcome = await quorum.UpgradeAsync(ofQuorum.MaxVersionLevel, request.ValidateOnly).WithoutHostPool();
         if (outcome.Error != RaftError.None) return Refuse(outcome, ofQuorum);
-        return request.ValidateOnly ? response : await DecideAsync(context, request, validateOnly: false, token).ConfigureAwait(false);
+        return request.ValidateOnly ? response : await DecideAsync(context, request, validateOnly: false, token).WithoutHostPool();
     }
 
     private static UpdateFeaturesResponse Refuse(KRaftVersionOutcome outcome, UpdateFeaturesRequest.FeatureUpdateKey update) =>

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 
@@ -27,7 +28,7 @@ internal static class VoterChange
 
         try
         {
-            return toResponse(await log.HandleRequestAsync(buildRequest).WaitAsync(token).ConfigureAwait(false));
+            return toResponse(await log.HandleRequestAsync(buildRequest).WaitAsync(token).WithoutHostPool());
         }
         catch (NotLeaderException cause)
         {

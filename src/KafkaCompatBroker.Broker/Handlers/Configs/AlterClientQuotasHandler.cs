@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
@@ -21,7 +22,7 @@ public sealed class AlterClientQuotasHandler(ControllerShell controller)
 
     public async ValueTask<AlterClientQuotasResponse> HandleAsync(
         RequestContext context, AlterClientQuotasRequest request, CancellationToken token) =>
-        await ExecuteAsync(context, request, await UnknownHostsAsync(request, token).ConfigureAwait(false), token).ConfigureAwait(false);
+        await ExecuteAsync(context, request, await UnknownHostsAsync(request, token).WithoutHostPool(), token).WithoutHostPool();
 
     private Task<AlterClientQuotasResponse> ExecuteAsync(
         RequestContext context, AlterClientQuotasRequest request, IReadOnlySet<string> unknownHosts, CancellationToken token) =>
@@ -33,7 +34,7 @@ public sealed class AlterClientQuotasHandler(ControllerShell controller)
         foreach (AlterClientQuotasRequest.EntityData part in request.Entries.SelectMany(static entry => entry.Entity))
         {
             if (part is { EntityType: "ip", EntityName: { Length: > 0 } name } && !IPAddress.TryParse(name, out _)
-                && !await IsKnownAsync(name, token).ConfigureAwait(false))
+                && !await IsKnownAsync(name, token).WithoutHostPool())
             {
                 unknown.Add(name);
             }
@@ -45,7 +46,7 @@ public sealed class AlterClientQuotasHandler(ControllerShell controller)
     {
         try
         {
-            return (await Dns.GetHostAddressesAsync(host, token).ConfigureAwait(false)).Length > 0;
+            return (await SocketCalls.ResolveAsync(host, token).WithoutHostPool()).Length > 0;
         }
         catch (Exception cause) when (cause is SocketException or ArgumentException)
         {

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using IncrementalChange = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterableConfig;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -39,7 +40,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
         List<AlterConfigsResponse.AlterConfigsResourceResponse> refused = [];
         foreach (AlterConfigsRequest.AlterConfigsResource resource in request.Resources)
         {
-            if (await FindProblemAsync(context, resource).ConfigureAwait(false) is not { } problem)
+            if (await FindProblemAsync(context, resource).WithoutHostPool() is not { } problem)
             {
                 accepted.Add(resource);
                 continue;
@@ -56,7 +57,7 @@ public sealed class AlterConfigsHandler(IActiveController controller, ClusterVie
 
         AlterConfigsRequest forwarded = new() { Resources = [.. accepted], ValidateOnly = request.ValidateOnly };
         AlterConfigsResponse response = accepted.Count == 0
-            ? new() : await controller.AlterConfigsAsync(forwarded, context, token).ConfigureAwait(false);
+            ? new() : await controller.AlterConfigsAsync(forwarded, context, token).WithoutHostPool();
         response.Responses = [.. response.Responses, .. refused];
         return response;
     }

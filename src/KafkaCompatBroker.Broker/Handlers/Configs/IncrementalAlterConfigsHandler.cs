@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsResponse;
 using AlterConfigsResource = KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest.AlterConfigsResource;
 
@@ -40,12 +41,12 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
         var localResults = new AlterConfigsResourceResponse?[request.Resources.Length];
         for (int index = 0; index < localResults.Length; index++)
         {
-            localResults[index] = await HandleLocallyAsync(context, request.Resources[index], request.ValidateOnly).ConfigureAwait(false);
+            localResults[index] = await HandleLocallyAsync(context, request.Resources[index], request.ValidateOnly).WithoutHostPool();
         }
 
         if (Array.TrueForAll(localResults, static resource => resource is null))
         {
-            return await controller.IncrementalAlterConfigsAsync(request, context, token).ConfigureAwait(false);
+            return await controller.IncrementalAlterConfigsAsync(request, context, token).WithoutHostPool();
         }
 
         var others =
@@ -55,7 +56,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
                 ValidateOnly = request.ValidateOnly,
             };
         IncrementalAlterConfigsResponse response = others.Resources.Length == 0
-            ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).ConfigureAwait(false);
+            ? new() : await controller.IncrementalAlterConfigsAsync(others, context, token).WithoutHostPool();
         var rest = new Queue<AlterConfigsResourceResponse>(response.Responses);
         response.Responses = localResults.ToArray(resource => resource ?? rest.Dequeue());
         return response;
@@ -74,7 +75,7 @@ public sealed class IncrementalAlterConfigsHandler(IActiveController controller,
             return Result(resource, ErrorCode.InvalidConfig, "A controller only removes entries from cordoned.log.dirs: ask the broker.");
         }
 
-        return await OwnConfigRules.FindProblemAsync(cluster, resource, context).ConfigureAwait(false) is { } problem
+        return await OwnConfigRules.FindProblemAsync(cluster, resource, context).WithoutHostPool() is { } problem
             ? Result(resource, ErrorCode.InvalidRequest, problem) : null;
     }
 

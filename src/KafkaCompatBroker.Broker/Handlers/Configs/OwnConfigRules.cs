@@ -9,6 +9,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
 
@@ -31,7 +32,7 @@ internal static class OwnConfigRules
         {
             // The broker that forwarded a request has validated it.
             return context.IsForwarded || requestListener.ControllerSecurity is not { } security
-                ? null : await RemoteSecurityCheck.FindProblemAsync(cluster, resource, security).ConfigureAwait(false);
+                ? null : await RemoteSecurityCheck.FindProblemAsync(cluster, resource, security).WithoutHostPool();
         }
 
         if (FindProblem(cluster, resource, out IEnumerable<ListenerConfig> opened, out DynamicBrokerConfigs? good) is { } problem)
@@ -42,14 +43,15 @@ internal static class OwnConfigRules
         foreach (ListenerConfig listener in opened)
         {
             ListenerOptions options = new() { Name = listener.Name, Host = listener.Host, Port = listener.Port };
-            if (await Task.Run(() => NetworkServer.FindBindProblem(options)).ConfigureAwait(false) is { } reason)
+            if (await Workers.Run(() => NetworkServer.FindBindProblem(options)).WithoutHostPool() is { } reason)
             {
                 return $"listeners: {listener.Name} cannot be bound to {listener.Host}:{listener.Port}: {reason}";
             }
         }
 
         string[] names = resource.Configs.ToArray(static change => change.Name);
-        return good is null ? null : await Task.Run(() => requestListener.FindProtectionProblem?.Invoke(good, names)).ConfigureAwait(false);
+        if (good is null) return null;
+        return await Workers.Run(() => requestListener.FindProtectionProblem?.Invoke(good, names)).WithoutHostPool();
     }
 
     /// <summary>

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.IncrementalAlterConfigsRequest;
 
 namespace KafkaCompatBroker.Broker.Handlers.Configs;
@@ -42,7 +43,7 @@ internal static class RemoteSecurityCheck
         {
             using NodeConnection connection = new(new DnsEndPoint(target.Host, target.Port), $"node-{cluster.NodeId}-configs", security());
             var response = await connection.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-                new IncrementalAlterConfigsRequest { Resources = [resource], ValidateOnly = true }, Timeout).ConfigureAwait(false);
+                new IncrementalAlterConfigsRequest { Resources = [resource], ValidateOnly = true }, Timeout).WithoutHostPool();
 
             // A standby controller validates its own properties first, and only then responds with NOT_CONTROLLER.
             return response.Responses.FirstOrDefault(static result => result.ErrorCode is not (ErrorCode.None or ErrorCode.NotController))

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -23,7 +24,8 @@ public sealed class AlterReplicaLogDirsHandler(PartitionHost host, LogStore logs
 
     // Runs on the thread pool, because it creates and deletes directories and waits for moves in progress.
     public ValueTask<AlterReplicaLogDirsResponse> HandleAsync(
-        RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token) => new(Task.Run(() => Alter(request), token));
+        RequestContext context, AlterReplicaLogDirsRequest request, CancellationToken token) =>
+        new(Workers.Run(() => Alter(request), token));
 
     private AlterReplicaLogDirsResponse Alter(AlterReplicaLogDirsRequest request)
     {

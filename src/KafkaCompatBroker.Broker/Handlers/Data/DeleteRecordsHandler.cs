@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
@@ -56,14 +57,14 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
             foreach (DeleteRecordsRequest.DeleteRecordsPartition partition in topic.Partitions)
             {
                 results.Add(violation is null
-                    ? await DeleteAsync(topic.Name, partition, pending).ConfigureAwait(false)
+                    ? await DeleteAsync(topic.Name, partition, pending).WithoutHostPool()
                     : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.PolicyViolation, LowWatermark = -1 });
             }
 
             response.Topics[at] = new() { Name = topic.Name, Partitions = [.. results] };
         }
 
-        await pending.WaitAsync(request.TimeoutMs).ConfigureAwait(false);
+        await pending.WaitAsync(request.TimeoutMs).WithoutHostPool();
         return response;
     }
 

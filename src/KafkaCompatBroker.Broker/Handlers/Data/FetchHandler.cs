@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -95,7 +96,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     {
         follower?.SetWaitingFetch(operation);
         Func<FetchRead[]?>? changed = follower is null ? null : ChangedPartitions(context, follower, plan.Session, parameters.ReplicaId);
-        await operation.WaitAsync(waitMsMax, changed, token);
+        await operation.WaitAsync(waitMsMax, changed, token).WithoutHostPool();
         return Respond(context, parameters, plan, operation);
     }
 

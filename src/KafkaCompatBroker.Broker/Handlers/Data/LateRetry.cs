@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 
@@ -32,7 +33,7 @@ internal sealed class LateRetry(
         WrittenBatch? found;
         try
         {
-            found = await disk.RunAsync(log.LogDirectory, () => log.Producers.FindInLog(batch));
+            found = await disk.RunAsync(log.LogDirectory, () => log.Producers.FindInLog(batch)).WithoutHostPool();
         }
         catch (StorageException)
         {

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
@@ -73,7 +74,7 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         {
             var byTier = searches.ToLookup(static search => search.Timestamp >= 0 && search.Log.Config.Tiering is not null);
             await Task.WhenAll(byTier[false].GroupBy(static search => search.Log.LogDirectory).Select(SearchOnDiskAsync)
-                .Append(SearchTieredAsync(byTier[true], request.TimeoutMs))).ConfigureAwait(false);
+                .Append(SearchTieredAsync(byTier[true], request.TimeoutMs))).WithoutHostPool();
         }
 
         return response;
@@ -85,12 +86,12 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
         const int SearchesAtOnce = 16;
         if (!searches.Any()) return;
         using CancellationTokenSource timeout = host.Tier!.Reads.StartSearchTimeout(timeoutMs);
-        foreach (Search[] some in searches.Chunk(SearchesAtOnce)) await Task.WhenAll(some.ToArray(SearchAsync)).ConfigureAwait(false);
+        foreach (Search[] some in searches.Chunk(SearchesAtOnce)) await Task.WhenAll(some.ToArray(SearchAsync)).WithoutHostPool();
 
         async Task SearchAsync(Search search)
         {
             (search.Response.ErrorCode, TimestampedOffset? found) =
-                await host.Tier.Reads.FindByTimestampAsync(search.Log, search.Timestamp, timeout.Token).ConfigureAwait(false);
+                await host.Tier.Reads.FindByTimestampAsync(search.Log, search.Timestamp, timeout.Token).WithoutHostPool();
             Report(search, OffsetSearch.Visible(found, search.View));
         }
     }

@@ -11,6 +11,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
@@ -88,14 +89,14 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
         ValueTask<ProduceResponse?> response;
         try
         {
-            await turn.ConfigureAwait(false);
+            await turn.WithoutHostPool();
             verification ??= string.IsNullOrEmpty(request.TransactionalId) ? null : Verification(context, request);
-            if (verification is not null) await verification.VerifyAsync(verifier, token).ConfigureAwait(false);
+            if (verification is not null) await verification.VerifyAsync(verifier, token).WithoutHostPool();
             if (SlowDisk(context, request) is { } slow)
             {
                 // If the disk is still stalled after the wait, the append fails with REQUEST_TIMED_OUT.
-                await slow.StallEnded.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - timers.NowMs)), token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                TimeSpan left = TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - timers.NowMs));
+                await slow.StallEnded.WaitAsync(left, Workers.Time, token).SuppressThrowing();
                 await slow.SwitchIfSlow();
             }
 
@@ -106,7 +107,7 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
             done.SetResult();
         }
 
-        return await response.ConfigureAwait(false);
+        return await response.WithoutHostPool();
     }
 
     /// <summary>A slow disk that the request would write to; null when there is none.</summary>
@@ -166,10 +167,10 @@ public sealed class ProduceHandler(PartitionHost host, TimerQueue timers, Transa
     {
         if (progress.LateRetries is { } retries)
         {
-            foreach (LateRetry retry in retries) await retry.ResolveAsync(disk, pending);
+            foreach (LateRetry retry in retries) await retry.ResolveAsync(disk, pending).WithoutHostPool();
         }
 
-        await pending.WaitAsync(timeoutMs);
+        await pending.WaitAsync(timeoutMs).WithoutHostPool();
         foreach (WaitingProducePart part in pending.Parts)
         {
             if (part.Response.ErrorCode != ErrorCode.None) part.Partition.HasFailedAfterAppend = true;

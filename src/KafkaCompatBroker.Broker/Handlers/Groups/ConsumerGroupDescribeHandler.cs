@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ConsumerGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -35,7 +36,7 @@ public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> 
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
             request.GroupIds, ConsumerGroupProtocol.IsOn(cluster),
             (shard, step, id, reply) => shard.ConsumerGroupDescribe(step, client, id, reply),
-            static (id, error) => new() { GroupId = id, ErrorCode = error });
+            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

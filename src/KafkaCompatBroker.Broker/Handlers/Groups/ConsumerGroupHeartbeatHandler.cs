@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -30,7 +31,7 @@ public sealed class ConsumerGroupHeartbeatHandler(CoordinatorRuntime<GroupShard>
 
         GroupClient client = context.Client();
         ShardResult<ConsumerGroupHeartbeatResponse> response = await groups.ExecuteAsync<ConsumerGroupHeartbeatResponse>(
-            request.GroupId, (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.ConsumerGroupHeartbeat(step, client, request, reply)).WithoutHostPool();
         return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

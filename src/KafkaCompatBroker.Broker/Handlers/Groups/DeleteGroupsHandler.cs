@@ -8,6 +8,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DeleteGroupsResponse;
 
@@ -40,29 +41,29 @@ public sealed class DeleteGroupsHandler(CoordinatorRuntime<GroupShard> groups, S
         return new()
         {
             Results = await Task.WhenAll(
-                request.GroupsNames.Distinct(StringComparer.Ordinal).ToArray(groupId => DeleteAsync(client, groupId))),
+                request.GroupsNames.Distinct(StringComparer.Ordinal).ToArray(groupId => DeleteAsync(client, groupId))).WithoutHostPool(),
         };
     }
 
     private async Task<DeletableGroupResult> DeleteAsync(GroupClient client, string groupId)
     {
-        ErrorCode error = await DeleteShareStateAsync(groupId).ConfigureAwait(false);
+        ErrorCode error = await DeleteShareStateAsync(groupId).WithoutHostPool();
         if (error != ErrorCode.None) return new() { GroupId = groupId, ErrorCode = error };
 
         ShardResult<DeletableGroupResult> response = await groups.ExecuteAsync<DeletableGroupResult>(
-            groupId, (shard, step, reply) => shard.DeleteGroups(step, client, groupId, reply)).ConfigureAwait(false);
+            groupId, (shard, step, reply) => shard.DeleteGroups(step, client, groupId, reply)).WithoutHostPool();
         return response.Response ?? new() { GroupId = groupId, ErrorCode = response.Error };
     }
 
     private async Task<ErrorCode> DeleteShareStateAsync(string groupId)
     {
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
-            groupId, (shard, step, reply) => shard.BeginShareDeletion(step, groupId, reply)).ConfigureAwait(false);
+            groupId, (shard, step, reply) => shard.BeginShareDeletion(step, groupId, reply)).WithoutHostPool();
         if (response.Response is not { Error: ErrorCode.None } state) return response.Response?.Error ?? response.Error;
 
         ShareStateResult[] deleted = await Task.WhenAll(
             state.Partitions.ToArray(partition => shares.DeleteAsync(new(groupId, partition.Topic, partition.Partition))))
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         return Array.Find(deleted, static partition =>
             partition.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition))?.Error ?? ErrorCode.None;
     }

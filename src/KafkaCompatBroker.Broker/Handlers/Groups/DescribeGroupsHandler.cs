@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.DescribeGroupsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -30,7 +31,7 @@ public sealed class DescribeGroupsHandler(CoordinatorRuntime<GroupShard> groups)
             request.Groups,
             static groupId => groupId,
             (shard, step, groupId, reply) => shard.DescribeGroups(step, client, groupId, reply),
-            static (groupId, error) => new() { GroupId = groupId, ErrorCode = error });
+            static (groupId, error) => new() { GroupId = groupId, ErrorCode = error }).WithoutHostPool();
         if (request.IncludeAuthorizedOperations)
         {
             foreach (DescribedGroup group in described)

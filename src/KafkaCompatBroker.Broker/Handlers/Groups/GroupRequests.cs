@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -38,7 +39,7 @@ internal static class GroupRequests
         async Task<TResult> AskAsync(TAsked item)
         {
             ShardResult<TResult> response = await groups.ReadAsync<TResult>(
-                groupId(item), (shard, step, reply) => command(shard, step, item, reply));
+                groupId(item), (shard, step, reply) => command(shard, step, item, reply)).WithoutHostPool();
             return response.Response ?? refuse(item, response.Error);
         }
     }
@@ -55,7 +56,7 @@ internal static class GroupRequests
         where TGroup : class => !isOn ? groupIds.ToArray(id => refuse(id, ErrorCode.UnsupportedVersion)) :
         [
             .. groupIds.Where(static id => id.Length == 0).ToArray(id => refuse(id, ErrorCode.InvalidGroupId)),
-            .. await groups.ReadEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse),
+            .. await groups.ReadEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse).WithoutHostPool(),
         ];
 
     // A separate method, so that no closure is allocated without an authorizer.

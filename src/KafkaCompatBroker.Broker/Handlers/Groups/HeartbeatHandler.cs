@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -27,7 +28,8 @@ public sealed class HeartbeatHandler(CoordinatorRuntime<GroupShard> groups) : IR
         return response.IsCompletedSuccessfully ? new(Of(response.Result)) : FinishAsync(response);
     }
 
-    private static async ValueTask<HeartbeatResponse> FinishAsync(ValueTask<ShardResult<HeartbeatResponse>> response) => Of(await response);
+    private static async ValueTask<HeartbeatResponse> FinishAsync(ValueTask<ShardResult<HeartbeatResponse>> response) => Of(await response
+        .WithoutHostPool());
 
     private static HeartbeatResponse Of(in ShardResult<HeartbeatResponse> response) =>
         response.Response ?? new() { ErrorCode = response.Error == ErrorCode.CoordinatorLoadInProgress ? ErrorCode.None : response.Error };

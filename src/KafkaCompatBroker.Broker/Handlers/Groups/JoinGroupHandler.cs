@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -36,7 +37,7 @@ public sealed class JoinGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 
         GroupClient client = context.Client();
         ShardResult<JoinGroupResponse> response = await groups.ExecuteAsync<JoinGroupResponse>(
-            request.GroupId, (shard, step, reply) => shard.JoinGroup(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.JoinGroup(step, client, request, reply)).WithoutHostPool();
         string? noProtocol = context.ApiVersion < FirstVersionWithNullProtocol ? "" : null;
         return response.Response ?? new() { ErrorCode = response.Error, ProtocolName = noProtocol };
     }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.LeaveGroupResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -25,7 +26,7 @@ public sealed class LeaveGroupHandler(CoordinatorRuntime<GroupShard> groups) : I
     {
         GroupClient client = context.Client();
         ShardResult<LeaveGroupResponse> result = await groups.ExecuteAsync<LeaveGroupResponse>(
-            request.GroupId, (shard, step, reply) => shard.LeaveGroup(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.LeaveGroup(step, client, request, reply)).WithoutHostPool();
         LeaveGroupResponse response = result.Response ?? new() { ErrorCode = result.Error };
         bool isGroupUnknown = context.ApiVersion >= FirstVersionWithManyMembers && response.ErrorCode == ErrorCode.UnknownMemberId;
         return isGroupUnknown ? AllMembersUnknown(request) : response;

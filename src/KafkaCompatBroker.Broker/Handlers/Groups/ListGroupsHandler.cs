@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -23,7 +24,7 @@ public sealed class ListGroupsHandler(CoordinatorRuntime<GroupShard> groups) : I
     {
         GroupClient client = context.Client();
         ShardResult<ListGroupsResponse>[] results = await groups.ReadAllAsync<ListGroupsResponse>(
-            (shard, step, reply) => shard.ListGroups(step, client, request, reply));
+            (shard, step, reply) => shard.ListGroups(step, client, request, reply)).WithoutHostPool();
         foreach (ShardResult<ListGroupsResponse> response in results)
         {
             ErrorCode error = response.Response?.ErrorCode ?? response.Error;

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetCommitResponse;
 
@@ -49,7 +50,7 @@ public sealed class OffsetCommitHandler(CoordinatorRuntime<GroupShard> groups, C
 
         GroupClient client = context.Client();
         ShardResult<OffsetCommitResponse> response = await groups.ExecuteAsync<OffsetCommitResponse>(
-            request.GroupId, (shard, step, reply) => shard.OffsetCommit(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.OffsetCommit(step, client, request, reply)).WithoutHostPool();
         foreach (OffsetCommitResponseTopic topic in response.Response?.Topics ?? Refuse(request, response.Error))
         {
             if (topics.Find(known => known.Name == topic.Name && known.TopicId == topic.TopicId) is { } partly)

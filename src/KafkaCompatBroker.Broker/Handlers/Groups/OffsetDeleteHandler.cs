@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetDeleteResponse;
 
@@ -51,7 +52,7 @@ public sealed class OffsetDeleteHandler(CoordinatorRuntime<GroupShard> groups, C
         List<OffsetDeleteResponseTopic> topics = TakeMissing(request, cluster.Image);
         GroupClient client = context.Client();
         ShardResult<OffsetDeleteResponse> outcome = await groups.ExecuteAsync<OffsetDeleteResponse>(
-            request.GroupId, (shard, step, reply) => shard.OffsetDelete(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.OffsetDelete(step, client, request, reply)).WithoutHostPool();
         if (outcome.Response is not { ErrorCode: ErrorCode.None } response)
         {
             return outcome.Response ?? new() { ErrorCode = outcome.Error };

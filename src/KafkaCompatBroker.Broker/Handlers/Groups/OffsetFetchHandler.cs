@@ -8,6 +8,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.OffsetFetchResponse;
 
@@ -37,7 +38,8 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         {
             return new()
             {
-                Groups = await Task.WhenAll(request.Groups.ToArray(group => FetchAsync(context, group, request.RequireStable))),
+                Groups = await Task.WhenAll(request.Groups.ToArray(group => FetchAsync(context, group, request.RequireStable)))
+                    .WithoutHostPool(),
             };
         }
 
@@ -49,7 +51,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
                 : request.Topics.ToArray(static topic =>
                     new OffsetFetchRequest.OffsetFetchRequestTopics { Name = topic.Name, PartitionIndexes = topic.PartitionIndexes }),
         };
-        OffsetFetchResponseGroup response = await FetchAsync(context, only, request.RequireStable);
+        OffsetFetchResponseGroup response = await FetchAsync(context, only, request.RequireStable).WithoutHostPool();
         if (context.ApiVersion < FirstVersionWithError && response.ErrorCode != ErrorCode.None)
         {
             return new() { Topics = (only.Topics ?? []).ToArray(topic => ForOneGroup(Refuse(topic, response.ErrorCode))) };
@@ -67,8 +69,8 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         void Fetch(GroupShard shard, ShardStep step, Reply<OffsetFetchResponseGroup> reply) =>
             shard.OffsetFetch(step, client, request, requireStable, reply);
         ShardResult<OffsetFetchResponseGroup> result = requireStable
-            ? await groups.ExecuteAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch)
-            : await groups.ReadAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch);
+            ? await groups.ExecuteAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch).WithoutHostPool()
+            : await groups.ReadAsync<OffsetFetchResponseGroup>(request.GroupId, Fetch).WithoutHostPool();
         if (result.Response is not { ErrorCode: ErrorCode.None } response)
         {
             return result.Response ?? new() { GroupId = request.GroupId, ErrorCode = ErrorOf(result.Error) };

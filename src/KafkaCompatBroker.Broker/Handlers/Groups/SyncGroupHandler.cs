@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
 
@@ -34,7 +35,7 @@ public sealed class SyncGroupHandler(CoordinatorRuntime<GroupShard> groups) : IR
 
         GroupClient client = context.Client();
         ShardResult<SyncGroupResponse> response = await groups.ExecuteAsync<SyncGroupResponse>(
-            request.GroupId, (shard, step, reply) => shard.SyncGroup(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.SyncGroup(step, client, request, reply)).WithoutHostPool();
         return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -17,5 +18,5 @@ public sealed class AllocateProducerIdsHandler(IActiveController controller)
 
     public async ValueTask<AllocateProducerIdsResponse> HandleAsync(
         RequestContext context, AllocateProducerIdsRequest request, CancellationToken token) =>
-        await controller.AllocateProducerIdsAsync(request, token).ConfigureAwait(false);
+        await controller.AllocateProducerIdsAsync(request, token).WithoutHostPool();
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -16,5 +17,5 @@ public sealed class AlterPartitionHandler(IActiveController controller) : IReque
 
     public async ValueTask<AlterPartitionResponse> HandleAsync(
         RequestContext context, AlterPartitionRequest request, CancellationToken token) =>
-        await controller.AlterPartitionAsync(request, token).ConfigureAwait(false);
+        await controller.AlterPartitionAsync(request, token).WithoutHostPool();
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -19,5 +20,5 @@ public sealed class AssignReplicasToDirsHandler(IActiveController controller)
 
     public async ValueTask<AssignReplicasToDirsResponse> HandleAsync(
         RequestContext context, AssignReplicasToDirsRequest request, CancellationToken token) =>
-        await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);
+        await controller.AssignReplicasToDirsAsync(request, token).WithoutHostPool();
 }

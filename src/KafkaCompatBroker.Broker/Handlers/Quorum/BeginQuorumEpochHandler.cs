@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -30,7 +31,7 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
     {
         RaftBeginQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
         var (result, leader, error) = await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, raftRequest, token)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         if (result.Error == RaftError.None)
         {

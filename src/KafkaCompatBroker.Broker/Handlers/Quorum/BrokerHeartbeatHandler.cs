@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -24,7 +25,7 @@ public sealed class BrokerHeartbeatHandler(IActiveController controller, BrokerW
     public async ValueTask<BrokerHeartbeatResponse> HandleAsync(
         RequestContext context, BrokerHeartbeatRequest request, CancellationToken token)
     {
-        BrokerHeartbeatResponse response = await controller.HeartbeatAsync(request, token).ConfigureAwait(false);
+        BrokerHeartbeatResponse response = await controller.HeartbeatAsync(request, token).WithoutHostPool();
         if (response.ErrorCode == ErrorCode.None && context.RemoteAddress is IPEndPoint from)
         {
             watch.OnHeartbeat(request.BrokerId, from.Address, context.Session.Closed);

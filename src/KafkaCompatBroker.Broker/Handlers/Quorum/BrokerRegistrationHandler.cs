@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -19,5 +20,5 @@ public sealed class BrokerRegistrationHandler(IActiveController controller)
 
     public async ValueTask<BrokerRegistrationResponse> HandleAsync(
         RequestContext context, BrokerRegistrationRequest request, CancellationToken token) =>
-        await controller.RegisterAsync(request, token).ConfigureAwait(false);
+        await controller.RegisterAsync(request, token).WithoutHostPool();
 }

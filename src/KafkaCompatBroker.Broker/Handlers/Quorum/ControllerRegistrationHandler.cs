@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -17,5 +18,5 @@ public sealed class ControllerRegistrationHandler(IActiveController controller)
 
     public async ValueTask<ControllerRegistrationResponse> HandleAsync(
         RequestContext context, ControllerRegistrationRequest request, CancellationToken token) =>
-        await controller.RegisterControllerAsync(request, token).ConfigureAwait(false);
+        await controller.RegisterControllerAsync(request, token).WithoutHostPool();
 }

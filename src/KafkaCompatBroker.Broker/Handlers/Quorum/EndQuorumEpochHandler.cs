@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -29,7 +30,7 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
     {
         RaftEndQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
         var (result, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(request.ClusterId, raftRequest, token)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         EndQuorumEpochResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -53,7 +54,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             if (!controller.IsActive) return new EnvelopeResponse { ErrorCode = ErrorCode.NotController };
             ValueTask<IMessage?> call = entry.CallAsync(inner, body);
             if (!call.IsCompleted) inner.Quota?.Pause();
-            IMessage? response = await call.ConfigureAwait(false);
+            IMessage? response = await call.WithoutHostPool();
             inner.Quota?.Settle(inner.ApiKey, response);
             return response is null
                 ? new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest }

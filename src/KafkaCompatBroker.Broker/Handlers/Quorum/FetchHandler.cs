@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -31,7 +32,7 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
         context.IsOfFollower = true;
         RaftFetchRequest? raftRequest = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
         var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(request.ClusterId, raftRequest, token, request.MaxBytes)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         FetchResponse response = FetchMessages.ToWire(result, log.StartOffset);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

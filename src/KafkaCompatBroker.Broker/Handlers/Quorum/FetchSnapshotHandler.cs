@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -29,8 +30,7 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
     {
         RaftFetchSnapshotRequest? raftRequest = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
         var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchSnapshotResponse>(
-            request.ClusterId, raftRequest, token, request.MaxBytes)
-            .ConfigureAwait(false);
+            request.ClusterId, raftRequest, token, request.MaxBytes).WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         FetchSnapshotResponse response = SnapshotMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -24,7 +25,7 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
         try
         {
             RaftResponse response = await log.HandleRequestAsync(id => request with { CorrelationId = id }, bytesMax).WaitAsync(token)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             return ((TResult)response, endpoints.Find(response.LeaderId), ErrorCode.None);
         }
         catch (NotLeaderException)

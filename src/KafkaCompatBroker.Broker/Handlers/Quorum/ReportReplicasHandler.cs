@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -17,5 +18,5 @@ public sealed class ReportReplicasHandler(IActiveController controller) : IReque
 
     public async ValueTask<ReportReplicasResponse> HandleAsync(
         RequestContext context, ReportReplicasRequest request, CancellationToken token) =>
-        await controller.ReportReplicasAsync(request, token).ConfigureAwait(false);
+        await controller.ReportReplicasAsync(request, token).WithoutHostPool();
 }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -26,7 +27,7 @@ public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster,
         RequestContext context, UpdateRaftVoterRequest request, CancellationToken token)
     {
         var (response, leader, error) = await _quorum.SubmitAsync<UpdateVoterResponse>(
-            request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).ConfigureAwait(false);
+            request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).WithoutHostPool();
         if (response is null) return new() { ErrorCode = error };
         return new()
         {

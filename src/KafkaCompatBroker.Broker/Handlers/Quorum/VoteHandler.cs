@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;
 
@@ -27,8 +28,7 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {
         RaftVoteRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (result, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token)
-            .ConfigureAwait(false);
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token).WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         VoteResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

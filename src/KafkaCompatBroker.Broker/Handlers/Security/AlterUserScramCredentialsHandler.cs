@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
@@ -20,5 +21,5 @@ public sealed class AlterUserScramCredentialsHandler(ControllerShell controller)
 
     public async ValueTask<AlterUserScramCredentialsResponse> HandleAsync(
         RequestContext context, AlterUserScramCredentialsRequest request, CancellationToken token) =>
-        await controller.ExecuteAsync(context, (active, _) => active.AlterUserScramCredentials(request), token).ConfigureAwait(false);
+        await controller.ExecuteAsync(context, (active, _) => active.AlterUserScramCredentials(request), token).WithoutHostPool();
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
@@ -27,7 +28,7 @@ public sealed class CreateAclsHandler(ControllerShell controller) : IRequestHand
         }
 
         return context.Authorizer.IsOn
-            ? await controller.ExecuteAsync(context, (active, _) => active.CreateAcls(request), token).ConfigureAwait(false)
+            ? await controller.ExecuteAsync(context, (active, _) => active.CreateAcls(request), token).WithoutHostPool()
             : WholeRequestErrors.To(request, ErrorCode.SecurityDisabled, "No Authorizer is configured.");
     }
 }

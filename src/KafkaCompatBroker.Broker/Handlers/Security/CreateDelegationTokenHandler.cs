@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
@@ -40,7 +41,7 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
 
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
-            context, (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).ConfigureAwait(false);
+            context, (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).WithoutHostPool();
         return Name(response, context, owner);
     }
 

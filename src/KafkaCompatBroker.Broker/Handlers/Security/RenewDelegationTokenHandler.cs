@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 
@@ -20,5 +21,5 @@ public sealed class RenewDelegationTokenHandler(ControllerShell controller)
         RequestContext context, RenewDelegationTokenRequest request, CancellationToken token) => !TokenRequests.IsAllowed(context)
         ? new RenewDelegationTokenResponse { ErrorCode = ErrorCode.DelegationTokenRequestNotAllowed, ExpiryTimestampMs = -1 }
         : await controller.ExecuteAsync(
-            context, (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).ConfigureAwait(false);
+            context, (active, nowMs) => active.RenewDelegationToken(request, context.Principal.Text, nowMs), token).WithoutHostPool();
 }

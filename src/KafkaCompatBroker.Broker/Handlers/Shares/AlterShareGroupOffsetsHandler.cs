@@ -9,6 +9,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.AlterShareGroupOffsetsRequest;
 using static KafkaCompatBroker.Protocol.Messages.AlterShareGroupOffsetsResponse;
@@ -75,14 +76,14 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
 
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             request.GroupId, (shard, step, reply) => shard.BeginShareAlteration(step, request.GroupId, [.. startOffsets.Keys], reply))
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         if (response.Response is not { Error: ErrorCode.None } begun)
         {
             return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
         }
 
         Dictionary<(Uuid Topic, int Partition), ErrorCode> altered = await AlterAsync(request.GroupId, begun.StateEpoch, startOffsets)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return new()
         {
             Responses = request.Topics.ToArray(topic => new AlterShareGroupOffsetsResponseTopic
@@ -108,12 +109,12 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         KeyValuePair<(Uuid Topic, int Partition), ErrorCode>[] results = await Task.WhenAll(
             startOffsets.ToArray(async item => KeyValuePair.Create(
             item.Key,
-            await states.InitializeAsync(new(groupId, item.Key.Topic, item.Key.Partition), stateEpoch, item.Value).ConfigureAwait(false))))
-                .ConfigureAwait(false);
+            await states.InitializeAsync(new(groupId, item.Key.Topic, item.Key.Partition), stateEpoch, item.Value).WithoutHostPool())))
+                .WithoutHostPool();
         (Uuid Topic, int Partition)[] done =
             results.Where(static item => item.Value == ErrorCode.None).ToArray(static item => item.Key);
         await groups.ExecuteAsync<InitializeShareState>(groupId, (shard, step, reply) =>
-            shard.ShareStateInitialized(step, new InitializeShareState(groupId, stateEpoch, done), done, reply)).ConfigureAwait(false);
+            shard.ShareStateInitialized(step, new InitializeShareState(groupId, stateEpoch, done), done, reply)).WithoutHostPool();
         return new(results);
     }
 }

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupOffsetsResponse;
 
@@ -57,14 +58,13 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
         TopicImage[] topics = [.. request.Topics.Select(topic => cluster.Image.Topic(topic.TopicName)).OfType<TopicImage>()];
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
             request.GroupId, (shard, step, reply) =>
-                shard.BeginShareOffsetDeletion(step, request.GroupId, topics.ToArray(static topic => topic.Id), reply))
-                    .ConfigureAwait(false);
+                shard.BeginShareOffsetDeletion(step, request.GroupId, topics.ToArray(static topic => topic.Id), reply)).WithoutHostPool();
         if (response.Response is not { Error: ErrorCode.None } begun)
         {
             return new() { ErrorCode = response.RefusedWith(), ErrorMessage = response.Message() };
         }
 
-        Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).ConfigureAwait(false);
+        Dictionary<Uuid, ErrorCode> deleted = await DeleteAsync(request.GroupId, begun.Partitions).WithoutHostPool();
         return new()
         {
             Responses = request.Topics.ToArray(topic =>
@@ -96,13 +96,13 @@ public sealed class DeleteShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard
     private async Task<Dictionary<Uuid, ErrorCode>> DeleteAsync(string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions)
     {
         ShareStateResult[] results = await Task.WhenAll(partitions.ToArray(partition =>
-            states.DeleteAsync(new(groupId, partition.Topic, partition.Partition)))).ConfigureAwait(false);
+            states.DeleteAsync(new(groupId, partition.Topic, partition.Partition)))).WithoutHostPool();
         Dictionary<Uuid, ErrorCode> deleted = partitions.Zip(results).GroupBy(static item => item.First.Topic).ToDictionary(
             static topic => topic.Key,
             static topic => topic.Select(static item => item.Second.Error).FirstOrDefault(static error => error != ErrorCode.None));
         Uuid[] done = deleted.Where(static topic => topic.Value == ErrorCode.None).ToArray(static topic => topic.Key);
         await groups.ExecuteAsync<SharePartitions>(
-            groupId, (shard, step, reply) => shard.EndShareOffsetDeletion(step, groupId, done, reply)).ConfigureAwait(false);
+            groupId, (shard, step, reply) => shard.EndShareOffsetDeletion(step, groupId, done, reply)).WithoutHostPool();
         return deleted;
     }
 }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.DeleteShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -26,14 +27,14 @@ public sealed class DeleteShareGroupStateHandler(ShareStates states)
         {
             Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), DeleteAsync,
-                static (id, partitions) => new DeleteStateResult { TopicId = id, Partitions = partitions }),
+                static (id, partitions) => new DeleteStateResult { TopicId = id, Partitions = partitions }).WithoutHostPool(),
         };
 
     private async Task<PartitionResult> DeleteAsync(string groupId, Uuid topicId, DeleteShareGroupStateRequest.PartitionData requested)
     {
         SharePartitionKey key = new(groupId, topicId, requested.Partition);
         ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.Delete(step, key, reply))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return new()
         {
             Partition = key.Partition,

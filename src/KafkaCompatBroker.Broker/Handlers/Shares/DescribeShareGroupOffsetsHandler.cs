@@ -10,6 +10,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsRequest;
 using static KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsResponse;
@@ -72,7 +73,8 @@ public sealed class DescribeShareGroupOffsetsHandler(
         RequestContext context, DescribeShareGroupOffsetsRequest request, CancellationToken token) =>
         new()
         {
-            Groups = await Task.WhenAll(request.Groups.ToArray(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag))),
+            Groups = await Task.WhenAll(request.Groups.ToArray(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag)))
+                .WithoutHostPool(),
         };
 
     private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(
@@ -81,7 +83,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
         if (!ShareGroupProtocol.IsOn(cluster)) return Refuse(requested.GroupId, ErrorCode.UnsupportedVersion);
 
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
-            requested.GroupId, (shard, step, reply) => shard.SharePartitions(step, requested.GroupId, reply)).ConfigureAwait(false);
+            requested.GroupId, (shard, step, reply) => shard.SharePartitions(step, requested.GroupId, reply)).WithoutHostPool();
         if (response.Response is not { } initialized) return Refuse(requested.GroupId, response.Error);
 
         MetadataImage image = cluster.Image;
@@ -101,8 +103,8 @@ public sealed class DescribeShareGroupOffsetsHandler(
                     DescribeAsync(
                         new SharePartitionKey(requested.GroupId, topic.Id, partition), new TopicPartition(topic.Name, partition),
                         includesLag)))
-                            .ConfigureAwait(false),
-            })).ConfigureAwait(false),
+                            .WithoutHostPool(),
+            })).WithoutHostPool(),
         };
     }
 
@@ -111,7 +113,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
     {
         ShareStateResult response = key.TopicId == Uuid.Zero
             ? new ShareStateResult(ErrorCode.None, ShareState.None)
-            : await states.ReadAsync(key).ConfigureAwait(false);
+            : await states.ReadAsync(key).WithoutHostPool();
         DescribeShareGroupOffsetsResponsePartition described = new()
         {
             PartitionIndex = key.Partition,
@@ -122,7 +124,7 @@ public sealed class DescribeShareGroupOffsetsHandler(
             ErrorMessage = response.Error == ErrorCode.None ? null : response.Error.Text(),
         };
         if (includesLag && described.StartOffset >= 0 && response.State.DeliveryCompleteCount >= 0
-            && await endOffsets.FindAsync(name).ConfigureAwait(false) is { } endOffset)
+            && await endOffsets.FindAsync(name).WithoutHostPool() is { } endOffset)
         {
             described.Lag = Math.Max(0, endOffset - described.StartOffset - response.State.DeliveryCompleteCount);
         }

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.InitializeShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -27,7 +28,7 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
         {
             Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), InitializeAsync,
-                static (id, partitions) => new InitializeStateResult { TopicId = id, Partitions = partitions }),
+                static (id, partitions) => new InitializeStateResult { TopicId = id, Partitions = partitions }).WithoutHostPool(),
         };
 
     private async Task<PartitionResult> InitializeAsync(
@@ -35,8 +36,7 @@ public sealed class InitializeShareGroupStateHandler(ShareStates states)
     {
         SharePartitionKey key = new(groupId, topicId, requested.Partition);
         ShareStateResult response = await states.ExecuteLocalAsync(
-            key, (shard, step, reply) => shard.Initialize(step, key, requested.StateEpoch, requested.StartOffset, reply))
-                .ConfigureAwait(false);
+            key, (shard, step, reply) => shard.Initialize(step, key, requested.StateEpoch, requested.StartOffset, reply)).WithoutHostPool();
         return new()
         {
             Partition = key.Partition,

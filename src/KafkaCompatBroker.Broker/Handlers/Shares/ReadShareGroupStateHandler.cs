@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -26,14 +27,14 @@ public sealed class ReadShareGroupStateHandler(ShareStates states)
         {
             Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
-                static (id, partitions) => new ReadStateResult { TopicId = id, Partitions = partitions }),
+                static (id, partitions) => new ReadStateResult { TopicId = id, Partitions = partitions }).WithoutHostPool(),
         };
 
     private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateRequest.PartitionData requested)
     {
         SharePartitionKey key = new(groupId, topicId, requested.Partition);
         ShareStateResult response = await states.ExecuteLocalAsync(
-            key, (shard, step, reply) => shard.Read(step, key, requested.LeaderEpoch, reply)).ConfigureAwait(false);
+            key, (shard, step, reply) => shard.Read(step, key, requested.LeaderEpoch, reply)).WithoutHostPool();
         return new()
         {
             Partition = key.Partition,

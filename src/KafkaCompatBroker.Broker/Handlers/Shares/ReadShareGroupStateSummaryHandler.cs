@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ReadShareGroupStateSummaryResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -25,14 +26,14 @@ public sealed class ReadShareGroupStateSummaryHandler(ShareStates states)
         {
             Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), ReadAsync,
-                static (id, partitions) => new ReadStateSummaryResult { TopicId = id, Partitions = partitions }),
+                static (id, partitions) => new ReadStateSummaryResult { TopicId = id, Partitions = partitions }).WithoutHostPool(),
         };
 
     private async Task<PartitionResult> ReadAsync(string groupId, Uuid topicId, ReadShareGroupStateSummaryRequest.PartitionData requested)
     {
         SharePartitionKey key = new(groupId, topicId, requested.Partition);
         ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.ReadSummary(step, key, reply))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return new()
         {
             Partition = key.Partition,

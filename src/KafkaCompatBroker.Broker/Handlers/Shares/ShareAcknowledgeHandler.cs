@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.ShareAcknowledgeResponse;
 
@@ -67,7 +68,7 @@ public sealed class ShareAcknowledgeHandler(ShareDelivery delivery, PartitionHos
             where partition.AcknowledgementBatches.Length > 0
             select ShareMembers.AcknowledgeAsync(delivery, session, topic.TopicId, partition.PartitionIndex, mayRenew,
                 partition.AcknowledgementBatches.ToArray(static batch =>
-                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes))));
+                    new Acknowledgement(batch.FirstOffset, batch.LastOffset, batch.AcknowledgeTypes)))).WithoutHostPool();
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
 
         HashSet<int> leaders = [];

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ShareFetchResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -69,8 +70,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
         IReadOnlyList<SharedRead> reads = isRenewal || request.ShareSessionEpoch == LastEpoch ? [] : await delivery.FetchAsync(
             session, forbidden.Length == 0 ? session.Partitions
                 : [.. session.Partitions.Except(forbidden.Select(static refused => refused.Key))],
-            Limits(context, request), forbidden.Length == 0 ? request.MaxWaitMs : 0, token);
-        AcknowledgedPartition[] acknowledged = await acknowledging;
+            Limits(context, request), forbidden.Length == 0 ? request.MaxWaitMs : 0, token).WithoutHostPool();
+        AcknowledgedPartition[] acknowledged = await acknowledging.WithoutHostPool();
         if (request.ShareSessionEpoch == LastEpoch) delivery.End(session);
         ShareFetchResponse response = BuildResponse(context, session, reads.Where(read =>
             request.ShareSessionEpoch == FirstEpoch || read.Error != ErrorCode.None || read.Acquired.Count > 0), forbidden, acknowledged);

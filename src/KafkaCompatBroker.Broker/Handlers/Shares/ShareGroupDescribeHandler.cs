@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -33,7 +34,7 @@ public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> gro
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
             request.GroupIds, ShareGroupProtocol.IsOn(cluster),
             static (shard, step, id, reply) => shard.ShareGroupDescribe(step, id, reply),
-            static (id, error) => new() { GroupId = id, ErrorCode = error });
+            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

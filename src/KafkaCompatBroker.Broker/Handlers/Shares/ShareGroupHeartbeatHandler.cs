@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
@@ -31,7 +32,7 @@ public sealed class ShareGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> gr
         if (request.MemberId.Length > ShareMembers.MemberIdLengthMax) return new() { ErrorCode = ErrorCode.InvalidRequest };
         GroupClient client = context.Client();
         ShardResult<ShareGroupHeartbeatResponse> response = await groups.ExecuteAsync<ShareGroupHeartbeatResponse>(
-            request.GroupId, (shard, step, reply) => shard.ShareGroupHeartbeat(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.ShareGroupHeartbeat(step, client, request, reply)).WithoutHostPool();
         return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

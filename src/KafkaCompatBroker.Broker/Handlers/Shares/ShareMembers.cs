@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
@@ -26,8 +27,7 @@ internal static class ShareMembers
     public static async Task<AcknowledgedPartition> AcknowledgeAsync(
         ShareDelivery delivery, ShareSession session, Uuid topicId, int partition, bool mayRenew, IReadOnlyList<Acknowledgement> all)
     {
-        (ErrorCode error, string? reason) = await delivery.AcknowledgeAsync(session, topicId, partition, all, mayRenew)
-            .ConfigureAwait(false);
+        (ErrorCode error, string? reason) = await delivery.AcknowledgeAsync(session, topicId, partition, all, mayRenew).WithoutHostPool();
         return new(topicId, partition, error, reason);
     }
 

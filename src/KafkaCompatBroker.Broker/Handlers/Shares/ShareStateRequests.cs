@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
 
@@ -13,5 +14,5 @@ internal static class ShareStateRequests
         Func<Uuid, TResult[], TTopic> gather) =>
         Task.WhenAll(topics.Where(topic => groupId.Length > 0 && topic.Partitions.Length > 0).ToArray(async topic => gather(
             topic.Id,
-            await Task.WhenAll(topic.Partitions.ToArray(requested => response(groupId, topic.Id, requested))).ConfigureAwait(false))));
+            await Task.WhenAll(topic.Partitions.ToArray(requested => response(groupId, topic.Id, requested))).WithoutHostPool())));
 }

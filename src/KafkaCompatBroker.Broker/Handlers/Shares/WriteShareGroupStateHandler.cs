@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.WriteShareGroupStateResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;
@@ -26,14 +27,14 @@ public sealed class WriteShareGroupStateHandler(ShareStates states)
         {
             Results = await ShareStateRequests.HandleEachAsync(
                 request.GroupId, request.Topics.ToArray(static topic => (topic.TopicId, topic.Partitions)), WriteAsync,
-                static (id, partitions) => new WriteStateResult { TopicId = id, Partitions = partitions }),
+                static (id, partitions) => new WriteStateResult { TopicId = id, Partitions = partitions }).WithoutHostPool(),
         };
 
     private async Task<PartitionResult> WriteAsync(string groupId, Uuid topicId, WriteShareGroupStateRequest.PartitionData requested)
     {
         SharePartitionKey key = new(groupId, topicId, requested.Partition);
         ShareStateResult response = await states.ExecuteLocalAsync(key, (shard, step, reply) => shard.Write(step, key, requested, reply))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return new() { Partition = key.Partition, ErrorCode = response.Error, ErrorMessage = response.Message() };
     }
 

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
@@ -35,7 +36,7 @@ public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> g
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
             request.GroupIds, StreamsGroupProtocol.IsOn(cluster),
             (shard, step, id, reply) => shard.StreamsGroupDescribe(step, id, reply, request.IncludeTopologyDescription),
-            static (id, error) => new() { GroupId = id, ErrorCode = error });
+            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

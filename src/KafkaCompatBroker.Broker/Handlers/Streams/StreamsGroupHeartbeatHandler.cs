@@ -9,6 +9,7 @@ using KafkaCompatBroker.Coordination.Groups.Streams;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
@@ -41,7 +42,7 @@ public sealed class StreamsGroupHeartbeatHandler(CoordinatorRuntime<GroupShard> 
 
         GroupClient client = context.Client();
         ShardResult<StreamsHeartbeatResult> response = await groups.ExecuteAsync<StreamsHeartbeatResult>(
-            request.GroupId, (shard, step, reply) => shard.StreamsGroupHeartbeat(step, client, request, reply));
+            request.GroupId, (shard, step, reply) => shard.StreamsGroupHeartbeat(step, client, request, reply)).WithoutHostPool();
         if (response.Response is not { } given) return new() { ErrorCode = response.Error };
         if (given.MissingTopics.Count > 0) Create(context, given);
         return given.Response;

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Groups;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Streams;
 
@@ -34,7 +35,7 @@ public sealed class StreamsGroupTopologyDescriptionUpdateHandler(CoordinatorRunt
         }
 
         var response = await groups.ExecuteAsync<StreamsGroupTopologyDescriptionUpdateResponse>(
-            request.GroupId, (shard, step, reply) => shard.DescribeTopology(step, request, reply));
+            request.GroupId, (shard, step, reply) => shard.DescribeTopology(step, request, reply)).WithoutHostPool();
         return response.Response ?? new() { ErrorCode = response.Error };
     }
 }

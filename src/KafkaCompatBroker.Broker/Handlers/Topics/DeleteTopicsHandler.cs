@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.DeleteTopicsResponse;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
@@ -47,7 +48,7 @@ public sealed class DeleteTopicsHandler(ControllerShell controller, ClusterView 
     {
         DeleteTopicsResponse response = await TopicChange.RunAsync(
             controller, context, FirstVersionWithStrictQuota, (active, quota) => active.DeleteTopics(request, quota), token)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
         if (context.ApiVersion < FirstVersionWithDeletionDisabled)
         {
             foreach (DeleteTopicsResponse.DeletableTopicResult result in response.Responses)

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordination.Policies;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.MetadataResponse;
 
@@ -66,8 +67,8 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
 
     public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
-        await cluster.Failover.ConfigureAwait(false);
-        return await RespondAsync(context, request, token).ConfigureAwait(false);
+        await cluster.Failover.WithoutHostPool();
+        return await RespondAsync(context, request, token).WithoutHostPool();
     }
 
     private ValueTask<MetadataResponse> RespondAsync(RequestContext context, MetadataRequest request, CancellationToken token)
@@ -138,7 +139,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         RequestContext context, MetadataRequest request, string[] unknown, CancellationToken token)
     {
         MetadataImage before = cluster.Image;
-        await creation.CreateAsync(unknown, token, context).ConfigureAwait(false);
+        await creation.CreateAsync(unknown, token, context).WithoutHostPool();
         MetadataResponse response = BuildResponseForNamed(context, request, before);
         foreach (MetadataResponseTopic topic in response.Topics)
         {

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination;
 using KafkaCompatBroker.Coordination.Controller;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Topics;
 
@@ -24,7 +25,7 @@ internal static class TopicChange
         bool isStrict = context.ApiVersion >= firstStrictVersion;
         MutationQuota? quota = null;
         TResponse response = await controller.ExecuteAsync(
-            context, (active, nowMs) => command(active, quota = context.Quota?.Mutations(isStrict, nowMs)), token).ConfigureAwait(false);
+            context, (active, nowMs) => command(active, quota = context.Quota?.Mutations(isStrict, nowMs)), token).WithoutHostPool();
         response.ThrottleTimeMs = quota?.ThrottleMs ?? 0;
         return response;
     }

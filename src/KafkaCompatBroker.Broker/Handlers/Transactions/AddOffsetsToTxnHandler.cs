@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -35,7 +36,8 @@ public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, C
         TopicPartition partition = TransactionRequests.OffsetsPartition(
             cluster.Image, cluster.BrokerValues().Int("offsets.topic.num.partitions"), request.GroupId);
         ErrorCode error = await coordinator.AddPartitionsAsync(
-            new ProducerClaim(request.TransactionalId, request.ProducerId, request.ProducerEpoch), [partition], clientVersion: 0, token);
+            new ProducerClaim(request.TransactionalId, request.ProducerId, request.ProducerEpoch), [partition], clientVersion: 0, token)
+            .WithoutHostPool();
         return new AddOffsetsToTxnResponse { ErrorCode = TransactionRequests.Fencing(error, context.ApiVersion >= FencedVersion) };
     }
 }

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.AddPartitionsToTxnRequest;
 using static KafkaCompatBroker.Protocol.Messages.AddPartitionsToTxnResponse;
 
@@ -56,7 +57,7 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
             return new AddPartitionsToTxnResponse
             {
                 ResultsByTopicV3AndBelow = await AddOrVerifyAsync(
-                    claim, request.V3AndBelowTopics, clientVersion: 0, isVerification: false, knowsFenced, token),
+                    claim, request.V3AndBelowTopics, clientVersion: 0, isVerification: false, knowsFenced, token).WithoutHostPool(),
             };
         }
 
@@ -64,7 +65,8 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
 
         return new AddPartitionsToTxnResponse
         {
-            ResultsByTransaction = await Task.WhenAll(request.Transactions.ToArray(transaction => AddOrVerifyAsync(transaction, token))),
+            ResultsByTransaction = await Task.WhenAll(request.Transactions.ToArray(transaction => AddOrVerifyAsync(transaction, token)))
+                .WithoutHostPool(),
         };
     }
 
@@ -75,7 +77,8 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         {
             TransactionalId = transaction.TransactionalId,
             TopicResults = await AddOrVerifyAsync(
-                claim, transaction.Topics, TransactionState.EpochBumpVersion, transaction.VerifyOnly, knowsFenced: true, token),
+                claim, transaction.Topics, TransactionState.EpochBumpVersion, transaction.VerifyOnly, knowsFenced: true, token)
+                .WithoutHostPool(),
         };
     }
 
@@ -92,13 +95,13 @@ public sealed class AddPartitionsToTxnHandler(TransactionCoordinator coordinator
         }
         else if (isVerification)
         {
-            VerificationResult response = await coordinator.VerifyAsync(claim, partitions).ConfigureAwait(false);
+            VerificationResult response = await coordinator.VerifyAsync(claim, partitions).WithoutHostPool();
             errorOf = partition => response.Missing.Contains(partition) ? ErrorCode.TransactionAbortable : response.Error;
         }
         else
         {
             ErrorCode error = TransactionRequests.Fencing(
-                await coordinator.AddPartitionsAsync(claim, partitions, clientVersion, token).ConfigureAwait(false), knowsFenced);
+                await coordinator.AddPartitionsAsync(claim, partitions, clientVersion, token).WithoutHostPool(), knowsFenced);
             errorOf = _ => error;
         }
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
@@ -39,5 +40,5 @@ public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinat
 
     public async ValueTask<DescribeTransactionsResponse> HandleAsync(
         RequestContext context, DescribeTransactionsRequest request, CancellationToken token) =>
-        new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.ToArray(coordinator.DescribeAsync)) };
+        new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.ToArray(coordinator.DescribeAsync)).WithoutHostPool() };
 }

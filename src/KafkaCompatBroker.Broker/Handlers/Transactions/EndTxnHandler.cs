@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -24,7 +25,8 @@ public sealed class EndTxnHandler(TransactionCoordinator coordinator) : IRequest
     public async ValueTask<EndTxnResponse> HandleAsync(RequestContext context, EndTxnRequest request, CancellationToken token)
     {
         ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
-        ProducerResult response = await coordinator.EndAsync(claim, request.Committed, context.ApiVersion >= EpochBumpVersion, token);
+        ProducerResult response = await coordinator.EndAsync(claim, request.Committed, context.ApiVersion >= EpochBumpVersion, token)
+            .WithoutHostPool();
         return new EndTxnResponse
         {
             ErrorCode = TransactionRequests.Fencing(response.Error, context.ApiVersion >= FencedVersion),

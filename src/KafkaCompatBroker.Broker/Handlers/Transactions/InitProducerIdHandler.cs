@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -45,7 +46,7 @@ public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bo
     {
         bool hasHalf = request.ProducerId == TransactionState.NoProducerId != (request.ProducerEpoch == TransactionState.NoProducerEpoch);
         ProducerResult response = hasHalf
-            ? new ProducerResult(ErrorCode.InvalidRequest) : await coordinator.InitProducerIdAsync(request, token);
+            ? new ProducerResult(ErrorCode.InvalidRequest) : await coordinator.InitProducerIdAsync(request, token).WithoutHostPool();
         return new InitProducerIdResponse
         {
             ErrorCode = TransactionRequests.Fencing(response.Error, context.ApiVersion >= FencedVersion),

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -32,7 +33,7 @@ public sealed class ListTransactionsHandler(TransactionCoordinator coordinator)
             return new ListTransactionsResponse { ErrorCode = ErrorCode.InvalidRegularExpression };
         }
 
-        ListTransactionsResponse response = await coordinator.ListAsync(filter);
+        ListTransactionsResponse response = await coordinator.ListAsync(filter).WithoutHostPool();
         response.UnknownStateFilters = filter.UnknownStates;
         return response;
     }

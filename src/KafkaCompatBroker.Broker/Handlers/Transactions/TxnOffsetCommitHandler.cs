@@ -11,6 +11,7 @@ using KafkaCompatBroker.Coordination.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 using static KafkaCompatBroker.Protocol.Messages.TxnOffsetCommitRequest;
 using static KafkaCompatBroker.Protocol.Messages.TxnOffsetCommitResponse;
@@ -60,7 +61,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         request.Topics = [.. requested.Select(topic => Existing(topic, isById, errors)).Where(static topic => topic.Partitions.Length > 0)];
         if (request.Topics.Length > 0)
         {
-            (ErrorCode error, TxnOffsetCommitResponse? response) = await CommitAsync(context, request, token).ConfigureAwait(false);
+            (ErrorCode error, TxnOffsetCommitResponse? response) = await CommitAsync(context, request, token).WithoutHostPool();
             Dictionary<(string, int), ErrorCode> given = (response?.Topics ?? [])
                 .SelectMany(static topic =>
                     topic.Partitions.Select(partition => (topic.Name, partition.PartitionIndex, partition.ErrorCode)))
@@ -134,7 +135,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
         {
             ProducerClaim claim = new(request.TransactionalId, request.ProducerId, request.ProducerEpoch);
             ErrorCode error = support.Translate(
-                (await verifier.VerifyAsync(claim, [partition.Name], support, token).ConfigureAwait(false))[0]);
+                (await verifier.VerifyAsync(claim, [partition.Name], support, token).WithoutHostPool())[0]);
             if (error != ErrorCode.None)
             {
                 return (TransactionSupports.IsRetriable(error) ? ErrorCode.CoordinatorLoadInProgress : error, null);
@@ -157,7 +158,7 @@ public sealed class TxnOffsetCommitHandler(CoordinatorRuntime<GroupShard> groups
             {
                 step.Respond(reply, new TxnOffsetCommitResponse());
             }
-        }).ConfigureAwait(false);
+        }).WithoutHostPool();
         return isVerified ? (response.Error, response.Response) : (ErrorCode.InvalidTxnState, null);
     }
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.WriteTxnMarkersRequest;
 using static KafkaCompatBroker.Protocol.Messages.WriteTxnMarkersResponse;
 
@@ -45,7 +46,7 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
 
     public async ValueTask<WriteTxnMarkersResponse> HandleAsync(
         RequestContext context, WriteTxnMarkersRequest request, CancellationToken token) =>
-        new() { Markers = await Task.WhenAll(request.Markers.ToArray(WriteAsync)) };
+        new() { Markers = await Task.WhenAll(request.Markers.ToArray(WriteAsync)).WithoutHostPool() };
 
     private async Task<WritableTxnMarkerResult> WriteAsync(WritableTxnMarker requested)
     {
@@ -55,7 +56,7 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
         return new WritableTxnMarkerResult
         {
             ProducerId = requested.ProducerId,
-            Topics = await Task.WhenAll(requested.Topics.ToArray(topic => WriteAsync(topic, marker))).ConfigureAwait(false),
+            Topics = await Task.WhenAll(requested.Topics.ToArray(topic => WriteAsync(topic, marker))).WithoutHostPool(),
         };
     }
 
@@ -65,7 +66,7 @@ public sealed class WriteTxnMarkersHandler(MarkerWriter writer) : IRequestHandle
         Partitions = await Task.WhenAll(topic.PartitionIndexes.ToArray(async index => new WritableTxnMarkerPartitionResult
         {
             PartitionIndex = index,
-            ErrorCode = await writer.WriteAsync(new TopicPartition(topic.Name, index), marker).ConfigureAwait(false),
-        })).ConfigureAwait(false),
+            ErrorCode = await writer.WriteAsync(new TopicPartition(topic.Name, index), marker).WithoutHostPool(),
+        })).WithoutHostPool(),
     };
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -109,15 +110,15 @@ internal sealed class DirectoryAssignments(
     private async Task SendAllAsync(CancellationToken token)
     {
         // The thread that publishes an image must not wait for these requests.
-        await Task.Yield();
+        await Workers.Switch();
         while (Take() is { Length: > 0 } batch)
         {
             Task<bool> sending = SendAsync(batch, token);
-            await ((Task)sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await sending.SuppressThrowing();
             if (token.IsCancellationRequested) return;
             if (sending.IsCompletedSuccessfully && sending.Result) continue;
             lock (_lock) _pending.UnionWith(batch);
-            await Task.Delay(RetryBackoff, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryBackoff, time, token).OnWorker().SuppressThrowing();
         }
     }
 
@@ -158,7 +159,7 @@ internal sealed class DirectoryAssignments(
                 }),
         };
         if (request.Directories.Length == 0) return true;
-        AssignReplicasToDirsResponse response = await controller.AssignReplicasToDirsAsync(request, token).ConfigureAwait(false);
+        AssignReplicasToDirsResponse response = await controller.AssignReplicasToDirsAsync(request, token).WithoutHostPool();
         foreach (AssignReplicasToDirsResponse.DirectoryData directory in response.Directories)
         {
             if (directory.Id == Uuid.LostDirectory) DeliverWithdrawals(directory, image);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -47,8 +48,8 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
     {
         for (TimeSpan pause = PauseMin; ;)
         {
-            await Task.Delay(pause, time, token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+            await Task.Delay(pause, time, token).OnWorker().SuppressThrowing();
+            await Workers.Switch();
             lock (_lock)
             {
                 _isRunning = !token.IsCancellationRequested && host.Withdrawals.MayBeOutdated(host.Image);
@@ -56,7 +57,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
             }
 
             long startedTicks = time.GetTimestamp();
-            bool hasResponse = await TryLookUpAsync().ConfigureAwait(false);
+            bool hasResponse = await TryLookUpAsync().WithoutHostPool();
             TimeSpan fair = time.GetElapsedTime(startedTicks) * PausePerRequestTime;
             pause = hasResponse && fair > PauseMin ? fair : PauseMin;
         }
@@ -70,7 +71,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
         {
             MetadataResponse response = await peers.CallAsync<MetadataRequest, MetadataResponse>(
                 others[(uint)_turn++ % others.Length], new() { Topics = null, AllowAutoTopicCreation = false }, RequestTimeout)
-                .ConfigureAwait(false);
+                .WithoutHostPool();
             cluster.Correct(image => response.Topics.Aggregate(image, WithNewerLeaders));
             return true;
         }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -21,7 +22,7 @@ internal sealed class ReplicaReporter(
 
     private readonly ReplicaReports _reports = new(host, logs, time);
     private readonly CancellationTokenSource _stopping = new();
-    private TaskCompletionSource _woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _woken = new();
 
     /// <summary>Something may have changed. Any thread; does not block.</summary>
     public void Wake() => Volatile.Read(ref _woken).TrySetResult();
@@ -60,26 +61,25 @@ internal sealed class ReplicaReporter(
     private async Task RunAsync(CancellationToken token)
     {
         // The thread that starts the broker must not wait for these requests.
-        await Task.Yield();
+        await Workers.Switch();
         while (!token.IsCancellationRequested)
         {
-            TaskCompletionSource woken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            Completion woken = new();
             Interlocked.Exchange(ref _woken, woken);
             ReportReplicasRequest? request = _reports.Next(brokerEpoch());
             if (request is not null && host.DoesControllerAcceptReports())
             {
-                await SendAsync(request, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await SendAsync(request, token).SuppressThrowing();
             }
 
-            await Task.Delay(PauseMin, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await woken.Task.WaitAsync(request is null ? Timeout.InfiniteTimeSpan : Interval, time, token)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(PauseMin, time, token).OnWorker().SuppressThrowing();
+            await woken.Task.WaitAsync(request is null ? Timeout.InfiniteTimeSpan : Interval, time, token).SuppressThrowing();
         }
     }
 
     private async Task SendAsync(ReportReplicasRequest request, CancellationToken token)
     {
-        ReportReplicasResponse response = await controller.ReportReplicasAsync(request, token).ConfigureAwait(false);
+        ReportReplicasResponse response = await controller.ReportReplicasAsync(request, token).WithoutHostPool();
         if (response.ErrorCode == ErrorCode.None) _reports.Accepted(request);
     }
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
@@ -72,7 +73,7 @@ internal sealed class StalledDirectories
     {
         for (int served = 1; served > 0; served = Interlocked.Add(ref _disconnectionsWanted, -served))
         {
-            await _network.CloseBlockedAsync(ResponseGrace).ConfigureAwait(false);
+            await _network.CloseBlockedAsync(ResponseGrace).WithoutHostPool();
         }
     }
 }

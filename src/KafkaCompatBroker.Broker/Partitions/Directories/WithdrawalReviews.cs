@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -53,7 +54,7 @@ internal sealed class WithdrawalReviews(PartitionHost host, LogStore logs, TimeP
     {
         while (true)
         {
-            await Task.Delay(Interval, time, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, time, token).OnWorker().SuppressThrowing();
             if (token.IsCancellationRequested) return;
             Review();
             lock (_lock)

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -44,7 +45,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
     {
         while (true)
         {
-            await Task.Delay(Interval, time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+            await Task.Delay(Interval, time).WithoutHostPool();
             TopicIdPartition[] full;
             lock (_lock)
             {
@@ -55,7 +56,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
 
             foreach (var alike in full.Select(Find).OfType<Withdrawn>().GroupBy(static replica => (replica.Leader, replica.LeaderEpoch)))
             {
-                await FollowAsync(alike.Key.Leader, [.. alike]).ConfigureAwait(false);
+                await FollowAsync(alike.Key.Leader, [.. alike]).WithoutHostPool();
             }
         }
     }
@@ -73,8 +74,8 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
         try
         {
             // The order matters: an end offset that is not above the start offset read before it proves that the leader's log was empty.
-            Dictionary<TopicPartition, long> starts = await ListAsync(leader, replicas, OffsetListing.Earliest).ConfigureAwait(false);
-            Dictionary<TopicPartition, long> ends = await ListAsync(leader, replicas, OffsetListing.Latest).ConfigureAwait(false);
+            Dictionary<TopicPartition, long> starts = await ListAsync(leader, replicas, OffsetListing.Earliest).WithoutHostPool();
+            Dictionary<TopicPartition, long> ends = await ListAsync(leader, replicas, OffsetListing.Latest).WithoutHostPool();
             foreach ((Partition partition, _, int leaderEpoch) in replicas)
             {
                 if (starts.TryGetValue(partition.Name, out long start) && ends.TryGetValue(partition.Name, out long end))
@@ -94,7 +95,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
         ListOffsetsRequest request = new OffsetListing { ReplicaId = host.BrokerId, LeaderEpoch = replicas[0].LeaderEpoch }
             .Request(replicas.Select(static replica => replica.Partition.Name), timestamp);
         ListOffsetsResponse response =
-            await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, RequestTimeout).ConfigureAwait(false);
+            await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, RequestTimeout).WithoutHostPool();
         return OffsetListing.Offsets(response).Where(static listed => listed.Offset >= 0).DistinctBy(static listed => listed.Partition)
             .ToDictionary(static listed => listed.Partition, static listed => listed.Offset);
     }

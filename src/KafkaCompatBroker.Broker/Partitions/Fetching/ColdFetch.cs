@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -84,7 +85,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     {
         _loads.Add(load);
         foreach (ColdRead read in reads) (_reads[read.Index] = read).Load = load;
-        if (!load.IsCompleted) load.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(_wakeup.Signal);
+        if (!load.IsCompleted) load.WithoutHostPool().UnsafeOnCompleted(_wakeup.Signal);
     }
 
     // Returns how long to wait; null if nothing is remote. The reads run side by side, so each is assumed to use its whole budget.
@@ -108,7 +109,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
         {
             await disk.SwitchThread();
-            remote.Read = await RemoteFetch.ReadAsync(found, limit, budget, cancellation).ConfigureAwait(false);
+            remote.Read = await RemoteFetch.ReadAsync(found, limit, budget, cancellation).WithoutHostPool();
         }
     }
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -16,7 +16,7 @@ internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
         return task;
     }
 
-    public ConfiguredTaskAwaitable SwitchThread() => Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+    public WorkerSwitch SwitchThread() => Workers.Switch();
 
     public bool IsStalled(string logDirectory) => _directories.GetValueOrDefault(logDirectory)?.IsStalled == true;
 
@@ -48,7 +48,7 @@ internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
                 Monitor.Pulse(_reads);
                 if (_reads.Count > _idleThreads && _threads < ThreadsMax)
                 {
-                    new Thread(Work) { IsBackground = true, Name = "disk-reads" }.UnsafeStart();
+                    new Thread(Work) { IsBackground = true, Name = "disk-reads" }.StartDetached();
                     _threads++;
                     _lastStartMs = clock.NowMs;
                 }

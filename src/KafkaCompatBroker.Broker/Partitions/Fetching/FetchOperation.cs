@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -48,7 +49,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                 if (_isCold && usesDisk && !closed.IsCancellationRequested)
                 {
                     using ColdFetch cold = new(Reads, parameters, waiting, wakeup);
-                    while (!cold.IsDone && !closed.IsCancellationRequested) await wakeup.WaitAsync().ConfigureAwait(false);
+                    while (!cold.IsDone && !closed.IsCancellationRequested) await wakeup.WaitAsync().WithoutHostPool();
                     usesDisk = !cold.HasTimedOut;
                     Read(cold);
                 }
@@ -61,7 +62,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                     }
 
                     (parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup)).Park();
-                    while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().ConfigureAwait(false);
+                    while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().WithoutHostPool();
                 }
                 else if (SizeBytes == 0 && findChanged?.Invoke() is { } changed)
                 {

@@ -1,4 +1,4 @@
-using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -10,7 +10,7 @@ public interface IDiskReads
     Task<T> RunAsync<T>(string logDirectory, Func<T> read);
 
     /// <summary>Continues on a thread that serves no sockets, for a read that needs no local disk.</summary>
-    ConfiguredTaskAwaitable SwitchThread();
+    WorkerSwitch SwitchThread();
 
     /// <summary>Whether a read of the directory would only queue behind others that make no progress.</summary>
     bool IsStalled(string logDirectory);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -17,7 +18,7 @@ internal static class RemoteFetch
         (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
         RemoteRange range = new(read.Requested.FetchOffset, endOffset, budget.BytesMax, budget.NeedsBatch);
-        RemoteRead remote = await partition.Tier!.Reads.ReadAsync(partition.Log, range, isCommitted, cancellation).ConfigureAwait(false);
+        RemoteRead remote = await partition.Tier!.Reads.ReadAsync(partition.Log, range, isCommitted, cancellation).WithoutHostPool();
         if (remote.Error != ErrorCode.None)
         {
             read.Clear();

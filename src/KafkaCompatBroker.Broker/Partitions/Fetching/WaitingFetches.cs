@@ -1,5 +1,6 @@
-
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Threading;
+
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 
@@ -37,7 +38,7 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk, int proce
     internal void Wake(Wakeup wakeup, int wokenBefore)
     {
         if (wokenBefore < InlineWakesMax || processors < ProcessorsForHandOffMin) wakeup.Signal();
-        else ThreadPool.UnsafeQueueUserWorkItem(wakeup, preferLocal: false);
+        else Workers.Queue(wakeup);
     }
 
     internal void Remove(FetchOperation fetch)

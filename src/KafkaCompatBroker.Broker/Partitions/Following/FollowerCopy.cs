@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
@@ -122,7 +123,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         _isRestoring = true;
         try
         {
-            if (await Partition.Tier!.Restore.FindFollowerStartAsync(Partition.Log, LeaderId, LeaderEpoch).ConfigureAwait(false)
+            if (await Partition.Tier!.Restore.FindFollowerStartAsync(Partition.Log, LeaderId, LeaderEpoch).WithoutHostPool()
                 is not { } start)
             {
                 return false;

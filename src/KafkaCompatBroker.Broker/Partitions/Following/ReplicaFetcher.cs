@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
 
@@ -18,7 +19,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 {
     private readonly Lock _lock = new();
     private readonly OutgoingFetches _fetches = new(context.Limits);
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Completion _changed = new();
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
     private bool _isWaiting;
@@ -40,10 +41,10 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             if (_isRunning) return;
             _isRunning = true;
             Task before = _running;
-            _running = Task.Run(async () =>
+            _running = Workers.Run(async () =>
             {
-                await before.ConfigureAwait(false);
-                await RunAsync().ConfigureAwait(false);
+                await before.WithoutHostPool();
+                await RunAsync().WithoutHostPool();
             });
         }
     }
@@ -74,15 +75,16 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private void FetchAgain()
     {
         _changed.TrySetResult();
-        if (_isWaiting) _ = Task.Run(InterruptAsync);
+        if (_isWaiting) _ = Workers.Run(InterruptAsync);
         _isWaiting = false;
     }
 
     // Producers wait for this replica, so it must not wait out replica.fetch.backoff.ms after a write of the previous epoch.
     private async Task FetchWhenReadyAsync(Partition partition)
     {
-        await partition.Assigned.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        await partition.Synced.ConfigureAwait(false);
+        await Workers.Switch();
+        await partition.Assigned.WithoutHostPool();
+        await partition.Synced.WithoutHostPool();
         lock (_lock) FetchAgain();
     }
 
@@ -102,7 +104,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                     return;
                 }
 
-                if (_changed.Task.IsCompleted) _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                if (_changed.Task.IsCompleted) _changed = new();
                 changed = _changed.Task;
                 long nowMs = context.NowMs;
                 request = _fetches.Next(context.BrokerEpoch(), nowMs);
@@ -111,13 +113,13 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             if (request is null)
             {
-                await PauseAsync(changed, pauseMs).ConfigureAwait(false);
+                await PauseAsync(changed, pauseMs).WithoutHostPool();
                 continue;
             }
 
             // One bad response must not stop the replication of all of this leader's partitions.
             Task<bool> fetching = FetchAsync(request, changed);
-            await ((Task)fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await fetching.SuppressThrowing();
             if (fetching.Exception?.InnerException is { } cause)
             {
                 BrokerLog.FetcherFailed(context.Logger, cause, leaderId);
@@ -126,7 +128,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             if (!fetching.IsCompletedSuccessfully || !fetching.Result)
             {
-                await PauseAsync(changed, context.Limits.BackoffMs).ConfigureAwait(false);
+                await PauseAsync(changed, context.Limits.BackoffMs).WithoutHostPool();
             }
         }
     }
@@ -142,21 +144,21 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             lock (_lock)
             {
                 _isWaiting = !changed.IsCompleted;
-                if (!_isWaiting) _ = Task.Run(InterruptAsync);
+                if (!_isWaiting) _ = Workers.Run(InterruptAsync);
             }
 
-            await ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await call.SuppressThrowing();
             lock (_lock) _isWaiting = false;
-            FetchResponse response = await call.ConfigureAwait(false);
+            FetchResponse response = await call.WithoutHostPool();
             _isReachable = true;
             FetchCount++;
             IReadOnlyList<FollowerStep> steps;
             bool mustPause;
             lock (_lock) steps = _fetches.HandleResponse(response, context.NowMs, out mustPause);
-            foreach (FollowerStep step in steps) await ApplyStepAsync(step).ConfigureAwait(false);
+            foreach (FollowerStep step in steps) await ApplyStepAsync(step).WithoutHostPool();
 
             // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
-            foreach (FollowerStep step in steps) await ((FollowerCopy)step.Replica).Partition.Synced.ConfigureAwait(false);
+            foreach (FollowerStep step in steps) await ((FollowerCopy)step.Replica).Partition.Synced.WithoutHostPool();
             _frame = frame;
             return !mustPause;
         }
@@ -202,7 +204,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             {
                 FollowerStepKind.Append => copy.Append(step.Response, context.NowMs, out reason),
                 FollowerStepKind.Truncate => Truncate(copy, step.Response.DivergingEpoch),
-                FollowerStepKind.FindOffsets => await FindOffsetsAsync(copy).ConfigureAwait(false),
+                FollowerStepKind.FindOffsets => await FindOffsetsAsync(copy).WithoutHostPool(),
                 _ => step.Response.ErrorCode,
             };
         }
@@ -246,7 +248,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private async Task RestoreAsync(FollowerCopy copy)
     {
         Task<bool> restoring = copy.RestoreAsync(() => context.NowMs);
-        await ((Task)restoring).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await restoring.SuppressThrowing();
         long end = copy.Position.LogEndOffset;
         if (restoring.Exception?.InnerException is { } cause)
         {
@@ -271,9 +273,9 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
     private async Task<ErrorCode> FindOffsetsAsync(FollowerCopy copy)
     {
-        ListedOffset latest = await ListAsync(copy, OffsetListing.Latest).ConfigureAwait(false);
+        ListedOffset latest = await ListAsync(copy, OffsetListing.Latest).WithoutHostPool();
         if (latest.Error != ErrorCode.None) return latest.Error;
-        ListedOffset earliest = await ListAsync(copy, OffsetListing.Earliest).ConfigureAwait(false);
+        ListedOffset earliest = await ListAsync(copy, OffsetListing.Earliest).WithoutHostPool();
         if (earliest.Error != ErrorCode.None) return earliest.Error;
 
         ErrorCode error = copy.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.NowMs);
@@ -290,12 +292,11 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         ListOffsetsRequest request = new OffsetListing { ReplicaId = context.Limits.BrokerId, LeaderEpoch = copy.LeaderEpoch }
             .Request([new TopicPartition(copy.Topic, copy.Id.Partition)], timestamp);
         ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request, context.Timeout)
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         return OffsetListing.Results(response).ToList() is [var partition]
             ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");
     }
 
     private async Task PauseAsync(Task changed, long pauseMs) =>
-        await changed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(1, pauseMs)), context.Time)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await changed.WaitAsync(TimeSpan.FromMilliseconds(Math.Max(1, pauseMs)), context.Time).SuppressThrowing();
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
@@ -122,7 +123,7 @@ public sealed class ReplicaFetchers
             foreach (PeerConnections connection in _connections.Values) connection.Dispose();
         }
 
-        await Task.WhenAll(stopping).ConfigureAwait(false);
+        await Task.WhenAll(stopping).WithoutHostPool();
     }
 
     private void Start(TopicIdPartition id, FollowerCopy copy)

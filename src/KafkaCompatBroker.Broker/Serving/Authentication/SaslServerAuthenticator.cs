@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Serving.Authentication;
 
@@ -181,7 +182,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
             SaslStep? step;
             try
             {
-                step = await EvaluateInQueueAsync(connection, message).ConfigureAwait(false);
+                step = await EvaluateInQueueAsync(connection, message).WithoutHostPool();
             }
             catch (Exception cause) when (cause is not OutOfMemoryException)
             {
@@ -206,7 +207,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         Task prepared = listener.PrepareFor(_mechanism!, message);
         if (!prepared.IsCompleted)
         {
-            await prepared.WaitAsync(connection.Closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await prepared.WaitAsync(connection.Closed).SuppressThrowing();
             await queue;
         }
 
@@ -267,7 +268,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
     /// <summary>Delays the failure response to slow down password guessing.</summary>
     private async Task RefuseLaterAsync(ResponseSlot slot, ResponseFrame? response, string reason)
     {
-        if (listener.FailureDelay > TimeSpan.Zero) await Task.Delay(listener.FailureDelay, time).ConfigureAwait(false);
+        if (listener.FailureDelay > TimeSpan.Zero) await Task.Delay(listener.FailureDelay, time).WithoutHostPool();
         slot.CompleteAndClose(response, CloseReason.AuthenticationFailed, reason);
     }
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Coordination.Quotas;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 
@@ -21,7 +22,7 @@ public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publ
     {
         if (ReferenceEquals(before.Configs, after.Configs) && ReferenceEquals(before.ClientQuotas, after.ClientQuotas)) return;
         _newest = after;
-        ThreadPool.UnsafeQueueUserWorkItem(static quotas => quotas.TakeOver(), this, preferLocal: false);
+        Workers.Queue(static quotas => quotas.TakeOver(), this);
     });
 
     private void TakeOver()

@@ -1,5 +1,5 @@
-using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
@@ -8,7 +8,7 @@ internal sealed class InstantDiskReads : IDiskReads
 {
     public Task<T> RunAsync<T>(string logDirectory, Func<T> read) => Task.FromResult(read());
 
-    public ConfiguredTaskAwaitable SwitchThread() => Task.CompletedTask.ConfigureAwait(false);
+    public WorkerSwitch SwitchThread() => new(staysOnThread: true);
 
     public bool IsStalled(string logDirectory) => false;
 }

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
@@ -34,7 +35,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         if (!log.Settings.Limits.HasDeadLetters) return letters.Count;
         Outcome outcome = await attempts.RunAsync(
             () => TrySendAsync(groupId, topic, log, letters), static attempt => attempt.Error, new(ErrorCode.LeaderNotAvailable))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         if (outcome.Error == ErrorCode.None) return outcome.Count;
         if (attempts.IsStopped || log.View().Error != ErrorCode.None) return 0;
         string reason = outcome.Reason ?? outcome.Error.Message();
@@ -51,7 +52,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
             return new(ErrorCode.InvalidConfig, $"its name has to begin with '{prefix}', and not with '__'");
         }
 
-        if (image.Topic(name) is not { } topic) return await CreateAsync(name).ConfigureAwait(false);
+        if (image.Topic(name) is not { } topic) return await CreateAsync(name).WithoutHostPool();
         ConfigValues values = context.Cluster.Configs.TopicValues(
             image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(context.Cluster.NodeId));
         if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
@@ -60,15 +61,15 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         (PartitionLog source, bool copies) = (log.Replica.Log, log.Settings.CopiesDeadLetters);
         using RemoteRead? remote = copies && letters[0].Offset < source.Tier.LocalStartOffset && log.Replica.Tier is { } tier
             ? await tier.Reads.ReadAsync(source, new(letters[0].Offset, long.MaxValue, RemoteReads.BytesMax), isCommitted: false, default)
-                .ConfigureAwait(false)
+                .WithoutHostPool()
             : null;
         if (remote?.Error is not (null or ErrorCode.None or ErrorCode.OffsetOutOfRange)) return new(ErrorCode.KafkaStorageError);
         RecordBatchBuilder batch = await log.OnReadThreadAsync(() => builder.Build(letters, copies, remote?.Records ?? default, NowMs))
-            .ConfigureAwait(false);
+            .WithoutHostPool();
         int count = batch.RecordCount, index = log.Replica.Name.Partition % topic.Partitions.Length;
         ErrorCode error = topic.Partitions[index].Leader == context.Cluster.NodeId
-            ? await AppendAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false)
-            : await ProduceAsync(topic, index, batch.BuildInPlace()).ConfigureAwait(false);
+            ? await AppendAsync(topic, index, batch.BuildInPlace()).WithoutHostPool()
+            : await ProduceAsync(topic, index, batch.BuildInPlace()).WithoutHostPool();
         return new(error, Count: count);
     }
 
@@ -86,7 +87,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
             ReplicationFactor = -1,
             Configs = [new() { Name = TakesDeadLetters, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
         };
-        await Task.WhenAll(creation.Begin([topic], client: null)).ConfigureAwait(false);
+        await Task.WhenAll(creation.Begin([topic], client: null)).WithoutHostPool();
         return creation.LastErrorOf(name) is { } refusal ? new(ErrorCode.InvalidConfig, refusal) : new(ErrorCode.LeaderNotAvailable);
     }
 
@@ -96,7 +97,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
         if (partition is null) return ErrorCode.NotLeaderOrFollower;
         await partition.Log.Disk.SwitchIfSlow();
         AppendOutcome outcome = partition.Append(batch, AllReplicas, NowMs, allowsZstd: true, out PartitionView after);
-        return await OwnAppends.CommittedAsync(partition, outcome, after, context.Timers, TimeoutMs).ConfigureAwait(false);
+        return await OwnAppends.CommittedAsync(partition, outcome, after, context.Timers, TimeoutMs).WithoutHostPool();
     }
 
     private async Task<ErrorCode> ProduceAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
@@ -108,7 +109,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
             TopicData = [new() { Name = topic.Name, TopicId = topic.Id, PartitionData = [new() { Index = index, Records = batch }] }],
         };
         ProduceResponse response = await peers.CallAsync<ProduceRequest, ProduceResponse>(
-            topic.Partitions[index].Leader, request, ShareRetries.Timeout).ConfigureAwait(false);
+            topic.Partitions[index].Leader, request, ShareRetries.Timeout).WithoutHostPool();
         return response.Responses is [{ PartitionResponses: [var result] }] ? result.ErrorCode : ErrorCode.UnknownServerError;
     }
 

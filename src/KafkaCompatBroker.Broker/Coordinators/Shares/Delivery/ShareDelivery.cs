@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -117,7 +118,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
         ErrorCode error = context.Partitions.Find(topicId, partition, out Partition? replica);
         if (replica is not { IsLeader: true }) return (replica is null ? error : ErrorCode.NotLeaderOrFollower, null);
         return Find(new(session.GroupId, topicId, partition)) is not { } shared
-            ? (ErrorCode.UnknownTopicOrPartition, null) : await shared.AcknowledgeAsync(session.MemberId, all).ConfigureAwait(false);
+            ? (ErrorCode.UnknownTopicOrPartition, null) : await shared.AcknowledgeAsync(session.MemberId, all).WithoutHostPool();
     }
 
     /// <summary>Acquires records for a member. Completes when there are records or the wait time expires.</summary>
@@ -126,7 +127,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
         CancellationToken closed)
     {
         ShareFetchOperation fetch = new(this, session, partitions, limits);
-        await fetch.RunAsync(waitMs, context.Timers, closed).ConfigureAwait(false);
+        await fetch.RunAsync(waitMs, context.Timers, closed).WithoutHostPool();
         return fetch.Reads;
     }
 

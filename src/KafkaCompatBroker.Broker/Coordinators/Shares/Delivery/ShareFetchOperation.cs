@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -48,7 +49,7 @@ internal sealed class ShareFetchOperation : TimerEntry
             bool isLast;
             do
             {
-                if (TryPark()) await _wakeup.WaitAsync().ConfigureAwait(false);
+                if (TryPark()) await _wakeup.WaitAsync().WithoutHostPool();
                 isLast = _isDue;
             }
             while (!closed.IsCancellationRequested && !TryRead() && !isLast);
@@ -73,7 +74,7 @@ internal sealed class ShareFetchOperation : TimerEntry
     internal void Wake() => _wakeup.Signal();
 
     /// <summary>Wakes the request on a thread pool thread.</summary>
-    internal void WakeOnPool() => ThreadPool.UnsafeQueueUserWorkItem(static fetch => fetch.Wake(), this, preferLocal: false);
+    internal void WakeOnPool() => Workers.Queue(static fetch => fetch.Wake(), this);
 
     /// <summary>Acquires the available records for the member; false if there is nothing to return.</summary>
     private bool TryRead()

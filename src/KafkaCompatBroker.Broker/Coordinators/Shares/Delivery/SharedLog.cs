@@ -4,6 +4,7 @@ using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -51,7 +52,7 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
                 : OnReadThreadAsync(() => new Loaded(first, Read(first, last, bytesMax, mayBlock: true, out FetchRead read), read));
 
             // Never on this thread, whose caller holds a lock.
-            _ = _load.ContinueWith(_ => loaded(), TaskScheduler.Default);
+            _load.Then(loaded);
         }
 
         return batches;
@@ -79,14 +80,14 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         {
             using CancellationTokenSource timeout = remote.StartSearchTimeout();
             (ErrorCode error, TimestampedOffset? first) =
-                await remote.FindByTimestampAsync(replica.Log, beginning, timeout.Token).ConfigureAwait(false);
+                await remote.FindByTimestampAsync(replica.Log, beginning, timeout.Token).WithoutHostPool();
             return error == ErrorCode.None ? (error, Math.Min(first?.Offset ?? view.EndOffset, view.EndOffset))
                 : (ErrorCode.KafkaStorageError, -1);
         }
 
         try
         {
-            TimestampedOffset? found = await OnReadThreadAsync(() => replica.Log.FindByTimestamp(beginning)).ConfigureAwait(false);
+            TimestampedOffset? found = await OnReadThreadAsync(() => replica.Log.FindByTimestamp(beginning)).WithoutHostPool();
             return (ErrorCode.None, Math.Min(found?.Offset ?? view.EndOffset, view.EndOffset));
         }
         catch (StorageException)
@@ -104,7 +105,7 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         long first = found.Requested.FetchOffset;
         await disk.SwitchThread();
         ReadBudget budget = new(bytesMax, NeedsBatch: true);
-        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, budget, CancellationToken.None).ConfigureAwait(false);
+        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, budget, CancellationToken.None).WithoutHostPool();
 
         // Share consumers do not know this error, and retry the other.
         if (found.Error == ErrorCode.ReplicaNotAvailable) found.Error = ErrorCode.KafkaStorageError;

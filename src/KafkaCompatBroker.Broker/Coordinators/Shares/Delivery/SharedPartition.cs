@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordination.SharedPartitions;
 using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 
@@ -51,18 +52,18 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     /// <summary>Reads the state from the share coordinator. No records are delivered until then.</summary>
     public async Task LoadAsync()
     {
-        (ErrorCode error, ShareState state) = await delivery.States.LoadAsync(key, log.LeaderEpoch).ConfigureAwait(false);
+        (ErrorCode error, ShareState state) = await delivery.States.LoadAsync(key, log.LeaderEpoch).WithoutHostPool();
         _stateEpoch = state.StateEpoch;
         long startOffset = state.StartOffset;
         if (error == ErrorCode.None && startOffset < 0)
         {
             long beginning = log.Settings.Beginning(delivery.Context.Time.GetUtcNow().ToUnixTimeMilliseconds());
-            (error, startOffset) = await log.FindBeginningAsync(beginning).ConfigureAwait(false);
+            (error, startOffset) = await log.FindBeginningAsync(beginning).WithoutHostPool();
 
             // Persist the start offset. Otherwise the next leader would start later and skip the records in between.
             if (error == ErrorCode.None && beginning != ShareGroupSettings.Start)
             {
-                error = (await delivery.States.WriteAsync(key, ToWrite(startOffset, -1, [])).ConfigureAwait(false)).Error;
+                error = (await delivery.States.WriteAsync(key, ToWrite(startOffset, -1, [])).WithoutHostPool()).Error;
             }
         }
 
@@ -115,7 +116,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     /// <summary>Applies a member's acknowledgements. Completes when the share coordinator has persisted them.</summary>
     public async ValueTask<(ErrorCode Error, string? Reason)> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> all)
     {
-        TaskCompletionSource<ErrorCode> written = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Completion<ErrorCode> written = new();
         lock (_lock)
         {
             if (_window is null) return (ErrorCode.InvalidRecordState, ErrorCode.InvalidRecordState.Text());
@@ -126,7 +127,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
 
         _ = WriteAllAsync();
-        ErrorCode error = await written.Task.ConfigureAwait(false);
+        ErrorCode error = await written.Task.WithoutHostPool();
         return (error, error == ErrorCode.None ? null : error.Text());
     }
 
@@ -162,12 +163,12 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         }
     }
 
-    protected internal override void OnDue() => ThreadPool.UnsafeQueueUserWorkItem(
+    protected internal override void OnDue() => Workers.Queue(
         static partition => partition.Change(window =>
         {
             partition._wakesAtMs = long.MaxValue;
             return window.Expire(partition.Timers.NowMs, partition.Limits);
-        }), this, preferLocal: false);
+        }), this);
 
     private void LockedRead(DeliveryWindow window, SharedRead read, in ShareFetchLimits fetchLimits)
     {
@@ -211,7 +212,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     private void WriteInBackground(DeliveryChange change)
     {
         _unwritten.Add(new(change, null));
-        _ = Task.Run(WriteAllAsync);
+        _ = Workers.Run(WriteAllAsync);
     }
 
     /// <summary>Changes the window at once and persists the change. If that write is lost, the next leader only repeats work.</summary>
@@ -238,7 +239,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             {
                 _isArchiving = true;
                 List<DeadLetter> letters = _window.DeadLetters(DeadLettersAtOnce, Limits);
-                _ = Task.Run(() => ArchiveAsync(letters));
+                _ = Workers.Run(() => ArchiveAsync(letters));
             }
         }
 
@@ -260,7 +261,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
 
     private async Task ArchiveAsync(List<DeadLetter> letters)
     {
-        int done = await delivery.DeadLetters.SendAsync(key.GroupId, log, letters).ConfigureAwait(false);
+        int done = await delivery.DeadLetters.SendAsync(key.GroupId, log, letters).WithoutHostPool();
         if (done == 0) delivery.Forget(this);
         Change(window =>
         {
@@ -285,7 +286,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     {
         while (TakeUnwritten() is var (taken, data))
         {
-            ErrorCode error = ShareErrors.ForMember((await delivery.States.WriteAsync(key, data).ConfigureAwait(false)).Error);
+            ErrorCode error = ShareErrors.ForMember((await delivery.States.WriteAsync(key, data).WithoutHostPool()).Error);
             lock (_lock)
             {
                 _isWriting = false;
@@ -325,5 +326,5 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         StateBatches = ShareStateBatch.Merge(batches, startOffset).ToArray(static batch => batch.ToWrite()),
     };
 
-    private readonly record struct Unwritten(DeliveryChange Change, TaskCompletionSource<ErrorCode>? Completion);
+    private readonly record struct Unwritten(DeliveryChange Change, Completion<ErrorCode>? Completion);
 }

@@ -1,11 +1,11 @@
-namespace KafkaCompatBroker.Broker.Partitions.Directories;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Raises the thread pool's minimum while writes are blocked. Followers may append on pool threads, as do requests that had to wait. The
 /// pool does not notice when a system call blocks a thread and would take seconds to add another, which delays heartbeats and elections.
-/// Other brokers in the process may do the same, so this object only removes what it added. Not thread-safe.
+/// The pool of a host is left alone: a <see cref="WorkerPool"/> needs no help. Not thread-safe.
 /// </summary>
-internal sealed class BlockedPoolThreads
+public sealed class BlockedPoolThreads
 {
     // Most writes that hang are on the threads of their directory.
     private const int AddedMax = 128;
@@ -19,7 +19,7 @@ internal sealed class BlockedPoolThreads
     {
         // Background work, such as checkpoints, hangs too and is not counted.
         int wanted = blockedWrites == 0 ? 0 : Math.Min(blockedWrites + 2, AddedMax);
-        if (wanted == _added) return;
+        if (wanted == _added || !Workers.UsesRuntimePool) return;
         lock (PoolLock)
         {
             ThreadPool.GetMinThreads(out int workers, out int completionPorts);
