@@ -5,19 +5,19 @@ namespace KafkaCompatBroker.Network;
 /// <summary>Instruments of the network on the broker's one meter.</summary>
 internal sealed class NetworkMetrics(Meter meter)
 {
-    public Counter<long> BytesReceived { get; } = meter.CreateCounter<long>("network.bytes.received", "By");
+    public GuardedCounter BytesReceived { get; } = new(meter.CreateCounter<long>("network.bytes.received", "By"));
 
-    public Counter<long> BytesSent { get; } = meter.CreateCounter<long>("network.bytes.sent", "By");
+    public GuardedCounter BytesSent { get; } = new(meter.CreateCounter<long>("network.bytes.sent", "By"));
 
-    public UpDownCounter<long> ConnectionsActive { get; } = meter.CreateUpDownCounter<long>("network.connections.active");
+    public GuardedCounter ConnectionsActive { get; } = new(meter.CreateUpDownCounter<long>("network.connections.active"));
 
-    public Counter<long> ConnectionsAccepted { get; } = meter.CreateCounter<long>("network.connections.accepted");
+    public GuardedCounter ConnectionsAccepted { get; } = new(meter.CreateCounter<long>("network.connections.accepted"));
 
-    public Counter<long> ConnectionsClosed { get; } = meter.CreateCounter<long>("network.connections.closed");
+    public GuardedCounter ConnectionsClosed { get; } = new(meter.CreateCounter<long>("network.connections.closed"));
 
-    public Counter<long> ConnectionsRefused { get; } = meter.CreateCounter<long>("network.connections.refused");
+    public GuardedCounter ConnectionsRefused { get; } = new(meter.CreateCounter<long>("network.connections.refused"));
 
-    public Counter<long> AcceptFailures { get; } = meter.CreateCounter<long>("network.accept.failures");
+    public GuardedCounter AcceptFailures { get; } = new(meter.CreateCounter<long>("network.accept.failures"));
 
-    public Counter<long> ReadPauses { get; } = meter.CreateCounter<long>("network.read.pauses");
+    public GuardedCounter ReadPauses { get; } = new(meter.CreateCounter<long>("network.read.pauses"));
 }

@@ -20,6 +20,10 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     private readonly string? _clusterId;
     private readonly string[]? _quorumOptions;
 
+    // Stops and restarts take turns. A stop cancels the restarts before it, which may be waiting for other nodes.
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private CancellationTokenSource _stopping = new();
+
     internal KafkaBroker(ClusterSetup setup, LocalNode node, string? clusterId = null, string[]? quorumOptions = null)
         : base(setup)
     {
@@ -102,21 +106,32 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// Performs a controlled shutdown: the broker responds to the requests in flight, hands over leadership and closes its logs. A
     /// simulated pause, disconnection or full disk is ended first, and so are request faults.
     /// </summary>
-    public Task StopAsync() => Workers.CallFromHost(StopCleanlyAsync);
+    public Task StopAsync() => Workers.CallFromHost(() => StopInTurnAsync(isClean: true));
 
     /// <summary>
     /// Simulates a crash of the broker's process: connections break, other nodes are not notified, and logs are left as they are.
     /// </summary>
-    public Task KillAsync() => Workers.CallFromHost(() => _node.StopAsync(isClean: false));
+    public Task KillAsync() => Workers.CallFromHost(() => StopInTurnAsync(isClean: false));
 
     /// <summary>Restarts the broker at the same address with the same data. A running broker is stopped first.</summary>
     /// <param name="cancellationToken">Cancels the startup.</param>
     /// <exception cref="KafkaBrokerException">The broker cannot start.</exception>
     /// <exception cref="ObjectDisposedException">The broker has been disposed.</exception>
+    /// <exception cref="OperationCanceledException">It was stopped, killed or disposed meanwhile.</exception>
     public Task RestartAsync(CancellationToken cancellationToken = default) => Workers.CallFromHost(async () =>
     {
-        await StopCleanlyAsync().WithoutHostPool();
-        await RunAsync(cancellationToken).WithoutHostPool();
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Volatile.Read(ref _stopping).Token);
+        _faults.End();
+        await _turn.EnterAsync().WithoutHostPool();
+        try
+        {
+            await _node.StopAsync(isClean: true).WithoutHostPool();
+            await RunAsync(abort.Token).WithoutHostPool();
+        }
+        finally
+        {
+            _turn.Release();
+        }
     });
 
     /// <summary>Stops the broker and removes its temporary directory.</summary>
@@ -149,6 +164,7 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
 
     internal async Task CreateTopicsAsync(IList<KafkaTopic> topics, bool mayExist, CancellationToken token)
     {
+        ObjectDisposedException.ThrowIf(_node.IsDisposed, this);
         foreach (KafkaTopic topic in topics) UnknownProperties.Check(topic);
         CreateTopicsRequest request = new() { TimeoutMs = 30_000, Topics = [.. topics.Select(Describe)] };
         if (request.Topics is []) return;
@@ -162,10 +178,19 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
         }
     }
 
-    private Task StopCleanlyAsync()
+    private async Task StopInTurnAsync(bool isClean)
     {
-        _faults.End();
-        return _node.StopAsync(isClean: true);
+        if (isClean) _faults.End();
+        Interlocked.Exchange(ref _stopping, new()).Cancel();
+        await _turn.EnterAsync().WithoutHostPool();
+        try
+        {
+            await _node.StopAsync(isClean).WithoutHostPool();
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
     private static async Task<KafkaBroker> CreateAsync(KafkaBrokerOptions options, CancellationToken cancellationToken)

@@ -14,12 +14,16 @@ public static class KafkaBrokerServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The services of the host.</param>
     /// <param name="configure">Adjusts the options after they are read from the configuration.</param>
-    /// <param name="section">The configuration section with the <see cref="KafkaBrokerOptions"/>. An unknown entry fails the start.</param>
+    /// <param name="section">
+    /// The configuration section with the <see cref="KafkaBrokerOptions"/>. An unknown entry fails the start, except in the root, whose
+    /// name is empty.
+    /// </param>
     public static IServiceCollection AddKafkaBroker(
         this IServiceCollection services, Action<KafkaBrokerOptions>? configure = null, string section = "KafkaBroker")
     {
         services.AddOptions<KafkaBrokerOptions>()
-            .Configure<IConfiguration>((options, configuration) => OptionsSection.Read(configuration.GetSection(section), options))
+            .Configure<IConfiguration>(
+                (options, root) => OptionsSection.Read(section.Length == 0 ? root : root.GetSection(section), options))
             .Configure(configure ?? (static _ => { }));
         services.AddSingleton<HostedBroker>();
         services.AddHostedService(static provider => provider.GetRequiredService<HostedBroker>());

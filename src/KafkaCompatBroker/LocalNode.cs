@@ -85,6 +85,7 @@ internal sealed class LocalNode : IAsyncDisposable
         await _turn.EnterAsync(abort.Token).WithoutHostPool();
         try
         {
+            abort.Token.ThrowIfCancellationRequested();
             BrokerConfig config = _config = BrokerConfig.From(_properties);
             _reservation.Release();
             Server = await BrokerServer
@@ -144,16 +145,23 @@ internal sealed class LocalNode : IAsyncDisposable
         return $"{Bracketed(host)}:{port}";
     }
 
+    /// <summary>A second call waits for the first, because the directory is in use until then.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _isDisposed, 1) != 0) return;
+        Interlocked.Exchange(ref _isDisposed, 1);
         _disposing.Cancel();
         await _turn.EnterAsync().WithoutHostPool();
-
-        // Temporary data is about to be deleted, so a clean shutdown would be wasted.
-        await StopServerAsync(isClean: !_isTemporary).WithoutHostPool();
-        _reservation.Release();
-        if (_isTemporary) System.IO.Directory.Delete(Directory, recursive: true);
+        try
+        {
+            // Temporary data is about to be deleted, so a clean shutdown would be wasted.
+            await StopServerAsync(isClean: !_isTemporary).WithoutHostPool();
+            _reservation.Release();
+            if (_isTemporary && System.IO.Directory.Exists(Directory)) System.IO.Directory.Delete(Directory, recursive: true);
+        }
+        finally
+        {
+            _turn.Release();
+        }
     }
 
     // A second call waits for the first: the files and ports are in use until then.

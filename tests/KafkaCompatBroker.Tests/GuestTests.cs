@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Json;
@@ -117,6 +118,40 @@ public sealed class GuestTests
         await Assert.ThrowsAsync<ObjectDisposedException>(() => broker.RestartAsync());
         Assert.False(broker.IsRunning);
         Assert.False(Directory.Exists(broker.DataDirectory));
+    }
+
+    [Fact]
+    public async Task Overlapping_restarts_kills_and_disposals_take_effect_in_their_order()
+    {
+        KafkaBroker broker = await KafkaBroker.StartAsync();
+        await Task.WhenAll(broker.RestartAsync(), broker.RestartAsync());
+        Assert.True(broker.IsRunning);
+
+        await Task.WhenAny(Task.WhenAll(broker.RestartAsync(), broker.KillAsync()));
+        Assert.False(broker.IsRunning);
+
+        await broker.RestartAsync();
+        ValueTask first = broker.DisposeAsync();
+        await broker.DisposeAsync();
+        Assert.False(Directory.Exists(broker.DataDirectory));
+        await first;
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => broker.CreateTopicAsync(new() { Name = "t" }));
+    }
+
+    [Fact]
+    public async Task A_meter_listener_that_throws_costs_only_its_measurements()
+    {
+        using MeterListener listener = new() { InstrumentPublished = static (instrument, own) => own.EnableMeasurementEvents(instrument) };
+        listener.SetMeasurementEventCallback<long>(static (instrument, _, _, _) =>
+        {
+            if (instrument.Meter.Name == "KafkaCompatBroker") throw new InvalidOperationException("The test is over.");
+        });
+        listener.Start();
+        await using KafkaBroker broker = await KafkaBroker.StartAsync();
+
+        await Client.ProduceAsync(broker.BootstrapServers, "t", "a");
+
+        Assert.Equal("a", await broker.ValuesAsync());
     }
 
     private static void CollectGarbage()

@@ -55,6 +55,17 @@ public sealed class HostTests
     }
 
     [Fact]
+    public async Task The_root_can_be_the_section_and_a_missing_password_is_refused()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Configuration.AddInMemoryCollection([new("AllowedHosts", "*"), new("Users:alice", null)]);
+        builder.Services.AddKafkaBroker(section: "");
+        using IHost host = builder.Build();
+
+        Assert.Contains("Users:alice has no value", (await Assert.ThrowsAsync<KafkaBrokerException>(() => host.StartAsync())).Message);
+    }
+
+    [Fact]
     public async Task A_hosted_service_takes_the_broker_and_a_host_that_fails_stops_it()
     {
         HostApplicationBuilder builder = Builder();

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Serving.Measuring;
+using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -20,13 +21,13 @@ public sealed class RequestMetrics
 
     private readonly ApiMeasures?[] _rows = new ApiMeasures?[FollowerRow + 1];
     private readonly int[] _timed = new int[FollowerRow + 1];
-    private readonly Counter<long> _failures;
+    private readonly GuardedCounter _failures;
     private long _span;
 
     internal RequestMetrics(Meter meter, RequestTrace? trace)
     {
         Trace = trace;
-        _failures = meter.CreateCounter<long>("broker.request.failures");
+        _failures = new(meter.CreateCounter<long>("broker.request.failures"));
         meter.CreateObservableCounter("broker.requests", CountRequests);
         // Dashboards query these even before the first such request.
         foreach (int row in (int[])[(int)ApiKey.Produce, (int)ApiKey.Fetch, (int)ApiKey.Metadata, (int)ApiKey.OffsetCommit, FollowerRow])

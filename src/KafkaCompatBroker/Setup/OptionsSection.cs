@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Setup;
 internal static class OptionsSection
 {
     /// <exception cref="KafkaBrokerException">An entry is unknown, incomplete or unreadable.</exception>
-    public static void Read(IConfigurationSection section, KafkaBrokerOptions options) => ReadObject(section, new()
+    public static void Read(IConfiguration section, KafkaBrokerOptions options) => ReadObject(section, new()
     {
         [nameof(options.Listeners)] = entry => options.Listeners = Text(entry) ?? options.Listeners,
         [nameof(options.DataDirectory)] = entry => options.DataDirectory = Text(entry),
@@ -55,14 +55,20 @@ internal static class OptionsSection
         return acl is { Principal.Length: > 0, Operation: not 0 } ? acl : throw Refusal(section, "needs a Principal and an Operation.");
     }
 
-    private static void ReadObject(IConfigurationSection section, Dictionary<string, Action<IConfigurationSection>> readers)
+    private static void ReadObject(IConfiguration section, Dictionary<string, Action<IConfigurationSection>> readers)
     {
         foreach (IConfigurationSection entry in Children(section))
         {
-            string name = readers.Keys.FirstOrDefault(known => known.Equals(entry.Key, StringComparison.OrdinalIgnoreCase))
-                ?? throw Refusal(entry, Spelling.Nearest(entry.Key, readers.Keys) is { } nearest
-                    ? $"is unknown; did you mean '{nearest}'?" : $"is unknown; expected {string.Join(", ", readers.Keys)}.");
-            readers[name](entry);
+            if (readers.Keys.FirstOrDefault(known => known.Equals(entry.Key, StringComparison.OrdinalIgnoreCase)) is { } name)
+            {
+                readers[name](entry);
+                continue;
+            }
+
+            // The root has the settings of the rest of the host too.
+            if (section is not IConfigurationSection) continue;
+            throw Refusal(entry, Spelling.Nearest(entry.Key, readers.Keys) is { } nearest
+                ? $"is unknown; did you mean '{nearest}'?" : $"is unknown; expected {string.Join(", ", readers.Keys)}.");
         }
     }
 
@@ -70,12 +76,13 @@ internal static class OptionsSection
     {
         foreach (IConfigurationSection entry in Children(section))
         {
-            if (Text(entry) is { } text) texts[entry.Key] = text;
+            texts[entry.Key] = Text(entry) ?? throw Refusal(entry, "has no value.");
         }
     }
 
-    private static List<IConfigurationSection> Children(IConfigurationSection section) => string.IsNullOrEmpty(section.Value)
-        ? [.. section.GetChildren()] : throw Refusal(section, "must be an object or a list, not a single value.");
+    private static List<IConfigurationSection> Children(IConfiguration section) =>
+        section is IConfigurationSection { Value.Length: > 0 } entry
+            ? throw Refusal(entry, "must be an object or a list, not a single value.") : [.. section.GetChildren()];
 
     private static string? Text(IConfigurationSection entry) =>
         entry.GetChildren().Any() ? throw Refusal(entry, "must be a single value, not an object or a list.") : entry.Value;
