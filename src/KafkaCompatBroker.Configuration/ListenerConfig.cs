@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;

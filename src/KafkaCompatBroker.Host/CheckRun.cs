@@ -1,8 +1,8 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Tools.Formatting;
 

@@ -1,7 +1,7 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.ObjectStorage.Settings;

@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Telemetry;
+using KafkaCompatBroker.Metadata.Telemetry;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metrics;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Metrics;

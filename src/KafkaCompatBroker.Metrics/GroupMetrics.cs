@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Coordinators;
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 

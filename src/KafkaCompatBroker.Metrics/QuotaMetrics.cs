@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Serving.Quotas;
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Metadata.Quotas;
 
 namespace KafkaCompatBroker.Metrics;
 

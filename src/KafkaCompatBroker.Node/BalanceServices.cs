@@ -1,12 +1,11 @@
-using KafkaCompatBroker.Balancer;
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers.Balancing;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;

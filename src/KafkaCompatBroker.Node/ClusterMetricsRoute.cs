@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Types;

@@ -1,8 +1,8 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Tiering;
 using KafkaCompatBroker.Tools.Formatting;
 

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Policies;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;

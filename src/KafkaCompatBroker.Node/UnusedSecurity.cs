@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;

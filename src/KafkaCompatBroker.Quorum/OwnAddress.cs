@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 

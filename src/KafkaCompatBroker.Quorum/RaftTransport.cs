@@ -1,6 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.RegistryClient;
 using Microsoft.Extensions.Logging;
 

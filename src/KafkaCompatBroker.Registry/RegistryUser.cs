@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Policies;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Policies;
 
 namespace KafkaCompatBroker.Registry;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Policies;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Registry.Api;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;

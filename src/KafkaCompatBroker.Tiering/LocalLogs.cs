@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering;
 

@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Tiering;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Tiering.Upkeep;
 
 namespace KafkaCompatBroker.Tiering;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Tools;
 

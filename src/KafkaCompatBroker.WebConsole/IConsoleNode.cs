@@ -1,11 +1,11 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Policies;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Tests.Controller;
+using KafkaCompatBroker.Controller.Tests;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Balancing.Tests;

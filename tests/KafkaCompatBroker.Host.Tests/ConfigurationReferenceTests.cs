@@ -1,8 +1,8 @@
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
-using KafkaCompatBroker.Coordination.Configs;
 using KafkaCompatBroker.Host.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Host.Tests;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Telemetry;
+using KafkaCompatBroker.Metadata.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;

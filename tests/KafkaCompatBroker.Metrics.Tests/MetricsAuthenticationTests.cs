@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.WebConsole.Tests;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.ObjectStorage.Settings;

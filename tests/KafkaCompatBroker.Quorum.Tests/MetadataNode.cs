@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Policies;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Tests.Tls;
 

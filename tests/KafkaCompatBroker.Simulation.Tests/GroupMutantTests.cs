@@ -10,7 +10,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 6_000;
 
-    internal static readonly Mutant[] Mutants = Mutant.In("Coordination",
+    internal static readonly Mutant[] Mutants = Mutant.In("Coordinators",
     [
         new("counts_aborted_offsets", "Groups/Offsets/OffsetTable.cs", "if (isCommit) CommitAll(groupId, offsets);",
             "CommitAll(groupId, offsets);"),

@@ -7,12 +7,12 @@ namespace KafkaCompatBroker.Simulation.Tests;
 public sealed class ReplicationMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 2_000;
-    private const string Replica = "Partitions/LocalReplica.cs";
-    private const string InSync = "Partitions/InSyncReplicas.cs";
-    private const string Transition = "Controller/PartitionTransition.cs";
-    private const string Recovery = "Controller/UncleanRecovery.cs";
+    private const string Replica = "LocalReplica.cs";
+    private const string InSync = "InSyncReplicas.cs";
+    private const string Transition = "PartitionTransition.cs";
+    private const string Recovery = "UncleanRecovery.cs";
 
-    private static readonly Mutant[] OfPartitions = Mutant.In("Coordination",
+    private static readonly Mutant[] OfPartitions = Mutant.In("Replication",
     [
         new("commits_with_too_few_in_sync", Replica, "if (!IsLeader || !HasEnoughInSync)", "if (!IsLeader)"),
         new("acknowledges_before_the_commit", Replica, "TakeProduces(HighWatermark,", "TakeProduces(LogEndOffset,"),
@@ -29,19 +29,23 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("drops_a_laggard_before_the_controller", InSync, "if (_assignment.Isr.Contains(replica))",
             "if (_proposal is null && _assignment.Isr.Contains(replica))"),
         new("waits_for_laggards_for_ever", InSync, "members.Length < _assignment.Isr.Count", "false"),
-        new("keeps_a_refused_fetch_session", "Partitions/OutgoingFetches.cs", "_session.HandleError(response.ErrorCode);", ""),
-        new("keeps_the_high_watermark_to_itself", "Partitions/FetchSession.cs", "response.HighWatermark != _sentHighWatermark", "false"),
+        new("keeps_a_refused_fetch_session", "OutgoingFetches.cs", "_session.HandleError(response.ErrorCode);", ""),
+        new("keeps_the_high_watermark_to_itself", "FetchSession.cs", "response.HighWatermark != _sentHighWatermark", "false"),
     ]);
 
-    private static readonly Mutant[] OfControllerAndCoordinators = Mutant.In("Coordination",
+    private static readonly Mutant[] OfController = Mutant.In("Controller",
     [
-        new("believes_every_broker", "Controller/BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "false"),
-        new("believes_no_broker", "Controller/BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "true"),
+        new("believes_every_broker", "BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "false"),
+        new("believes_no_broker", "BrokerCommands.cs", "request.PreviousBrokerEpoch != before.Epoch", "true"),
         new("keeps_no_eligible_replicas", Transition, "EligibleLeaderReplicas.Concat(partition.Isr)", "EligibleLeaderReplicas"),
         new("prefers_the_last_leader_to_eligible_replicas", Transition, " && elr.Length == 0", ""),
         new("elects_whoever_is_up", Transition, "if (Election >= ElectionKind.Unclean)", "if (true)"),
-        new("takes_proposals_of_old_epochs", "Controller/AlterPartitionCommand.cs",
+        new("takes_proposals_of_old_epochs", "AlterPartitionCommand.cs",
             "proposal.PartitionEpoch < partition.PartitionEpoch", "false"),
+    ]);
+
+    private static readonly Mutant[] OfCoordinators = Mutant.In("Coordinators",
+    [
         new("leaves_decided_transactions_unfinished", "Transactions/TransactionShard.cs",
             "foreach (TransactionState state in _states.Values)", "foreach (var state in _states.Values.Where(one => !one.IsPrepared))"),
     ]);
@@ -76,11 +80,14 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
 
     private static readonly Mutant[] OfSickDisks =
     [
-        .. Mutant.In("Coordination",
+        .. Mutant.In("Controller",
+        [
+            new("fences_the_last_replica_early", "EarlyFencing.cs", "topic.Partitions.Any(IsLast)", "false"),
+        ]),
+        .. Mutant.In("Replication",
         [
             new("commits_before_the_sync", Replica, "= (recoveryPoint, logEndOffset);", "= (long.MaxValue, logEndOffset);"),
-            new("stays_withdrawn_for_ever", "Partitions/ReplicaWithdrawal.cs", "Faults &= ~faults", "_ = faults"),
-            new("fences_the_last_replica_early", "Controller/EarlyFencing.cs", "topic.Partitions.Any(IsLast)", "false"),
+            new("stays_withdrawn_for_ever", "ReplicaWithdrawal.cs", "Faults &= ~faults", "_ = faults"),
         ]),
         .. Mutant.In("Storage",
         [
@@ -102,10 +109,13 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
 
     private static readonly Mutant[] OfGuesses =
     [
-        .. Mutant.In("Coordination",
+        .. Mutant.In("Metadata",
         [
             new("withdraws_down_to_one_copy", "Image/EarlyLeave.cs", "Math.Max(OthersMin, minInSyncReplicas)", "minInSyncReplicas"),
-            new("grants_every_withdrawal", "Controller/AssignReplicasCommand.cs", "if (!broker.IsOwn())", "if (true)"),
+        ]),
+        .. Mutant.In("Controller",
+        [
+            new("grants_every_withdrawal", "AssignReplicasCommand.cs", "if (!broker.IsOwn())", "if (true)"),
             new("elects_the_last_leader_whatever_its_log", Recovery, "else if (IsAhead(log, best))", "else if (false)"),
             new("does_not_wait_for_a_replica_that_is_down", Recovery, "needsAll && !areAllLive", "false"),
         ]),
@@ -118,13 +128,13 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
 
     private static readonly Mutant[] OfRepairs =
     [
-        .. Mutant.In("Coordination",
+        .. Mutant.In("Replication",
         [
-            new("gives_up_while_a_replica_is_away", "Partitions/RepairSchedule.cs", "timeoutMs >= 0 && nowMs - startedMs >= timeoutMs",
+            new("gives_up_while_a_replica_is_away", "RepairSchedule.cs", "timeoutMs >= 0 && nowMs - startedMs >= timeoutMs",
                 "nowMs - startedMs >= timeoutMs"),
-            new("takes_a_damaged_replica_for_a_compacted_one", "Partitions/RangeCopy.cs", "if (Offset > before)",
+            new("takes_a_damaged_replica_for_a_compacted_one", "RangeCopy.cs", "if (Offset > before)",
                 "if (response.ErrorCode == ErrorCode.CorruptMessage) _copiedTo = nextOffset; if (Offset > before)"),
-            new("gives_up_the_rest_of_a_range", "Partitions/RangeCopy.cs", "Math.Min(_resumesAt, nextOffset)", "nextOffset"),
+            new("gives_up_the_rest_of_a_range", "RangeCopy.cs", "Math.Min(_resumesAt, nextOffset)", "nextOffset"),
         ]),
         .. Mutant.In("Storage",
         [
@@ -134,7 +144,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     ];
 
     internal static readonly Mutant[] Mutants =
-        [.. OfPartitions, .. OfControllerAndCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks, .. OfGuesses, .. OfRepairs];
+        [.. OfPartitions, .. OfController, .. OfCoordinators, .. OfStorage, .. OfBroker, .. OfSickDisks, .. OfGuesses, .. OfRepairs];
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 

@@ -19,11 +19,11 @@ public sealed class TieredHistoryTests
             new("keeps_wrong_epochs_of_a_remote_part", "Remote/LogTier.cs", "if (_log.Truncations != truncations) return false;",
                 "if (truncations >= 0) return false;"),
         ]),
-        .. Mutant.In("Coordination",
+        .. Mutant.In("Tiering",
         [
-            new("takes_a_started_copy_for_finished", "Tiering/RemoteSegment.cs",
+            new("takes_a_started_copy_for_finished", "Catalog/RemoteSegment.cs",
                 "State == RemoteSegmentState.CopyFinished", "State <= RemoteSegmentState.CopyFinished"),
-            new("misses_markers_in_later_segments", "Tiering/RemoteSegments.cs", "segment.StartOffset < to", "segment.StartOffset <= from"),
+            new("misses_markers_in_later_segments", "Catalog/RemoteSegments.cs", "segment.StartOffset < to", "segment.StartOffset <= from"),
         ]),
     ];
 

@@ -11,22 +11,21 @@ public sealed class FolderOrderTests
         [
             "Logging", "Timing", "Image", "Serving", "Controller", "Partitions", "Coordinators", "Membership", "Handlers",
         ],
-        ["Coordination"] =
-        [
-            "Quotas", "Configs", "Security", "Image", "Policies", "Audit", "Coordinators", "Controller", "Partitions", "Groups",
-            "Transactions", "SharedPartitions", "Telemetry", "Tiering",
-        ],
+        ["Metadata"] = ["Quotas", "Configs", "Security", "Image", "Policies", "Audit", "Telemetry"],
+        ["Coordinators"] = ["Groups", "Transactions", "SharedPartitions"],
     };
 
     [Theory]
     [InlineData("Broker")]
-    [InlineData("Coordination")]
+    [InlineData("Metadata")]
+    [InlineData("Coordinators")]
     public void Every_folder_has_its_place(string project) =>
         Assert.Equal(Layers[project].Order(), Files(project).Select(file => Folder(file.Path)).OfType<string>().Distinct().Order());
 
     [Theory]
     [InlineData("Broker")]
-    [InlineData("Coordination")]
+    [InlineData("Metadata")]
+    [InlineData("Coordinators")]
     public void A_folder_uses_only_those_before_it(string project)
     {
         string[] layers = Layers[project];

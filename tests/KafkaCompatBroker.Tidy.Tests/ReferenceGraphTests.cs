@@ -13,26 +13,31 @@ public sealed class ReferenceGraphTests
         ["Network"] = ["Threading"],
         ["Raft"] = [],
         ["Storage"] = ["Protocol", "Raft", "Threading"],
-        ["Coordination"] = ["Protocol"],
-        ["Balancing"] = ["Coordination"],
-        ["Configuration"] = ["Coordination", "Network", "Raft", "Storage"],
+        ["Metadata"] = ["Protocol"],
+        ["Controller"] = ["Metadata"],
+        ["Coordinators"] = ["Metadata"],
+        ["Replication"] = ["Metadata"],
+        ["Balancing"] = ["Controller"],
+        ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
         ["S3"] = ["ObjectStorage"],
-        ["Security"] = ["Configuration", "Coordination"],
-        ["Client"] = ["Protocol", "Coordination", "Network", "Security"],
+        ["Security"] = ["Configuration", "Metadata"],
+        ["Client"] = ["Protocol", "Network", "Security"],
         ["Schemas"] = ["Protocol"],
         ["RegistryClient"] = ["Schemas", "Threading"],
         ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
         ["Broker"] =
-            ["Protocol", "Network", "Storage", "Raft", "Coordination", "Configuration", "Security", "Client", "Quorum", "Tiering"],
-        ["Balancer"] = ["Balancing", "Broker"],
+        [
+            "Protocol", "Network", "Storage", "Raft", "Controller", "Coordinators", "Replication", "Balancing", "Configuration", "Security",
+            "Client", "Quorum", "Tiering",
+        ],
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "RegistryClient"],
-        ["WebConsole"] = ["Balancing", "Client", "Http", "RegistryClient"],
-        ["Tools"] = ["Balancing", "Client", "ObjectStorage", "Storage", "RegistryClient"],
-        ["Node"] = ["Balancer", "Broker", "Metrics", "Registry", "WebConsole", "Tools"],
+        ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Http", "RegistryClient"],
+        ["Tools"] = ["Balancing", "Client", "Coordinators", "Storage", "RegistryClient", "Tiering"],
+        ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["Aspire"] = [],
         ["KafkaCompatBroker"] = ["Node"],
@@ -43,12 +48,17 @@ public sealed class ReferenceGraphTests
     {
         ["Protocol"] = ["K4os.Compression.LZ4", "Snappier", "System.IO.Hashing", "ZstdSharp.Port"],
         ["Raft"] = [],
-        ["Coordination"] = [],
+        ["Metadata"] = [],
+        ["Controller"] = [],
+        ["Coordinators"] = [],
+        ["Replication"] = [],
         ["Balancing"] = [],
         ["Schemas"] = ["Google.Protobuf"],
     };
 
     public static TheoryData<string> Projects => [.. Allowed.Keys];
+
+    public static TheoryData<string> PureProjects => [.. PurePackages.Keys];
 
     [Fact]
     public void The_projects_under_src_are_the_known_ones() =>
@@ -64,23 +74,16 @@ public sealed class ReferenceGraphTests
     }
 
     [Theory]
-    [InlineData("Protocol")]
-    [InlineData("Raft")]
-    [InlineData("Coordination")]
-    [InlineData("Balancing")]
-    [InlineData("Schemas")]
+    [MemberData(nameof(PureProjects))]
     public void A_pure_project_brings_no_packages(string project) =>
         Assert.Empty(Items(project, "PackageReference").Except(PurePackages[project]));
 
     [Theory]
-    [InlineData("Protocol")]
-    [InlineData("Raft")]
-    [InlineData("Coordination")]
-    [InlineData("Balancing")]
-    [InlineData("Schemas")]
+    [MemberData(nameof(PureProjects))]
     public void The_ban_is_switched_on_for_every_pure_project(string project)
     {
-        Assert.Contains($"'KafkaCompatBroker.{project}'", Repository.Read("Directory.Build.props"), StringComparison.Ordinal);
+        XElement isPure = XDocument.Parse(Repository.Read("Directory.Build.props")).Descendants("IsPureProject").Single();
+        Assert.Contains($" {project} ", isPure.Attribute("Condition")!.Value, StringComparison.Ordinal);
         string targets = Repository.Read("Directory.Build.targets");
         Assert.Contains("Microsoft.CodeAnalysis.BannedApiAnalyzers", targets, StringComparison.Ordinal);
         Assert.Contains("src/BannedSymbols.txt", targets, StringComparison.Ordinal);

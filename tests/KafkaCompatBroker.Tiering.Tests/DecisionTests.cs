@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
-using AcknowledgeType = KafkaCompatBroker.Coordination.SharedPartitions.Delivery.AcknowledgeType;
+using AcknowledgeType = KafkaCompatBroker.Coordinators.SharedPartitions.Delivery.AcknowledgeType;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 

@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Testing;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Reading;
 using Microsoft.Extensions.Logging.Abstractions;
 

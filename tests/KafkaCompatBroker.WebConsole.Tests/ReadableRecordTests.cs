@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Records;

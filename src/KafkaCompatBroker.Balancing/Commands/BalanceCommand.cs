@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

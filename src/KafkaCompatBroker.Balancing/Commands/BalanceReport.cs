@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Balancing.Control;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Balancing.Commands;
 

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Configs.Definitions;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Control;

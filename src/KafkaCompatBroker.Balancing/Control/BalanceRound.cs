@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Balancing.Control;
 

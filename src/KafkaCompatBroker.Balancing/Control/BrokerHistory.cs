@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Configs.Definitions;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Balancing.Control;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Balancing.Control;

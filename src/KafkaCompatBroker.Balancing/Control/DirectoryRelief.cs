@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Configs.Definitions;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Balancing.Control;
 

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Balancing.Planning;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Configs.Definitions;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;

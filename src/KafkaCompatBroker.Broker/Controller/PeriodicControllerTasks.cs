@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordinators;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 

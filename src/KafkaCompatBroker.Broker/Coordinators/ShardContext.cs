@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordinators;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Coordinators;

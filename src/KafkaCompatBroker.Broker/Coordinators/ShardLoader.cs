@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 

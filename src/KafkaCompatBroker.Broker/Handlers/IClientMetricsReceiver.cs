@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Telemetry;
+using KafkaCompatBroker.Metadata.Telemetry;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 

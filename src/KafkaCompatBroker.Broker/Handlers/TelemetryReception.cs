@@ -1,8 +1,8 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Telemetry;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Policies;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;

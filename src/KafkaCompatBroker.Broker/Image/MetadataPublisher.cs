@@ -1,6 +1,5 @@
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Threading;
-
 
 namespace KafkaCompatBroker.Broker.Image;
 

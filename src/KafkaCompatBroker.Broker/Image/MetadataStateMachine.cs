@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;

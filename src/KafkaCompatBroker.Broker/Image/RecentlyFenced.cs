@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Broker.Image;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Compaction;
 
 namespace KafkaCompatBroker.Broker.Partitions;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

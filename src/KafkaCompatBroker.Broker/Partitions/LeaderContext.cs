@@ -1,5 +1,4 @@
-
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Broker.Partitions;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Partitions;

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 

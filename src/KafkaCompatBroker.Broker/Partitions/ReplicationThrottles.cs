@@ -1,6 +1,6 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Remote;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Quotas;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 

@@ -1,6 +1,6 @@
 using System.Net;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;

@@ -1,7 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Host.Configuration;

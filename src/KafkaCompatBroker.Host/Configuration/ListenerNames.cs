@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

@@ -1,7 +1,7 @@
 using System.Collections;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Formatting;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Audit;
+using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node.Audit;

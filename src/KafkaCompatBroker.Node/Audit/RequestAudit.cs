@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

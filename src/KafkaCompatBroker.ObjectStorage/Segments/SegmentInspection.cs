@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;

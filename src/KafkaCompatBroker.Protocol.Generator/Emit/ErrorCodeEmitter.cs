@@ -14,7 +14,8 @@ internal static class ErrorCodeEmitter
         code.Open("public enum ErrorCode : short");
         foreach (ErrorSpec error in errors)
         {
-            code.Line($"{Pascal(error.Name)} = {error.Code},");
+            // The compiler has the culture of its user, whose minus sign may be another character.
+            code.Line(FormattableString.Invariant($"{Pascal(error.Name)} = {error.Code},"));
         }
 
         code.Close();

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Security.Listeners;

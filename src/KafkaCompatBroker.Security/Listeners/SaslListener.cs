@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Security.OAuth;

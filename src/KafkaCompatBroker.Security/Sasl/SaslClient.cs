@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 
 namespace KafkaCompatBroker.Security.Sasl;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 
 namespace KafkaCompatBroker.Security.Sasl;
 

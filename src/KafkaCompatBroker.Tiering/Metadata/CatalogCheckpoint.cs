@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering.Metadata;
 

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -7,6 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering.Metadata;
 

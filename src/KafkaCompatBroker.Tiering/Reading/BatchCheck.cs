@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering.Reading;
 

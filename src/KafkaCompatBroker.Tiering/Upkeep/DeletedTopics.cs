@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 

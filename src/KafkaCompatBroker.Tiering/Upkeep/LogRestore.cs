@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -10,6 +9,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 using ProducerSnapshot = KafkaCompatBroker.Storage.Checkpoints.ProducerSnapshot;
 

@@ -1,9 +1,9 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;

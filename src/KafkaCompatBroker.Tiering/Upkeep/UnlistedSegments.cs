@@ -1,9 +1,9 @@
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Tiering;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;

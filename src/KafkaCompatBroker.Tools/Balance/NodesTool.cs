@@ -1,7 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
 using static KafkaCompatBroker.Protocol.Messages.DescribeBalanceResponse;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 

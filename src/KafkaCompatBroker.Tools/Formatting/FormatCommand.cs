@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Tools.CommandLine;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 

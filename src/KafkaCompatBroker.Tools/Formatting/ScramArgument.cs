@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Tools.Formatting;

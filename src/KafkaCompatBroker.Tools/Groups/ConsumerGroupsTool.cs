@@ -52,7 +52,7 @@ internal static class ConsumerGroupsTool
     {
         try
         {
-            Coordination.Groups.Consumer.TopicPattern.Parse(expression);
+            Coordinators.Groups.Consumer.TopicPattern.Parse(expression);
             context.Out.WriteLine($"The regular expression `{expression}` is valid.");
         }
         catch (FormatException problem)

@@ -1,7 +1,7 @@
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Quotas;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Quotas;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;

@@ -1,11 +1,11 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Tiering.Catalog;
 
 namespace KafkaCompatBroker.Tools.Tiering;
 

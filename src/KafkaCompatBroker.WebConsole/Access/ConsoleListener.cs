@@ -1,7 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;

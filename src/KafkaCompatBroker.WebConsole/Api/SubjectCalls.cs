@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Subjects;
 

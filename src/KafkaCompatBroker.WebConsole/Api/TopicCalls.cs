@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;

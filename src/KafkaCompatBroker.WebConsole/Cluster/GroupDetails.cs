@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Groups.Consumer;
+using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 

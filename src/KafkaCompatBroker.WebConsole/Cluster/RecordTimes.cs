@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Threading;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Coordination.Groups.Consumer;
+using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using KafkaCompatBroker.Coordination.Security;
 using KafkaCompatBroker.LocalClients;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 

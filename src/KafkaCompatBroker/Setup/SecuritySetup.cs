@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Setup;
 

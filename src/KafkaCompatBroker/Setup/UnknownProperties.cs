@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Tools.CommandLine;
 using Microsoft.Extensions.Logging;

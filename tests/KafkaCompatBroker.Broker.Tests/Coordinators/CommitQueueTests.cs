@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Coordinators;
-using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;

@@ -3,8 +3,8 @@ using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
@@ -37,7 +37,7 @@ public class ControllerShellTests
     {
         var log = new BrokenLog();
         var controller = new MetadataController(
-            new ControllerSettings(1, "c", new Coordination.Configs.ConfigResolver(new Dictionary<string, string>())), () => default);
+            new ControllerSettings(1, "c", new(new Dictionary<string, string>())), () => default);
         using var shell = new ControllerShell(controller, log, new MetadataPublisher(), TimeProvider.System);
         await Assert.ThrowsAsync<IOException>(() => shell.ActivateAsync(1, BootstrapRecords.For(33)));
         Assert.False(shell.IsActive);

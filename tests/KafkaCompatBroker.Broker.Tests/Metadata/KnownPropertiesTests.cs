@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
@@ -109,7 +109,7 @@ public partial class KnownPropertiesTests
     }
 
     // The definitions name every property, and the rules beside them only validate.
-    [GeneratedRegex("/obj/|/bin/|Coordination/Configs/")]
+    [GeneratedRegex("/obj/|/bin/|Metadata/Configs/")]
     private static partial Regex NotReading();
 
     [GeneratedRegex(@"\.class(\.name)?$|\.reporters$|^security\.providers$")]

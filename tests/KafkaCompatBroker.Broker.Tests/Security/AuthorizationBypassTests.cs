@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;

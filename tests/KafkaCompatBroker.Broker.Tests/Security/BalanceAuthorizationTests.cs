@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Balancing.Commands;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,6 @@
 using System.Text;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;

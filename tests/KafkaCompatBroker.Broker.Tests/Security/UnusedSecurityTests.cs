@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Testing;
-using static KafkaCompatBroker.Coordination.SharedPartitions.Delivery.AcknowledgeType;
+using static KafkaCompatBroker.Coordinators.SharedPartitions.Delivery.AcknowledgeType;
 
 namespace KafkaCompatBroker.Broker.Tests.Shares;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.Tests.Sasl;

@@ -1,5 +1,5 @@
 using System.Text;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Security.Tests.Sasl;

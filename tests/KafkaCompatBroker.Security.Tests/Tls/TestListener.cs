@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using KafkaCompatBroker.Coordination.Configs;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Tls;
 

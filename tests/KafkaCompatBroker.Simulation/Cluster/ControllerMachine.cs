@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

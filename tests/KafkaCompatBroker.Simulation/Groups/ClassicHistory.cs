@@ -1,5 +1,5 @@
 using System.Globalization;
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Simulation.Groups;

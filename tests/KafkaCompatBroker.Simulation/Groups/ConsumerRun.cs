@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,5 +1,4 @@
-
-using KafkaCompatBroker.Coordination.Coordinators;
+using KafkaCompatBroker.Coordinators;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 

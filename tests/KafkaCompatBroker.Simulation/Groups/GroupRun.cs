@@ -1,8 +1,8 @@
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.Groups.Consumer;
-using KafkaCompatBroker.Coordination.Groups.Share;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.Groups.Consumer;
+using KafkaCompatBroker.Coordinators.Groups.Share;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Simulation.Groups;

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.SharedPartitions;
-using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.SharedPartitions;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Simulation.Groups;

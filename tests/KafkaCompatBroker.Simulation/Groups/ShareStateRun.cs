@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.SharedPartitions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.SharedPartitions;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 
 namespace KafkaCompatBroker.Simulation.Groups;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupDescribeResponse;
 
 namespace KafkaCompatBroker.Simulation.Groups;

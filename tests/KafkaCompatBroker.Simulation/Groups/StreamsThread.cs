@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.Groups.Streams;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.Groups.Streams;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.StreamsGroupHeartbeatRequest;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 

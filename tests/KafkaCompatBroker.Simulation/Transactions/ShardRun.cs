@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Transactions;

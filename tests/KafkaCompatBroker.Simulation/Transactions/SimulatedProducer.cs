@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.Groups.Share;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.Groups.Share;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;

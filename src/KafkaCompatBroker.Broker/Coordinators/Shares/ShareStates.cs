@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.SharedPartitions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.SharedPartitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;

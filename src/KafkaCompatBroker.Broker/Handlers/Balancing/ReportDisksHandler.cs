@@ -1,12 +1,12 @@
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Balancing;
 
 /// <summary>ReportDisks (20002): a broker reports its free space and the sizes of its replicas while the balancer is in use.</summary>
-public sealed class ReportDisksHandler(IBalancer balancer) : IRequestHandler<ReportDisksRequest, ReportDisksResponse>
+public sealed class ReportDisksHandler(ControllerBalancer balancer) : IRequestHandler<ReportDisksRequest, ReportDisksResponse>
 {
     public static ReportDisksResponse Refuse(ReportDisksRequest request, ErrorCode code, string message) =>
         new() { ErrorCode = code };

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Policies;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.DescribeGroupsResponse;

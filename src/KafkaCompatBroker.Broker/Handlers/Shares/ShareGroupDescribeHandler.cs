@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Coordination.Groups;
+using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse;

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Coordination.Groups.Share;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.SharedPartitions;
+using KafkaCompatBroker.Coordinators.Groups.Share;
+using KafkaCompatBroker.Coordinators.SharedPartitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Handlers.Shares;

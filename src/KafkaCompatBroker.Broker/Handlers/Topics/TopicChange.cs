@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 

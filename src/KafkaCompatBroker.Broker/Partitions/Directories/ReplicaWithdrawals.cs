@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;

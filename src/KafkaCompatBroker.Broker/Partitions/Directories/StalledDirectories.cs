@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Threading;

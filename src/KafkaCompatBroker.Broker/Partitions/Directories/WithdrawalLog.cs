@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Reading;
 

@@ -1,5 +1,4 @@
-
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 

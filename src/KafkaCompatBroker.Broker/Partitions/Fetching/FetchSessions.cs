@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 

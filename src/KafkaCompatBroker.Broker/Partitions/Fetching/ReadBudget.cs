@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 

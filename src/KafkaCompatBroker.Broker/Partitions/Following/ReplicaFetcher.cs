@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;

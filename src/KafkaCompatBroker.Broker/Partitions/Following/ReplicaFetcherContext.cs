@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Client.Peers;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 

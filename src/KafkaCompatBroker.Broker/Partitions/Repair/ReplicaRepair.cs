@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions.Directories;
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Damage;
 using Microsoft.Extensions.Logging;

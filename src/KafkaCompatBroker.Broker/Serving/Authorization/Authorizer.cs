@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Audit;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Security;
+using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 

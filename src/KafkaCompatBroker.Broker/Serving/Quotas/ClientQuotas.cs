@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Network;
 
 namespace KafkaCompatBroker.Broker.Serving.Quotas;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Threading;
 

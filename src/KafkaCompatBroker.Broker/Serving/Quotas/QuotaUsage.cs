@@ -1,5 +1,4 @@
-
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Metadata.Quotas;
 
 namespace KafkaCompatBroker.Broker.Serving.Quotas;
 

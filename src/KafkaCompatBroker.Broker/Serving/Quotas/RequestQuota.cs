@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Coordination.Quotas;
+using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Simulation.Replication.Checks;

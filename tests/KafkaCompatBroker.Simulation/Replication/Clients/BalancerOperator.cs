@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

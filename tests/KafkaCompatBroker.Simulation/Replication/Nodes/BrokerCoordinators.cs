@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.Coordinators;
-using KafkaCompatBroker.Coordination.Groups;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Clients;

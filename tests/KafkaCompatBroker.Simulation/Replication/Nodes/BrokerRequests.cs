@@ -3,7 +3,7 @@ using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
-using KafkaCompatBroker.Coordination.Transactions;
+using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;

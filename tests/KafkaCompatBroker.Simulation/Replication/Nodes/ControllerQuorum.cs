@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination;
-using KafkaCompatBroker.Coordination.Controller;
+using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.Directories;
-using KafkaCompatBroker.Coordination.Image;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 

@@ -1,5 +1,5 @@
-using KafkaCompatBroker.Coordination.Partitions;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;

@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Following;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Partitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 

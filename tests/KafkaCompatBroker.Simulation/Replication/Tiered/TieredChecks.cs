@@ -1,10 +1,10 @@
-using KafkaCompatBroker.Coordination.Tiering;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Reading;
 
 namespace KafkaCompatBroker.Simulation.Replication.Tiered;

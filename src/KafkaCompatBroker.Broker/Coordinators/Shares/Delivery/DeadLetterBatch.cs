@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage;
 

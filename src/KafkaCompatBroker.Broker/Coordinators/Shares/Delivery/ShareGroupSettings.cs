@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Xml;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Coordination.Configs;
-using KafkaCompatBroker.Coordination.Image;
-using KafkaCompatBroker.Coordination.Partitions;
-using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 

@@ -1,8 +1,8 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Coordination.SharedPartitions;
-using KafkaCompatBroker.Coordination.SharedPartitions.Delivery;
+using KafkaCompatBroker.Coordinators.SharedPartitions;
+using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;

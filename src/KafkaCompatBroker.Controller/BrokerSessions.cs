@@ -1,0 +1,73 @@
+using KafkaCompatBroker.Metadata.Image;
+
+namespace KafkaCompatBroker.Controller;
+
+/// <summary>
+/// Tracks each broker's last heartbeat and the metadata offset that it reported. This state is not in the log: a new active controller
+/// gives every broker a fresh session.
+/// </summary>
+/// <param name="timeoutMs">A broker's session expires after this time without a heartbeat.</param>
+internal sealed class BrokerSessions(int timeoutMs)
+{
+    private readonly Dictionary<int, long> _lastContactMs = [];
+    private readonly Dictionary<int, long> _readOffsets = [];
+    private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
+    private readonly HashSet<int> _refusing = [];
+    private readonly HashSet<int> _removedEarly = [];
+
+    public void Forget()
+    {
+        _lastContactMs.Clear();
+        _readOffsets.Clear();
+        _leaving.Clear();
+        _refusing.Clear();
+        _removedEarly.Clear();
+    }
+
+    public void Renew(int broker, long nowMs)
+    {
+        _lastContactMs[broker] = nowMs;
+        _refusing.Remove(broker);
+        _removedEarly.Remove(broker);
+    }
+
+    /// <summary>Notes that a broker's listeners refuse connections, and whether it was taken out of service for that.</summary>
+    public void NoteRefusal(int broker, bool isRemoved)
+    {
+        _refusing.Add(broker);
+        if (isRemoved) _removedEarly.Add(broker);
+    }
+
+    /// <summary>Whether a broker's listeners have refused connections since its last heartbeat.</summary>
+    public bool RefusesConnections(int broker) => _refusing.Contains(broker);
+
+    /// <summary>The brokers that were taken out of service for refusing connections and whose sessions have not expired.</summary>
+    public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsAlive(broker, nowMs))];
+
+    /// <summary>Records the metadata offset that a heartbeat reports.</summary>
+    public void SetMetadataOffset(int broker, long offset) => _readOffsets[broker] = offset;
+
+    /// <summary>Whether a heartbeat of a broker has reported that it has read the metadata log up to an offset.</summary>
+    public bool HasRead(int broker, long offset) => _readOffsets.GetValueOrDefault(broker, -1) >= offset;
+
+    /// <summary>Starts a session for a broker that has not contacted this controller yet.</summary>
+    public void StartIfAbsent(int broker, long nowMs) => _lastContactMs.TryAdd(broker, nowMs);
+
+    public bool IsAlive(int broker, long nowMs) =>
+        _lastContactMs.TryGetValue(broker, out long lastContactMs) && nowMs - lastContactMs < timeoutMs;
+
+    /// <summary>
+    /// Whether every active broker has read the leader changes of a broker in controlled shutdown. The first call fixes the offset that
+    /// they must reach.
+    /// </summary>
+    public bool HaveAllReadShutdown(MetadataImage image, BrokerImage leaving)
+    {
+        if (!_leaving.TryGetValue(leaving.Id, out (long Epoch, long Offset) required) || required.Epoch != leaving.Epoch)
+        {
+            _leaving[leaving.Id] = required = (leaving.Epoch, image.Offset);
+        }
+
+        return image.Brokers.Values.All(
+            other => !other.IsActive || other.Id == leaving.Id || RefusesConnections(other.Id) || HasRead(other.Id, required.Offset));
+    }
+}

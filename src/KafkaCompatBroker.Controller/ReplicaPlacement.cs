@@ -1,0 +1,161 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Controller;
+
+/// <summary>
+/// Spreads replicas over brokers and racks. Leaders are placed round-robin over the racks and over the brokers of each rack, and each
+/// further replica goes to another rack while one is left. Brokers that are drained, full, stalled or down get replicas only when too
+/// few others are left. The placement is deterministic.
+/// </summary>
+internal static class ReplicaPlacement
+{
+    /// <summary>Largest number of partitions in one request, a bound on the size of one atomic write.</summary>
+    public const int PartitionsMax = 10_000;
+
+    /// <summary>Replica lists for partitions <paramref name="first"/> and up.</summary>
+    /// <param name="seed">Where to begin, so that topics do not all start at the same broker.</param>
+    public static CommandError? Place(
+        MetadataImage image, int seed, int first, int count, short replicationFactor, out int[][] replicas)
+    {
+        replicas = [];
+        BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !HasOnlyCordonedDirs(broker) && !IsLeaving(broker))];
+        if (replicationFactor > usable.Length)
+        {
+            return Refuse(replicationFactor,
+                $"The target replication factor of {replicationFactor} cannot be reached because only {usable.Length} broker(s) are "
+                + "registered or some brokers have all their log directories cordoned.");
+        }
+
+        if (!usable.Any(static broker => broker.IsActive))
+        {
+            return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");
+        }
+
+        int[][] up = RacksOf(usable.Where(broker => broker.IsActive && !IsAvoided(image, broker.Id)));
+        int[][] avoided = RacksOf(usable.Where(broker => broker.IsActive && IsAvoided(image, broker.Id)));
+        int[][] down = RacksOf(usable.Where(static broker => !broker.IsActive));
+        replicas = new int[count][];
+        for (int index = 0; index < count; index++)
+        {
+            int turn = (seed & int.MaxValue) % 1024 + first + index;
+            replicas[index] = [.. Spread(up, turn).Concat(Spread(avoided, turn)).Concat(Spread(down, turn)).Take(replicationFactor)];
+        }
+
+        return null;
+    }
+
+    /// <summary>Checks a replica list that an operator gave.</summary>
+    /// <param name="replicationFactor">Length that earlier lists had; null for the first.</param>
+    public static CommandError? CheckManual(MetadataImage image, IReadOnlyList<int> brokers, int? replicationFactor)
+    {
+        const ErrorCode Invalid = ErrorCode.InvalidReplicaAssignment;
+        if (brokers.Count == 0) return new CommandError(Invalid, "The manual partition assignment includes an empty replica list.");
+        int[] sorted = [.. brokers.Order()];
+        for (int index = 0; index < sorted.Length; index++)
+        {
+            if (index > 0 && sorted[index] == sorted[index - 1])
+            {
+                return new CommandError(Invalid, $"The manual partition assignment includes the broker {sorted[index]} more than once.");
+            }
+
+            if (!image.Brokers.TryGetValue(sorted[index], out BrokerImage? broker))
+            {
+                return new CommandError(
+                    Invalid, $"The manual partition assignment includes broker {sorted[index]}, but no such broker is registered.");
+            }
+
+            if (HasOnlyCordonedDirs(broker))
+            {
+                return new CommandError(
+                    Invalid,
+                    $"The manual partition assignment includes broker {sorted[index]}, but all its log directories are cordoned.");
+            }
+        }
+
+        return replicationFactor is { } earlier && earlier != brokers.Count
+            ? new CommandError(Invalid,
+                $"The manual partition assignment includes a partition with {brokers.Count} replica(s), but this is not consistent with "
+                + $"previous partitions, which have {earlier} replica(s).")
+            : null;
+    }
+
+    /// <summary>The record of a new partition, or why it cannot be: none of its replicas is up.</summary>
+    public static CommandError? Build(MetadataImage image, Uuid topicId, int index, int[] replicas, out PartitionRecord record)
+    {
+        int[] isr = [.. replicas.Where(image.IsActive)];
+        record = new PartitionRecord
+        {
+            PartitionId = index,
+            TopicId = topicId,
+            Replicas = replicas,
+            Directories = RecordVersions.KeepsDirectories(image.MetadataVersion)
+                ? replicas.ToArray(id => DefaultDirectoryOf(image, id)) : [],
+            Isr = isr,
+            Leader = isr.Length > 0 ? isr.FirstOrDefault(id => !image.IsInMaintenance(id), isr[0]) : PartitionImage.NoLeader,
+            LeaderEpoch = 0,
+            PartitionEpoch = 0,
+        };
+        return isr.Length > 0
+            ? null
+            : new CommandError(ErrorCode.InvalidReplicaAssignment,
+                $"All brokers specified in the manual partition assignment for partition {index} are fenced or in controlled shutdown.");
+    }
+
+    /// <summary>
+    /// Keeps a broker with a full or stalled directory from leading a new partition, and from holding up its producers. It may not even
+    /// learn of the partition, because its metadata log may be on that disk.
+    /// </summary>
+    public static void AvoidFaultyBrokers(MetadataImage image, PartitionRecord record, int minInSyncReplicas)
+    {
+        if (!Array.Exists(record.Isr, id => image.ConditionOf(id).IsFaulty())) return;
+        int[] writing = Array.FindAll(record.Isr, id => image.ConditionOf(id).IsWriting());
+        if (writing.Length == 0) return;
+        record.Leader = writing.FirstOrDefault(id => !image.IsInMaintenance(id), writing[0]);
+        if (writing.Length >= EarlyLeave.OthersRequired(minInSyncReplicas))
+        {
+            record.Isr = Array.FindAll(record.Isr, id => !image.ConditionOf(id).IsFaulty());
+        }
+    }
+
+    /// <summary>The only log directory of a broker, or the id for "not assigned yet".</summary>
+    public static Uuid DefaultDirectoryOf(MetadataImage image, int brokerId)
+    {
+        if (!image.Brokers.TryGetValue(brokerId, out BrokerImage? broker)) return Uuid.UnassignedDirectory;
+        if (broker.LogDirs.IsEmpty) return Uuid.MigratingDirectory;
+        Uuid[] open = [.. broker.LogDirs.Where(dir => broker.CordonedLogDirs.IsDefault || !broker.CordonedLogDirs.Contains(dir))];
+        return open.Length == 1 ? open[0] : Uuid.UnassignedDirectory;
+    }
+
+    private static CommandError Refuse(short replicationFactor, string reason) =>
+        new(ErrorCode.InvalidReplicationFactor, $"Unable to replicate the partition {replicationFactor} time(s): {reason}");
+
+    private static bool IsAvoided(MetadataImage image, int brokerId) => image.IsAvoided(brokerId) || image.ConditionOf(brokerId).IsFaulty();
+
+    private static bool HasOnlyCordonedDirs(BrokerImage broker) =>
+        !broker.CordonedLogDirs.IsDefaultOrEmpty && broker.LogDirs.Length > 0
+            && broker.LogDirs.All(dir => broker.CordonedLogDirs.Contains(dir));
+
+    // A broker in controlled shutdown is not fenced yet, but soon will be.
+    private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };
+
+    private static int[][] RacksOf(IEnumerable<BrokerImage> brokers) =>
+        brokers.GroupBy(static broker => broker.Rack ?? "", StringComparer.Ordinal)
+            .OrderBy(static rack => rack.Key, StringComparer.Ordinal)
+            .ToArray(static rack => rack.Select(static broker => broker.Id).Order().ToArray());
+
+    /// <summary>Yields every broker once, each from a different rack than the previous one while that is possible.</summary>
+    private static IEnumerable<int> Spread(int[][] racks, int turn)
+    {
+        int rounds = racks.Length == 0 ? 0 : racks.Max(static rack => rack.Length);
+        for (int round = 0; round < rounds; round++)
+        {
+            for (int step = 0; step < racks.Length; step++)
+            {
+                int[] rack = racks[(turn + step) % racks.Length];
+                if (round < rack.Length) yield return rack[((turn / racks.Length) + round) % rack.Length];
+            }
+        }
+    }
+}

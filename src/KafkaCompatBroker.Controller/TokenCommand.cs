@@ -1,0 +1,132 @@
+using KafkaCompatBroker.Metadata;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Controller;
+
+/// <summary>
+/// Creates, renews and expires delegation tokens (KIP-48). Returns DELEGATION_TOKEN_AUTH_DISABLED without delegation.token.secret.key.
+/// </summary>
+internal static class TokenCommand
+{
+    /// <summary>3.6-IV2.</summary>
+    private const short FirstVersionWithTokens = 14;
+
+    private const string UserPrefix = "User:";
+
+    /// <param name="owner">The principal that the token authenticates as.</param>
+    /// <param name="requester">The principal that sent the request.</param>
+    public static Decision<CreateDelegationTokenResponse> Create(
+        ControllerContext context, CreateDelegationTokenRequest request, string owner, string requester, long nowMs)
+    {
+        if (context.Settings.TokenSecret is not { } secret) return Refuse(ErrorCode.DelegationTokenAuthDisabled);
+        if (context.Image.MetadataVersion < FirstVersionWithTokens) return Refuse(ErrorCode.UnsupportedVersion);
+        ConfigValues values = context.Resolver.BrokerValues(DynamicBrokerConfigs.None);
+        long lifetimeMs = values.Long("delegation.token.max.lifetime.ms");
+        if (request.MaxLifetimeMs > 0) lifetimeMs = Math.Min(lifetimeMs, request.MaxLifetimeMs);
+        DelegationTokenRecord token = new()
+        {
+            Owner = owner,
+            Requester = requester,
+            Renewers = request.Renewers.ToArray(static renewer => UserPrefix + renewer.PrincipalName),
+            IssueTimestamp = nowMs,
+            MaxTimestamp = After(nowMs, lifetimeMs),
+            ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Long("delegation.token.expiry.time.ms"))),
+            TokenId = context.NewTopicId().ToString(),
+        };
+        return new Decision<CreateDelegationTokenResponse>([token], new CreateDelegationTokenResponse
+        {
+            IssueTimestampMs = token.IssueTimestamp,
+            ExpiryTimestampMs = token.ExpirationTimestamp,
+            MaxTimestampMs = token.MaxTimestamp,
+            TokenId = token.TokenId,
+            Hmac = secret.HmacOf(token.TokenId),
+        });
+
+        static Decision<CreateDelegationTokenResponse> Refuse(ErrorCode code) => Decision<CreateDelegationTokenResponse>.WithoutRecords(
+            new CreateDelegationTokenResponse { ErrorCode = code });
+    }
+
+    public static Decision<RenewDelegationTokenResponse> Renew(
+        ControllerContext context, RenewDelegationTokenRequest request, string principal, long nowMs)
+    {
+        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: false);
+        if (token is null)
+        {
+            return Decision<RenewDelegationTokenResponse>.WithoutRecords(new RenewDelegationTokenResponse { ErrorCode = error });
+        }
+
+        long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Long("delegation.token.expiry.time.ms");
+        if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
+        DelegationTokenRecord renewed = Until(token, After(nowMs, periodMs));
+        return new Decision<RenewDelegationTokenResponse>(
+            [renewed], new RenewDelegationTokenResponse { ExpiryTimestampMs = renewed.ExpirationTimestamp });
+    }
+
+    public static Decision<ExpireDelegationTokenResponse> Expire(
+        ControllerContext context, ExpireDelegationTokenRequest request, string principal, long nowMs)
+    {
+        (ErrorCode error, DelegationTokenRecord? token) = Find(context, request.Hmac.Span, principal, nowMs, withExpired: true);
+        if (token is null)
+        {
+            return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new ExpireDelegationTokenResponse { ErrorCode = error });
+        }
+
+        if (request.ExpiryTimePeriodMs < 0)
+        {
+            // A token is still valid in the millisecond of its expiry, but this one must be invalid at once.
+            return new Decision<ExpireDelegationTokenResponse>(
+                [new RemoveDelegationTokenRecord { TokenId = token.TokenId }],
+                new ExpireDelegationTokenResponse { ExpiryTimestampMs = nowMs - 1 });
+        }
+
+        if (IsExpired(token, nowMs))
+        {
+            return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
+        }
+
+        DelegationTokenRecord shortened = Until(token, After(nowMs, request.ExpiryTimePeriodMs));
+        return new Decision<ExpireDelegationTokenResponse>(
+            [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
+    }
+
+    /// <summary>Removes expired tokens.</summary>
+    public static IReadOnlyList<IMessage> Sweep(ControllerContext context, long nowMs) =>
+        [.. context.Image.DelegationTokens.Values.Where(token => IsExpired(token, nowMs))
+            .Select(static token => new RemoveDelegationTokenRecord { TokenId = token.TokenId })];
+
+    private static (ErrorCode Error, DelegationTokenRecord? Token) Find(
+        ControllerContext context, ReadOnlySpan<byte> hmac, string principal, long nowMs, bool withExpired)
+    {
+        if (context.Settings.TokenSecret is not { } secret) return (ErrorCode.DelegationTokenAuthDisabled, null);
+        DelegationTokenRecord? found = null;
+        foreach (DelegationTokenRecord token in context.Image.DelegationTokens.Values)
+        {
+            if (secret.Matches(token.TokenId, hmac)) found = token;
+        }
+
+        if (found is null) return (ErrorCode.DelegationTokenNotFound, null);
+        if (!withExpired && IsExpired(found, nowMs)) return (ErrorCode.DelegationTokenExpired, null);
+        return found.Owner == principal || found.Renewers.Contains(principal, StringComparer.Ordinal)
+            ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
+    }
+
+    // Avoids overflow: long.MaxValue is commonly used to mean "never".
+    private static long After(long nowMs, long periodMs) => nowMs + Math.Min(periodMs, long.MaxValue - nowMs);
+
+    private static bool IsExpired(DelegationTokenRecord token, long nowMs) =>
+        token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;
+
+    private static DelegationTokenRecord Until(DelegationTokenRecord token, long endMs) => new()
+    {
+        Owner = token.Owner,
+        Requester = token.Requester,
+        Renewers = token.Renewers,
+        IssueTimestamp = token.IssueTimestamp,
+        MaxTimestamp = token.MaxTimestamp,
+        ExpirationTimestamp = Math.Min(token.MaxTimestamp, endMs),
+        TokenId = token.TokenId,
+    };
+}

@@ -1,0 +1,78 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Protocol.Messages.ReportReplicasRequest;
+
+namespace KafkaCompatBroker.Controller;
+
+/// <summary>
+/// Chooses a leader when no replica is known to have all committed records. All other replicas will truncate their logs to that of the
+/// leader, so the choice goes by the logs that the brokers report (<see cref="ReportedLogs"/>). Where there are no reports, as from
+/// brokers of Apache Kafka, it is Kafka's choice.
+/// </summary>
+internal readonly struct UncleanRecovery(ControllerContext context, TopicIdPartition id, PartitionImage partition)
+{
+    /// <summary>Whether a replica has not lost records, as far as its broker knows. False while its report is awaited.</summary>
+    public bool IsComplete(int broker) => !IsSilent(broker) && LogOf(broker) is not { IsIncomplete: true };
+
+    /// <summary>The leader; <see cref="PartitionImage.NoLeader"/> if the election must wait.</summary>
+    /// <param name="first">The replica that Apache Kafka would elect.</param>
+    /// <param name="live">The replicas that are up.</param>
+    /// <param name="areAllLive">Whether no replica is down.</param>
+    /// <param name="election">What the operator has allowed or requested.</param>
+    public int Choose(int first, int[] live, bool areAllLive, ElectionKind election)
+    {
+        if (MustWait(first, live, areAllLive, election)) return PartitionImage.NoLeader;
+        if (LogOf(first) is not { } best) return first;
+
+        int chosen = first;
+        int unknown = PartitionImage.NoLeader;
+        foreach (int broker in live)
+        {
+            if (LogOf(broker) is not { } log)
+            {
+                if (unknown == PartitionImage.NoLeader) unknown = broker;
+            }
+            else if (IsAhead(log, best))
+            {
+                best = log;
+                chosen = broker;
+            }
+        }
+
+        bool isEmpty = best.EndOffset == 0 || best is { IsIncomplete: true, LastRecordEpoch: < 0 };
+        return isEmpty && unknown != PartitionImage.NoLeader ? unknown : chosen;
+    }
+
+    private bool MustWait(int first, int[] live, bool areAllLive, ElectionKind election)
+    {
+        if (election == ElectionKind.Forced) return false;
+
+        // The records that the last leader has lost may be on any other replica, and nowhere else.
+        bool needsAll = election != ElectionKind.Unclean && !IsComplete(first);
+        if (needsAll && !areAllLive) return true;
+        foreach (int broker in live)
+        {
+            if (IsSilent(broker) && (needsAll || !context.Logs.IsOverdue(id, partition.LeaderEpoch, context.Image.Brokers[broker])))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    // A log whose records have all expired has no last epoch, but it is still ahead of one that ends before it.
+    private static bool IsAhead(LogData log, LogData other) =>
+        log.LastRecordEpoch >= 0 && other.LastRecordEpoch >= 0 && log.LastRecordEpoch != other.LastRecordEpoch
+            ? log.LastRecordEpoch > other.LastRecordEpoch
+            : log.EndOffset > other.EndOffset;
+
+    private LogData? LogOf(int broker) => context.Logs.Find(id, partition.LeaderEpoch, context.Image.Brokers[broker]);
+
+    // Whether a broker owes a report.
+    private bool IsSilent(int broker) =>
+        partition.Replicas.Length > 1
+        && context.Image.Brokers[broker].ReportsReplicas()
+        && context.Image.AcceptsReplicaReports(context.Settings.NodeId)
+        && LogOf(broker) is null;
+}

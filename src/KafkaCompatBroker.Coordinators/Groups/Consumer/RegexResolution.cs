@@ -1,0 +1,41 @@
+using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Metadata.Image;
+
+namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
+
+/// <summary>Finds the topics that match the regular expressions of a group.</summary>
+internal static class RegexResolution
+{
+    /// <summary>Requests the resolution of the group's current regular expressions; false when it has none.</summary>
+    public static bool TryRequest(ConsumerGroupContext context, ShardStep step, string groupId, Func<string, bool>? maySee)
+    {
+        if (context.Find(groupId) is not { Counts.Regexes.Count: > 0 } group) return false;
+        step.AddEffect(new TopicResolution(groupId, [.. group.Counts.Regexes.Keys.Order(StringComparer.Ordinal)], context.Table.Image)
+        {
+            MaySee = maySee,
+        });
+        return true;
+    }
+
+    /// <summary>Records what was found for expressions that the group still has.</summary>
+    public static void Take(
+        ConsumerGroupContext context, ShardStep step, TopicResolution resolution, IReadOnlyDictionary<string, IReadOnlySet<string>> found)
+    {
+        context.CancelResolution(resolution.GroupId);
+        if (context.Find(resolution.GroupId) is not { } group) return;
+        HashSet<string> topics = new(group.Counts.Names.Keys, StringComparer.Ordinal);
+        bool hasChanged = false;
+        foreach (string regex in resolution.Patterns.Where(group.Counts.Regexes.ContainsKey))
+        {
+            ResolvedRegex resolved = new(found[regex], resolution.Image.Offset, step.WallClockMs);
+            hasChanged |= !resolved.Topics.SetEquals(
+                group.Resolved.TryGetValue(regex, out ResolvedRegex? old) ? old.Topics : new HashSet<string>());
+            topics.UnionWith(resolved.Topics);
+            step.Write(ConsumerGroupRecords.Regex(group.GroupId, regex, resolved));
+        }
+
+        long hash = context.Hashes.OfGroup(topics, context.Table.Image);
+        if (!hasChanged && hash == group.MetadataHash) return;
+        step.Write(ConsumerGroupRecords.Epoch(group.GroupId, group.Epoch + 1, hash));
+    }
+}

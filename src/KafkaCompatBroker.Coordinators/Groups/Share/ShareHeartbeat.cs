@@ -1,0 +1,120 @@
+using KafkaCompatBroker.Coordinators.Groups.Consumer;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Coordinators.Groups.Share;
+
+/// <summary>
+/// Handles ShareGroupHeartbeat, with which a member joins, renews its session, changes its subscription or leaves (KIP-932). A member gets
+/// its target assignment at once, because partitions are shared and need not be revoked first.
+/// </summary>
+internal static class ShareHeartbeat
+{
+    private const int LeavingEpoch = -1;
+
+    public static void Run(
+        ShareGroups context, ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request,
+        Reply<ShareGroupHeartbeatResponse> reply)
+    {
+        ShareGroupHeartbeatResponse? response = null;
+        GroupError? error = Check(request);
+        if (error is null)
+        {
+            error = request.MemberEpoch == LeavingEpoch
+                ? TryLeave(context, step, request, out response) : TryHeartbeat(context, step, client, request, out response);
+        }
+
+        step.Respond(reply, response ?? new ShareGroupHeartbeatResponse
+        {
+            ErrorCode = error!.Code,
+            ErrorMessage = error.Message.Length > 0 ? error.Message : null,
+        });
+    }
+
+    private static GroupError? Check(ShareGroupHeartbeatRequest request) => request switch
+    {
+        { MemberId: var id } when string.IsNullOrWhiteSpace(id) => Invalid(""),
+        { GroupId: var id } when string.IsNullOrWhiteSpace(id) => Invalid("GroupId can't be empty."),
+        { RackId: { } rack } when string.IsNullOrWhiteSpace(rack) => Invalid("RackId can't be empty."),
+        { MemberEpoch: < LeavingEpoch } => Invalid("MemberEpoch is invalid."),
+        { MemberEpoch: 0, SubscribedTopicNames: null or { Length: 0 } } => Invalid("SubscribedTopicNames must be set in first request."),
+        _ => null,
+    };
+
+    private static GroupError Invalid(string message) => new(ErrorCode.InvalidRequest, message);
+
+    private static GroupError? TryLeave(
+        ShareGroups context, ShardStep step, ShareGroupHeartbeatRequest request, out ShareGroupHeartbeatResponse? response)
+    {
+        response = null;
+        if (context.Find(request.GroupId) is not { } group) return GroupError.NotFound(context.Table, request.GroupId, "share");
+        if (group.Member(request.MemberId) is not { } member) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        context.Remove(step, group, member);
+        response = new ShareGroupHeartbeatResponse { MemberId = member.MemberId, MemberEpoch = LeavingEpoch };
+        return null;
+    }
+
+    private static GroupError? TryHeartbeat(
+        ShareGroups context, ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request,
+        out ShareGroupHeartbeatResponse? response)
+    {
+        response = null;
+        bool isJoining = request.MemberEpoch == 0;
+        if (context.Find(request.GroupId) is not { } group)
+        {
+            if (context.Table.TryFind(request.GroupId, out _)) return GroupError.NotFound(context.Table, request.GroupId, "share");
+            if (!isJoining) return new GroupError(ErrorCode.GroupIdNotFound, $"Share group {request.GroupId} not found.");
+            group = new ShareGroup(context, request.GroupId);
+        }
+
+        ShareMember? known = group.Member(request.MemberId);
+        if (known is null && group.Members.Count >= context.Table.Settings.ShareMaxSize)
+        {
+            return new GroupError(
+                ErrorCode.GroupMaxSizeReached,
+                $"The share group has reached its maximum capacity of {context.Table.Settings.ShareMaxSize} members.");
+        }
+
+        if (known is null && !isJoining) return HeartbeatChecks.UnknownMember(group.GroupId, request.MemberId);
+        ShareMember before = known ?? new ShareMember(request.MemberId);
+        if (CheckEpoch(before, request.MemberEpoch) is { } fenced) return fenced;
+        ShareMember after = ShareUpdate.Run(context, step, group, before, before with
+        {
+            RackId = request.RackId ?? before.RackId,
+            ClientId = client.ClientId,
+            ClientHost = client.ClientHost,
+            TopicNames = request.SubscribedTopicNames is null ? before.TopicNames : ConsumerMember.Normalize(request.SubscribedTopicNames),
+        });
+        context.RenewSession(step, group.GroupId, after.MemberId);
+        response = new ShareGroupHeartbeatResponse
+        {
+            MemberId = after.MemberId,
+            MemberEpoch = after.Epoch,
+            HeartbeatIntervalMs = context.HeartbeatIntervalMs(group.GroupId),
+            // A member that sends a full request or an older epoch may have missed the last response.
+            Assignment = request.SubscribedTopicNames is not null || request.MemberEpoch != before.Epoch
+                || !after.Assigned.Equals(before.Assigned) ? Assignment(after) : null,
+        };
+        return null;
+    }
+
+    // A member that missed the last response still has the previous epoch; a fenced one rejoins with 0.
+    private static GroupError? CheckEpoch(ShareMember member, int epoch)
+    {
+        if (epoch == 0 || epoch == member.Epoch || epoch == member.PreviousEpoch) return null;
+        string relation = epoch > member.Epoch ? "greater" : "smaller";
+        return new GroupError(
+            ErrorCode.FencedMemberEpoch,
+            $"The share group member has a {relation} member epoch ({epoch}) than the one known by the group coordinator "
+            + $"({member.Epoch}). The member must abandon all its partitions and rejoin.");
+    }
+
+    private static ShareGroupHeartbeatResponse.AssignmentData Assignment(ShareMember member) => new()
+    {
+        TopicPartitions = member.Assigned.Topics.ToArray(static topic => new ShareGroupHeartbeatResponse.TopicPartitionsData
+        {
+            TopicId = topic.Topic,
+            Partitions = topic.Partitions,
+        }),
+    };
+}

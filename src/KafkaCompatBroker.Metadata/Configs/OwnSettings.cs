@@ -1,0 +1,41 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Configs.Rules;
+
+namespace KafkaCompatBroker.Metadata.Configs;
+
+/// <summary>
+/// Broker properties that Apache Kafka does not have and that apply to the whole cluster. They are set in the properties file or as a
+/// dynamic default of all brokers. Apache Kafka stores broker properties of any name, so they survive while it runs on the same data.
+/// </summary>
+public static class OwnSettings
+{
+    // Each entry returns the definition of a name that it owns. The definition's validator checks the value.
+    private static readonly Func<string, ConfigDefinition?>[] Families = [BalanceDefinitions.Find, TopicRule.FindDefinition];
+
+    /// <summary>The definition of a setting; null for any other name.</summary>
+    public static ConfigDefinition? Find(string name)
+    {
+        foreach (Func<string, ConfigDefinition?> find in Families)
+        {
+            if (find(name) is { } definition) return definition;
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// The parsed value of a setting: the dynamic one, else that of the properties file, else the default. An invalid value is skipped,
+    /// because a controller of Apache Kafka stores these settings without checking them.
+    /// </summary>
+    public static object? ValueOf(ConfigDefinition setting, ConfigResolver resolver, IReadOnlyDictionary<string, string> clusterDefaults)
+    {
+        foreach (IReadOnlyDictionary<string, string> source in (ReadOnlySpan<IReadOnlyDictionary<string, string>>)
+            [clusterDefaults, resolver.StaticConfigs])
+        {
+            if (source.TryGetValue(setting.Name, out string? text) && setting.Parse(text, out object? value) is null) return value;
+        }
+
+        setting.Parse(setting.Default, out object? standard);
+        return standard;
+    }
+}

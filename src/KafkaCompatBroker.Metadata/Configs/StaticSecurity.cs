@@ -1,0 +1,30 @@
+namespace KafkaCompatBroker.Metadata.Configs;
+
+/// <summary>
+/// Security properties that a node reads only at its start and that Kafka does not define. Undefined names are otherwise accepted as
+/// dynamic properties, and the operator would believe that a change had tightened security.
+/// </summary>
+public static class StaticSecurity
+{
+    private static readonly string[] OfAuthorizer = ["super.users", "allow.everyone.if.no.acl.found", "authorizer.class.name"];
+
+    private static readonly string[] Prefixes =
+    [
+        "java.security.", "javax.net.ssl.", "com.sun.net.ssl.", "console.", "http.", "metrics.topics.", "metrics.groups.", "metrics.login.",
+        "metrics.listener", "audit.",
+    ];
+
+    /// <summary>Whether only the node that gets a dynamic property can tell if it is usable, with its own files and listeners.</summary>
+    public static bool IsValidatedByItsNode(string name) => name is "listeners" or "listener.security.protocol.map"
+        || $".{name}".Contains(".ssl.", StringComparison.Ordinal) || $".{name}".Contains(".sasl.", StringComparison.Ordinal);
+
+    /// <summary>Refuses a new value of such a property. One that is already stored may stay, and may be deleted.</summary>
+    public static ConfigProblem? CheckChange(IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> after)
+    {
+        string[] names = [.. after.Keys.Where(name => IsStatic(name) && after[name] != before.GetValueOrDefault(name))];
+        return names.Length == 0 ? null : ConfigProblem.Request($"Cannot update these configs dynamically: [{string.Join(", ", names)}]");
+    }
+
+    private static bool IsStatic(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        || OfAuthorizer.Any(property => name == property || name.EndsWith($".{property}", StringComparison.Ordinal));
+}

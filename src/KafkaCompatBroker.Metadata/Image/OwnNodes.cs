@@ -1,0 +1,33 @@
+namespace KafkaCompatBroker.Metadata.Image;
+
+/// <summary>
+/// Distinguishes nodes of this product from those of Apache Kafka. Ours register a supported feature, which Apache Kafka stores under any
+/// name. It is never finalized, and ApiVersions does not list it.
+/// </summary>
+public static class OwnNodes
+{
+    public const string Feature = "kafka.compat.broker";
+
+    /// <summary>The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it.</summary>
+    public const short Level = 2;
+
+    private const short LevelOfReplicaReports = 2;
+
+    public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
+
+    public static bool IsOwn(this ControllerImage controller) => controller.Features.ContainsKey(Feature);
+
+    /// <summary>Whether a broker sends ReportReplicas to a controller that accepts it.</summary>
+    public static bool ReportsReplicas(this BrokerImage broker) =>
+        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports;
+
+    /// <summary>Whether a controller is known to accept ReportReplicas.</summary>
+    public static bool AcceptsReplicaReports(this MetadataImage image, int controllerId) =>
+        image.Controllers.TryGetValue(controllerId, out ControllerImage? controller)
+            ? controller.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports
+            : image.Brokers.GetValueOrDefault(controllerId)?.ReportsReplicas() == true;
+
+    /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
+    public static bool IsForeignController(this MetadataImage image, int id) =>
+        (image.Controllers.GetValueOrDefault(id)?.IsOwn() ?? image.Brokers.GetValueOrDefault(id)?.IsOwn()) == false;
+}

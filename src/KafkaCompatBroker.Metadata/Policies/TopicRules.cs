@@ -1,0 +1,190 @@
+using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Rules;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Metadata.Policies;
+
+/// <summary>
+/// The rules that topics must obey when they are created, changed or deleted. Each check returns the message for POLICY_VIOLATION, or null.
+/// The principal is the client's; it is null when a node acts by itself. Immutable.
+/// </summary>
+public sealed class TopicRules
+{
+    private const string MessagePrefix = "Rule '";
+    private const string Tiering = "remote.storage.enable";
+    private const string CleanupPolicy = "cleanup.policy";
+    private const string LocalPrefix = "local.";
+
+    private readonly TopicRule[] _rules;
+    private readonly object? _source;
+    private readonly string? _registryTopic;
+
+    private TopicRules(TopicRule[] rules, List<string> warnings, object? source, string? registryTopic) =>
+        (_rules, Warnings, _source, _registryTopic) = (rules, warnings, source, registryTopic);
+
+    public static TopicRules None { get; } = new([], [], null, null);
+
+    public bool IsEmpty => _rules.Length == 0;
+
+    /// <summary>What is set but has no effect. A controller of Apache Kafka stores rules without checking them.</summary>
+    public IReadOnlyList<string> Warnings { get; }
+
+    public static bool IsProperty(string name) => name.StartsWith(TopicRule.Prefix, StringComparison.Ordinal);
+
+    /// <summary>Whether an error message is one of a rule.</summary>
+    public static bool IsViolation(string? message) => message?.StartsWith(MessagePrefix, StringComparison.Ordinal) == true;
+
+    /// <summary>The rules of a node's properties and the cluster's dynamic defaults; this instance if the defaults are the same.</summary>
+    public TopicRules Update(ConfigResolver properties, MetadataImage image)
+    {
+        IReadOnlyDictionary<string, string> dynamic = image.ConfigsOf(ConfigResource.AllBrokers);
+        if (ReferenceEquals(dynamic, _source)) return this;
+        List<TopicRule> rules = [];
+        List<string> warnings = [];
+        foreach (var settings in dynamic.Concat(properties.StaticConfigs).Where(static setting => IsProperty(setting.Key))
+            .DistinctBy(static setting => setting.Key).GroupBy(static setting => TopicRule.NameIn(setting.Key))
+            .OrderBy(static settings => settings.Key, StringComparer.Ordinal))
+        {
+            try
+            {
+                rules.Add(settings.Aggregate(
+                    new TopicRule(settings.Key), static (partial, setting) => partial.With(setting.Key, setting.Value.Trim())));
+                warnings.AddRange(
+                    from setting in settings
+                    let mistake = TopicRule.FindPatternMistake(setting.Key, setting.Value)
+                    where mistake is not null
+                    select $"{setting.Key}={setting.Value} may match nothing: {mistake}.");
+            }
+            catch (FormatException problem)
+            {
+                warnings.Add($"Rule '{settings.Key}' is invalid and not enforced: {problem.Message}.");
+            }
+        }
+
+        return new([.. rules], warnings, dynamic, properties.RegistryTopic);
+    }
+
+    public string? CheckDeleteRecords(string topic, string? principal) =>
+        CheckOperation(topic, principal, TopicRule.DeleteRecords, "deleting records of");
+
+    public string? CheckReplicationFactor(string topic, string? principal, int factor) =>
+        Check(topic, principal, name => name == Requirement.ReplicationFactor ? Print(factor) : null);
+
+    public string? CheckDelete(string topic, string? principal) => CheckOperation(topic, principal, TopicRule.Delete, "deleting");
+
+    public string? CheckPartitions(string topic, string? principal, int count) =>
+        Check(topic, principal, name => name == Requirement.Partitions ? Print(count) : null);
+
+    public string? CheckCreate(string topic, string? principal, int partitions, int factor, IEnumerable<ConfigValues> onEachBroker)
+    {
+        if (IsEmpty || IsOwn(topic)) return null;
+        if (RulesFor(topic, principal).FirstOrDefault(rule => rule.AllowedNames?.Pattern.Matches(topic) == false) is { } naming)
+        {
+            return $"{MessagePrefix}{naming.Name}' requires a name that matches {naming.AllowedNames!.Value.Text}, but it is '{topic}'.";
+        }
+
+        return CheckPartitions(topic, principal, partitions) ?? CheckReplicationFactor(topic, principal, factor)
+            ?? onEachBroker.Select(values => Check(topic, principal, name => ValueOf(values, name))).OfType<string>().FirstOrDefault();
+    }
+
+    /// <summary>Checks only the values that change or take effect, so that a topic that breaks a rule can still be changed.</summary>
+    public string? CheckConfigs(string topic, string? principal, ConfigValues before, ConfigValues after) =>
+        Check(topic, principal, name => ChangedValue(before, after, name))
+        ?? (before.Boolean(Tiering) && !after.Boolean(Tiering) ? CheckRemoteDeletion(topic, principal) : null);
+
+    /// <summary>Finds a topic that breaks a rule on one broker only, through that broker's file or its own dynamic defaults.</summary>
+    public string? CheckBroker(MetadataImage image, ConfigResolver properties, int brokerId)
+    {
+        if (IsEmpty) return null;
+        ConfigResolver withoutFile = new(new Dictionary<string, string>());
+        DynamicBrokerConfigs dynamic = image.DynamicConfigsOf(brokerId);
+        DynamicBrokerConfigs ofCluster = DynamicBrokerConfigs.None with { OfCluster = dynamic.OfCluster };
+        return CheckDefaults(image, null, own => withoutFile.TopicValues(own, ofCluster), own => properties.TopicValues(own, dynamic));
+    }
+
+    /// <summary>Checks new broker defaults against the topics that inherit them.</summary>
+    /// <param name="before">Gives the values of a topic that has some properties of its own.</param>
+    /// <param name="after">The same with the new defaults.</param>
+    public string? CheckDefaults(
+        MetadataImage image, string? principal, Func<IReadOnlyDictionary<string, string>, ConfigValues> before,
+        Func<IReadOnlyDictionary<string, string>, ConfigValues> after)
+    {
+        Dictionary<string, string> none = [];
+        (ConfigValues oldDefaults, ConfigValues newDefaults) = (before(none), after(none));
+        string[] harmful =
+        [
+            .. from requirement in _rules.SelectMany(static rule => rule.Requirements)
+               from name in (string[])[requirement.Property, TotalOf(requirement.Property)]
+               let value = newDefaults.Printed(name)
+               where value != oldDefaults.Printed(name) && (value == "-2" || !requirement.Holds(value))
+               select name,
+            .. newDefaults.Printed(CleanupPolicy) == oldDefaults.Printed(CleanupPolicy) ? [] : (string[])[CleanupPolicy],
+        ];
+        if (harmful.Length == 0) return null;
+        return (from topic in image.TopicsByName.Keys.Order(StringComparer.Ordinal)
+                let own = image.ConfigsOf(ConfigResource.Topic(topic))
+                where !Array.TrueForAll(harmful, own.ContainsKey) && RulesFor(topic, principal).Any()
+                select own.IsEmpty
+                    ? CheckConfigs(topic, principal, oldDefaults, newDefaults) : CheckConfigs(topic, principal, before(own), after(own)))
+            .OfType<string>().FirstOrDefault();
+    }
+
+    private static string Print(int number) => number.ToString(CultureInfo.InvariantCulture);
+
+    private static string TotalOf(string name) =>
+        name.StartsWith(LocalPrefix, StringComparison.Ordinal) ? name[LocalPrefix.Length..] : name;
+
+    // A replica applies the whole retention if the local one is -2, and if the topic is not tiered.
+    private static string? ValueOf(ConfigValues values, string name) =>
+        values.Printed(values.Printed(name) == "-2" || !values.Boolean(Tiering) ? TotalOf(name) : name);
+
+    private static string? ChangedValue(ConfigValues before, ConfigValues after, string name) =>
+        ValueOf(after, name) is var value && (value != ValueOf(before, name) || (IsApplied(after, name) && !IsApplied(before, name)))
+            ? value : null;
+
+    // A value that the cleanup policy has left idle takes effect when the policy changes.
+    private static bool IsApplied(ConfigValues values, string name) => TotalOf(name) switch
+    {
+        "retention.ms" or "retention.bytes" => values.List(CleanupPolicy).Contains("delete"),
+        "delete.retention.ms" or "min.compaction.lag.ms" or "max.compaction.lag.ms" or "min.cleanable.dirty.ratio" =>
+            values.List(CleanupPolicy).Contains("compact"),
+        _ => true,
+    };
+
+    /// <param name="valueOf">The value that a property would have; null for one that is not to be checked.</param>
+    private string? Check(string topic, string? principal, Func<string, string?> valueOf)
+    {
+        if (IsOwn(topic)) return null;
+        foreach (TopicRule rule in RulesFor(topic, principal))
+        {
+            foreach (Requirement requirement in rule.Requirements)
+            {
+                if (valueOf(requirement.Property) is not { } value || requirement.Holds(value)) continue;
+                return $"{MessagePrefix}{rule.Name}' requires {requirement.Text}, but topic '{topic}' would have "
+                    + $"{requirement.Property}={value}{(requirement.IsUnlimited(value) ? " (unlimited)" : "")}.";
+            }
+        }
+
+        return null;
+    }
+
+    // Local retention may have removed any record, so the remote one counts as its only copy.
+    private string? CheckRemoteDeletion(string topic, string? principal) =>
+        RulesFor(topic, principal).FirstOrDefault(static rule => rule.ProtectsRecords) is { } protecting
+            ? $"{MessagePrefix}{protecting.Name}' protects the records of topic '{topic}', and {Tiering}=false would delete the remote "
+                + "ones. Set remote.log.copy.disable=true instead."
+            : null;
+
+    // Nodes create these topics with names and settings that they depend on. A rule may still protect them from deletion.
+    private bool IsOwn(string topic) => topic == RemoteLogRecords.Topic || topic == _registryTopic;
+
+    private string? CheckOperation(string topic, string? principal, string operation, string description) =>
+        RulesFor(topic, principal).FirstOrDefault(rule => rule.RefusedOperations.Contains(operation)) is { } refusing
+            ? $"{MessagePrefix}{refusing.Name}' forbids {description} topic '{topic}'." : null;
+
+    private IEnumerable<TopicRule> RulesFor(string topic, string? principal) =>
+        IsEmpty || TopicName.IsInternal(topic) ? [] : _rules.Where(rule => rule.AppliesTo(topic, principal));
+}

@@ -1,0 +1,54 @@
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Metadata.Security;
+
+/// <summary>The ACLs of a cluster, indexed for authorization. Immutable; part of the metadata image.</summary>
+public sealed class AclIndex
+{
+    private static readonly int TypeCount = Enum.GetValues<AclResourceType>().Length;
+
+    private readonly AclNode[] _byType;
+
+    private AclIndex(AclNode[] byType) => _byType = byType;
+
+    public static AclIndex Empty { get; } = new([.. Enumerable.Repeat(AclNode.Empty, TypeCount)]);
+
+    /// <summary>This index with another ACL.</summary>
+    public AclIndex Add(AccessControlEntryRecord acl) => With(acl, set => set.Add(acl));
+
+    /// <summary>This index without one of its ACLs.</summary>
+    public AclIndex Remove(AccessControlEntryRecord acl) => With(acl, set => set.Remove(acl.Principal, acl.Id));
+
+    /// <summary>Whether an identical ACL exists.</summary>
+    public bool Contains(CreateAclsRequest.AclCreation creation)
+    {
+        if ((uint)creation.ResourceType >= (uint)TypeCount) return false;
+        ReadOnlySpan<char> rest = creation.ResourceName;
+        AclNode? node = Of((AclResourceType)creation.ResourceType);
+        while (node is not null && !rest.IsEmpty) node = node.Next(ref rest);
+        if (node is null) return false;
+        AclSet acls = creation.ResourcePatternType == (sbyte)AclPatternType.Prefixed ? node.Prefixed : node.Literal;
+        foreach (AclEntry entry in acls.Of(creation.Principal))
+        {
+            AccessControlEntryRecord acl = entry.Record;
+            if (acl.Host == creation.Host && acl.Operation == creation.Operation && acl.PermissionType == creation.PermissionType)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    internal AclNode Of(AclResourceType type) => _byType[(int)type];
+
+    private AclIndex With(AccessControlEntryRecord acl, Func<AclSet, AclSet> change)
+    {
+        // A type that this release does not know protects nothing here.
+        if ((uint)acl.ResourceType >= (uint)TypeCount) return this;
+        AclNode[] byType = [.. _byType];
+        byType[acl.ResourceType] = byType[acl.ResourceType].With(
+            acl.ResourceName, acl.PatternType == (sbyte)AclPatternType.Prefixed, change);
+        return new AclIndex(byType);
+    }
+}

@@ -1,0 +1,230 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Replication;
+
+/// <summary>
+/// The state of a replica fetcher for one leader. It builds Fetch requests, incremental ones if the leader grants a session (KIP-227), and
+/// turns responses into steps. A replica's position is always read from the replica itself, so this state cannot contradict a log. Pure and
+/// not thread-safe; one request is in flight at a time.
+/// </summary>
+/// <param name="limits">How to fetch.</param>
+public sealed class OutgoingFetches(FollowerLimits limits)
+{
+    private const long MetadataLagBackoffMsMin = 5;
+
+    // Above this number, replicas that were not in a response are checked only periodically, in case retention has moved their log start
+    // offset.
+    private const int FewReplicas = 16;
+    private const long RoundMs = 10_000;
+
+    private readonly Dictionary<TopicIdPartition, FollowingReplica> _replicas = [];
+    private readonly HashSet<TopicIdPartition> _forgotten = [];
+    private readonly FollowerSession _session = new();
+    private HashSet<FollowingReplica> _unsettled = [];
+    private long _roundMs;
+    private bool _wasRefused;
+
+    /// <summary>Number of replicas, including those that are backing off.</summary>
+    public int Count => _replicas.Count;
+
+    /// <summary>
+    /// When the first replica that is backing off or throttled is due, in milliseconds; <see cref="long.MaxValue"/> when there is none.
+    /// </summary>
+    public long NextRetryMs { get; private set; } = long.MaxValue;
+
+    /// <summary>Adds a replica; it takes the place of one of the same partition.</summary>
+    /// <param name="replica">The replica in its leader epoch.</param>
+    public void Follow(FollowingReplica replica)
+    {
+        Unfollow(replica.Id);
+        _replicas[replica.Id] = replica;
+        _unsettled.Add(replica);
+    }
+
+    /// <summary>Takes a replica out.</summary>
+    /// <param name="id">The partition.</param>
+    public void Unfollow(TopicIdPartition id)
+    {
+        if (!_replicas.Remove(id, out FollowingReplica? replica)) return;
+
+        _unsettled.Remove(replica);
+        LeaveOut(replica);
+    }
+
+    /// <summary>Backs a replica off after an error that can only be waited out.</summary>
+    /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
+    /// <param name="nowMs">The time in milliseconds.</param>
+    public void BackOff(FollowingReplica replica, long nowMs)
+    {
+        if (IsFollowed(replica)) replica.RetryAtMs = nowMs + limits.BackoffMs;
+    }
+
+    /// <summary>Builds the next request.</summary>
+    /// <param name="brokerEpoch">The follower's broker epoch (KIP-903).</param>
+    /// <param name="nowMs">The time in milliseconds.</param>
+    /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
+    public FetchRequest? Next(long brokerEpoch, long nowMs)
+    {
+        if (_session.IsFull) ForgetSession();
+
+        Dictionary<Uuid, List<FollowingReplica>> requested = [];
+        NextRetryMs = long.MaxValue;
+        foreach (FollowingReplica replica in TakeUnsettled(nowMs))
+        {
+            // The clock may have been set back.
+            replica.RetryAtMs = Math.Min(replica.RetryAtMs, nowMs + limits.BackoffMs);
+            if (replica.RetryAtMs > nowMs || replica.IsThrottled)
+            {
+                NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
+                _unsettled.Add(replica);
+                LeaveOut(replica);
+                continue;
+            }
+
+            FollowerPosition position = replica.Position;
+            if (replica.RequestedPosition == position) continue;
+
+            replica.RequestedPosition = position;
+            _forgotten.Remove(replica.Id);
+            if (!requested.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
+            {
+                requested[replica.Id.TopicId] = topic = [];
+            }
+
+            topic.Add(replica);
+        }
+
+        return _unsettled.Count == _replicas.Count
+            ? null
+            : Request(requested, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
+    }
+
+    /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
+    /// <param name="response">The response to the last request.</param>
+    /// <param name="nowMs">The time in milliseconds.</param>
+    /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
+    public IReadOnlyList<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
+    {
+        mustPause = response.ErrorCode != ErrorCode.None && _wasRefused;
+        _wasRefused = response.ErrorCode != ErrorCode.None;
+        if (_wasRefused)
+        {
+            _session.HandleError(response.ErrorCode);
+            return [];
+        }
+
+        _session.HandleResponse(response.SessionId);
+        List<FollowerStep> steps = [];
+        foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
+        {
+            foreach (FetchResponse.PartitionData partition in topic.Partitions)
+            {
+                if (_replicas.TryGetValue(new(topic.TopicId, partition.PartitionIndex), out FollowingReplica? replica)
+                    && replica.RequestedPosition is not null)
+                {
+                    steps.Add(Step(replica, partition, nowMs));
+                    _unsettled.Add(replica);
+                }
+            }
+        }
+
+        return steps;
+    }
+
+    /// <summary>Handles a request that got no response.</summary>
+    public void HandleLostResponse() => _session.HandleLostResponse();
+
+    private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
+    {
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs;
+        if (!isRound)
+        {
+            HashSet<FollowingReplica> unsettled = _unsettled;
+            _unsettled = [];
+            return unsettled;
+        }
+
+        _unsettled.Clear();
+
+        _roundMs = nowMs;
+        return _replicas.Values;
+    }
+
+    private FollowerStep Step(FollowingReplica replica, FetchResponse.PartitionData partition, long nowMs)
+    {
+        switch (partition.ErrorCode)
+        {
+            case ErrorCode.None:
+                bool isDiverging = partition.DivergingEpoch is { EndOffset: >= 0 };
+                return new(isDiverging ? FollowerStepKind.Truncate : FollowerStepKind.Append, replica, partition);
+            case ErrorCode.OffsetOutOfRange:
+                return new(FollowerStepKind.FindOffsets, replica, partition);
+            case ErrorCode.OffsetMovedToTieredStorage:
+                return new(FollowerStepKind.Restore, replica, partition);
+            case ErrorCode.UnknownLeaderEpoch or ErrorCode.UnknownTopicId or ErrorCode.UnknownTopicOrPartition
+                or ErrorCode.NotLeaderOrFollower:
+                // The leader's metadata is behind this broker's and will catch up soon. Retry quickly, because producers are waiting for
+                // this replica.
+                replica.MetadataLagBackoffMs = Math.Min(
+                    Math.Max(MetadataLagBackoffMsMin, 2 * replica.MetadataLagBackoffMs), limits.BackoffMs);
+                replica.RetryAtMs = nowMs + replica.MetadataLagBackoffMs;
+                return new(FollowerStepKind.Rest, replica, partition);
+            default:
+                replica.MetadataLagBackoffMs = 0;
+                BackOff(replica, nowMs);
+                return new(FollowerStepKind.Rest, replica, partition);
+        }
+    }
+
+    private bool IsFollowed(FollowingReplica replica) =>
+        _replicas.TryGetValue(replica.Id, out FollowingReplica? current) && ReferenceEquals(current, replica);
+
+    private void LeaveOut(FollowingReplica replica)
+    {
+        if (replica.RequestedPosition is null) return;
+
+        replica.RequestedPosition = null;
+        _forgotten.Add(replica.Id);
+    }
+
+    private void ForgetSession()
+    {
+        _forgotten.Clear();
+        foreach (FollowingReplica replica in _replicas.Values) replica.RequestedPosition = null;
+    }
+
+    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> requested, long brokerEpoch, int waitMs)
+    {
+        FetchRequest request = new()
+        {
+            ReplicaState = new() { ReplicaId = limits.BrokerId, ReplicaEpoch = brokerEpoch },
+            MaxWaitMs = waitMs,
+            MinBytes = limits.BytesMin,
+            MaxBytes = limits.BytesMax,
+            SessionId = _session.Id,
+            SessionEpoch = _session.Epoch,
+            Topics = requested.Values.ToArray(Topic),
+        };
+        if (_forgotten.Count == 0) return request;
+
+        request.ForgottenTopicsData = _forgotten.GroupBy(static gone => gone.TopicId).ToArray(static topic =>
+            new FetchRequest.ForgottenTopic { TopicId = topic.Key, Partitions = topic.ToArray(static gone => gone.Partition) });
+        _forgotten.Clear();
+        return request;
+    }
+
+    private FetchRequest.FetchTopic Topic(List<FollowingReplica> replicas) => new()
+    {
+        TopicId = replicas[0].Id.TopicId,
+        Partitions = replicas.ToArray(replica => new FetchRequest.FetchPartition
+        {
+            Partition = replica.Id.Partition,
+            CurrentLeaderEpoch = replica.LeaderEpoch,
+            FetchOffset = replica.RequestedPosition!.Value.LogEndOffset,
+            LastFetchedEpoch = replica.RequestedPosition.Value.LastEpoch,
+            LogStartOffset = replica.RequestedPosition.Value.LogStartOffset,
+            PartitionMaxBytes = limits.PartitionBytesMax,
+        }),
+    };
+}

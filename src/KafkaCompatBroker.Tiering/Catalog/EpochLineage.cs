@@ -1,0 +1,61 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Tiering.Catalog;
+
+/// <summary>A leader epoch and the first offset that was written in it.</summary>
+public readonly record struct EpochEntry(int Epoch, long StartOffset);
+
+/// <summary>
+/// The leader epochs of a replica. They decide which remote segments belong to its log: after an unclean election the store also holds
+/// segments with the same offsets and other records.
+/// </summary>
+/// <param name="Epochs">The epochs from the log start offset on, oldest first.</param>
+/// <param name="LogEndOffset">The offset of the next record.</param>
+public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndOffset)
+{
+    /// <summary>
+    /// The offset up to which a segment has the same records as the log; -1 if it has none of them. Two logs that have one offset in the
+    /// same epoch are equal up to that offset.
+    /// </summary>
+    public long CommonEnd(RemoteSegment segment)
+    {
+        long segmentEnd = segment.NextOffset;
+        for (int at = segment.Epochs.Length - 1; at >= 0; at--)
+        {
+            EpochEntry entry = segment.Epochs[at];
+            if (IndexOf(entry.Epoch) is >= 0 and var own)
+            {
+                long end = Math.Min(segmentEnd, own + 1 < Epochs.Count ? Epochs[own + 1].StartOffset : LogEndOffset);
+                if (end > Math.Max(entry.StartOffset, Epochs[own].StartOffset)) return end;
+            }
+
+            segmentEnd = entry.StartOffset;
+        }
+
+        return -1;
+    }
+
+    /// <summary>The epochs of a range of offsets. The first one begins no earlier than the range.</summary>
+    public EpochEntry[] Between(long startOffset, long endOffset) => Epochs.Where(
+    (entry, at) => entry.StartOffset < endOffset && (at + 1 == Epochs.Count || Epochs[at + 1].StartOffset > startOffset))
+        .ToArray(entry => entry with { StartOffset = Math.Max(entry.StartOffset, startOffset) });
+
+    /// <summary>Whether the epoch of an offset is known.</summary>
+    public bool Reaches(long offset) => Epochs.Count > 0 && Epochs[0].StartOffset <= offset;
+
+    /// <summary>The epoch of an offset; -1 if it is not known.</summary>
+    public int EpochOf(long offset) => Epochs.LastOrDefault(entry => entry.StartOffset <= offset, new EpochEntry(-1, -1)).Epoch;
+
+    private int IndexOf(int epoch)
+    {
+        (int low, int high) = (0, Epochs.Count);
+        while (low < high)
+        {
+            int middle = (low + high) >>> 1;
+            if (Epochs[middle].Epoch < epoch) low = middle + 1;
+            else high = middle;
+        }
+
+        return low < Epochs.Count && Epochs[low].Epoch == epoch ? low : -1;
+    }
+}

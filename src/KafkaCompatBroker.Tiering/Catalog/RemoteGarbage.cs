@@ -1,0 +1,35 @@
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Tiering.Catalog;
+
+/// <summary>
+/// Decides which remote segments a leader deletes: those below the log start offset, those outside the log that are older than the
+/// retention, and unfinished copies of records that other segments have.
+/// </summary>
+/// <param name="BrokerId">The leader.</param>
+/// <param name="LeaderEpoch">Its epoch. Segments of later epochs are left alone, because it has been replaced if there are any.</param>
+/// <param name="NowMs">The time as Unix milliseconds.</param>
+/// <param name="RetentionMs">retention.ms; negative keeps everything.</param>
+public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long NowMs, long RetentionMs = -1)
+{
+    /// <summary>How long the unfinished copy of another broker is kept; that broker may still be uploading.</summary>
+    public const long ForeignCopyMs = 3_600_000;
+
+    public RemoteSegment[] In(RemoteSegments segments, ReplicaExtent replica)
+    {
+        RemoteGarbage rules = this;
+        return [.. segments.All.Where(segment => rules.IsGarbage(segment, segments, replica))];
+    }
+
+    private bool IsGarbage(RemoteSegment segment, RemoteSegments segments, ReplicaExtent replica)
+    {
+        if (segment.State == RemoteSegmentState.DeleteStarted) return true;
+        if (segment.LastEpoch > LeaderEpoch) return false;
+        if (segment.NextOffset <= replica.LogStartOffset) return true;
+        if (segment.IsCopied) return RetentionMs >= 0 && NowMs - segment.MaxTimestampMs > RetentionMs && replica.DivergesFrom(segment);
+
+        // The record that finishes a copy may still arrive or may have been lost, and replicas may have deleted their local segments.
+        return (segment.BrokerId == BrokerId || NowMs - segment.StartedMs >= ForeignCopyMs)
+            && segments.HaveRecords(Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset, replica.Lineage);
+    }
+}

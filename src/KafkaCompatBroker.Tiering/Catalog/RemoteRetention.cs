@@ -1,0 +1,29 @@
+namespace KafkaCompatBroker.Tiering.Catalog;
+
+/// <summary>The total retention of a tiered partition.</summary>
+/// <param name="RetentionMs">retention.ms; negative keeps everything.</param>
+/// <param name="RetentionBytes">retention.bytes; negative keeps everything.</param>
+public readonly record struct RemoteRetention(long RetentionMs, long RetentionBytes)
+{
+    /// <summary>The log start offset after the oldest remote segments have expired.</summary>
+    /// <param name="segments">The partition's remote segments.</param>
+    /// <param name="replica">The leader.</param>
+    /// <param name="uncopiedBytes">The size of the local segments that are not in the store. The others must not count twice.</param>
+    /// <param name="nowMs">The time as Unix milliseconds.</param>
+    public long LogStartOffset(RemoteSegments segments, ReplicaExtent replica, long uncopiedBytes, long nowMs)
+    {
+        IEnumerable<RemotePart> parts = segments.From(replica.FirstReadableOffset(segments), replica.Lineage);
+        bool mayBeTooLarge = RetentionBytes >= 0 && segments.CopiedBytes + uncopiedBytes > RetentionBytes;
+        long excessBytes = mayBeTooLarge ? parts.Sum(static part => (long)part.Segment.SizeBytes) + uncopiedBytes - RetentionBytes : 0;
+        long start = replica.LogStartOffset;
+        foreach ((RemoteSegment segment, long endOffset) in parts)
+        {
+            bool isTooOld = RetentionMs >= 0 && nowMs - segment.MaxTimestampMs > RetentionMs;
+            if (!isTooOld && (excessBytes <= 0 || excessBytes < segment.SizeBytes)) break;
+            excessBytes -= segment.SizeBytes;
+            start = endOffset;
+        }
+
+        return start;
+    }
+}

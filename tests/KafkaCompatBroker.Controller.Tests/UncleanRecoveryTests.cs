@@ -1,0 +1,135 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Controller.Tests;
+
+/// <summary>Who leads when no replica is known to have all committed records. Broker 1 was the last leader.</summary>
+public sealed class UncleanRecoveryTests
+{
+    private const int NoLeader = PartitionImage.NoLeader;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_last_leader_that_has_lost_records_waits_for_all_replicas_and_the_longest_log_wins(bool hasElr)
+    {
+        ReportingCluster cluster = AllDown(hasElr);
+        cluster.Start(1);
+        cluster.ReportLog(1, lastEpoch: -1, end: 0, isIncomplete: true);
+        cluster.Start(2);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        cluster.Start(3);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        cluster.Wait(60_000);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        Assert.Equal(NoLeader, cluster.Partition.Leader);
+
+        cluster.ReportLog(3, lastEpoch: 0, end: 100);
+        Assert.Equal(3, cluster.Partition.Leader);
+        Assert.Equal([3], cluster.Partition.Isr);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_last_leader_that_knows_of_no_loss_waits_for_nobody(bool hasElr)
+    {
+        ReportingCluster cluster = AllDown(hasElr);
+        cluster.Start(1);
+        cluster.ReportLog(1, lastEpoch: 0, end: 100);
+
+        Assert.Equal(1, cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void An_operator_ends_the_wait_for_a_replica_that_will_not_return()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(1);
+        cluster.Start(2);
+        cluster.ReportLog(1, lastEpoch: -1, end: 0, isIncomplete: true);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        cluster.Elect(isUnclean: true);
+
+        Assert.Equal(2, cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(-1, 0, 0, 10, 3)] // An empty replica comes first in the list.
+    [InlineData(2, 50, 1, 70, 2)] // The longer log ends with records that a later leader has replaced.
+    [InlineData(-1, 900, 0, 200, 2)] // All records of the first have expired.
+    [InlineData(1, 70, 1, 70, 2)]
+    public void An_unclean_election_takes_the_most_recent_log(int secondEpoch, long secondEnd, int thirdEpoch, long thirdEnd, int leader)
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(2);
+        cluster.Start(3);
+        cluster.Fixture.Alter(ConfigResource.Topic("t"), "unclean.leader.election.enable", operation: 0, "true");
+        cluster.Fixture.Commit(cluster.Fixture.Controller.ElectUncleanLeaders(recordsMax: 10));
+        cluster.ReportLog(2, secondEpoch, secondEnd);
+        cluster.ReportLog(3, thirdEpoch, thirdEnd);
+
+        Assert.Equal(leader, cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void An_empty_replica_does_not_win_over_a_broker_of_Kafka()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(2, reports: false);
+        cluster.Start(1);
+        cluster.ReportLog(1, lastEpoch: -1, end: 0);
+
+        Assert.Equal(2, cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void A_live_broker_that_does_not_report_is_awaited_for_one_session()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(2);
+        cluster.Start(1);
+        cluster.ReportLog(1, lastEpoch: 0, end: 100);
+        Assert.Equal(NoLeader, cluster.Partition.Leader);
+
+        cluster.Wait(9_000);
+        cluster.ReportLog(1, lastEpoch: 0, end: 100);
+        Assert.Equal(1, cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void A_replica_that_begins_anew_in_another_directory_is_not_eligible()
+    {
+        ReportingCluster cluster = AllDown();
+        ControllerFixture fixture = cluster.Fixture;
+        BrokerRegistrationRequest request = fixture.Registration(1, previousEpoch: fixture.Image.Brokers[1].Epoch);
+        request.LogDirs = [new Uuid(5, 77)];
+        fixture.Run(fixture.Controller.RegisterBroker(request, fixture.Image.Offset + 1, nowMs: 0));
+        Assert.Equal([1], cluster.Partition.EligibleLeaderReplicas);
+
+        cluster.Assign(1, request.LogDirs[0]);
+        Assert.Empty(cluster.Partition.EligibleLeaderReplicas);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 2)]
+    public void An_eligible_replica_leads_only_if_it_still_has_its_log(bool isIncomplete, int leader)
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Heartbeat(1, 2, 3);
+        cluster.ReportLog(2, lastEpoch: 0, end: 100);
+        cluster.ReportLog(3, lastEpoch: 0, end: 90);
+        cluster.ReportLog(1, lastEpoch: -1, end: isIncomplete ? 0 : 100, isIncomplete);
+
+        Assert.Equal(leader, cluster.Partition.Leader);
+    }
+
+    private static ReportingCluster AllDown(bool hasElr = true)
+    {
+        ReportingCluster cluster = new([1, 2, 3], hasElr);
+        cluster.Fence(3, 2, 1);
+        return cluster;
+    }
+}

@@ -1,0 +1,136 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Simulation.Groups;
+
+namespace KafkaCompatBroker.Coordinators.Tests.Groups;
+
+/// <summary>Members of share groups and their coordinator.</summary>
+public sealed class ShareHeartbeatTests
+{
+    private static readonly Uuid Topic = new(1, 2);
+
+    private readonly GroupRun _run = new(new() { ShareAssignmentIntervalMs = 0 });
+
+    public ShareHeartbeatTests() => SetTopic(partitions: 2);
+
+    [Fact]
+    public void A_member_gets_partitions_as_soon_as_they_have_state()
+    {
+        Assert.Equal("2 []", Text(SendHeartbeat("a", 0, "t")));
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+        Assert.Equal("3 -", Text(SendHeartbeat("a", 3)));
+        // The last response may have been lost.
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+        _run.Reload();
+        Assert.Equal("3 -", Text(SendHeartbeat("a", 3)));
+    }
+
+    [Fact]
+    public void Initialization_of_partitions_without_state_is_retried()
+    {
+        _run.InitializesShares = false;
+        Text(SendHeartbeat("a", 0, "t"));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
+        _run.InitializesShares = true;
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
+        _run.Advance(_run.Settings.ShareInitializeRetryIntervalMs);
+        Text(SendHeartbeat("a", 2));
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+    }
+
+    [Fact]
+    public void Members_share_and_take_over()
+    {
+        Text(SendHeartbeat("a", 0, "t"));
+        Text(SendHeartbeat("a", 2));
+        Assert.Equal("4 [1]", Text(SendHeartbeat("b", 0, "t")));
+        Assert.Equal("4 [0]", Text(SendHeartbeat("a", 3)));
+        Assert.Equal("5 [0]", Text(SendHeartbeat("c", 0, "t")));
+        Assert.Equal("5 [0,1]", Text(SendHeartbeat("a", 4)));
+
+        Assert.Equal("-1 -", Text(SendHeartbeat("b", -1)));
+        _run.Advance(40_000);
+        Text(SendHeartbeat("c", 5));
+        _run.Advance(10_000);
+        Text(SendHeartbeat("c", Epoch("c")));
+        Assert.Equal("[0,1]", Text(SendHeartbeat("c", 0, "t")).Split(' ')[1]);
+    }
+
+    [Fact]
+    public void New_partitions_of_a_topic_are_shared_too()
+    {
+        Text(SendHeartbeat("a", 0, "t"));
+        Text(SendHeartbeat("a", 2));
+        SetTopic(partitions: 3);
+        Text(SendHeartbeat("a", 3));
+        Assert.Equal("[0,1,2]", Text(SendHeartbeat("a", 4)).Split(' ')[1]);
+    }
+
+    [Fact]
+    public void Partitions_that_get_their_state_while_an_assignment_is_due_need_no_epoch_of_their_own()
+    {
+        _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
+        Assert.Equal("2 []", Text(SendHeartbeat("a", 0, "t")));
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
+        SetTopic(partitions: 3);
+        Assert.Equal("2 -", Text(SendHeartbeat("a", 2)));
+        _run.Advance(1_000);
+        Assert.Equal("4 [0,1,2]", Text(SendHeartbeat("a", 2)));
+    }
+
+    [Fact]
+    public void An_unsubscribed_topic_is_revoked_before_the_next_assignment_is_due()
+    {
+        SendHeartbeat("a", 0, "t");
+        Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+        _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
+        Assert.Equal("3 []", Text(SendHeartbeat("a", 3, "other")));
+    }
+
+    [Theory]
+    [InlineData("", "m", 0, "t", ErrorCode.InvalidRequest, "GroupId can't be empty.")]
+    [InlineData("g", "", 0, "t", ErrorCode.InvalidRequest, null)]
+    [InlineData("g", "m", 0, null, ErrorCode.InvalidRequest, "SubscribedTopicNames must be set in first request.")]
+    [InlineData("g", "m", -2, "t", ErrorCode.InvalidRequest, "MemberEpoch is invalid.")]
+    [InlineData("none", "m", 1, "t", ErrorCode.GroupIdNotFound, "Share group none not found.")]
+    [InlineData("g", "m", 1, "t", ErrorCode.UnknownMemberId, "Member m is not a member of group g.")]
+    [InlineData("g", "m", -1, "t", ErrorCode.UnknownMemberId, "Member m is not a member of group g.")]
+    [InlineData("g", "a", 11, "t", ErrorCode.FencedMemberEpoch,
+        "The share group member has a greater member epoch (11) than the one known by the group coordinator (2). "
+        + "The member must abandon all its partitions and rejoin.")]
+    public void Errors_match_those_of_Kafka(string group, string member, int epoch, string? topic, ErrorCode code, string? message)
+    {
+        SendHeartbeat("a", 0, "t");
+        ShareGroupHeartbeatResponse response = SendHeartbeat(member, epoch, topic, group);
+        Assert.Equal((code, message), (response.ErrorCode, response.ErrorMessage));
+    }
+
+    private static string Text(ShareGroupHeartbeatResponse response) => response.ErrorCode != ErrorCode.None ? $"{response.ErrorCode}"
+        : $"{response.MemberEpoch} " + (response.Assignment is null
+            ? "-" : $"[{string.Join(',', response.Assignment.TopicPartitions.SelectMany(static topic => topic.Partitions))}]");
+
+    private int Epoch(string memberId) => _run.Call<ShareGroupDescribeResponse.DescribedGroup>((step, reply) =>
+        _run.Shard.ShareGroupDescribe(step, "g", reply)).RequiredResponse.Members.Single(member => member.MemberId == memberId).MemberEpoch;
+
+    private ShareGroupHeartbeatResponse SendHeartbeat(string memberId, int epoch, string? topic = null, string group = "g") =>
+        _run.Call<ShareGroupHeartbeatResponse>((step, reply) => _run.Shard.ShareGroupHeartbeat(
+            step, new("c", "/127.0.0.1", 1),
+            new() { GroupId = group, MemberId = memberId, MemberEpoch = epoch, SubscribedTopicNames = topic is null ? null : [topic] },
+            reply)).RequiredResponse;
+
+    private void SetTopic(int partitions)
+    {
+        MetadataDelta delta = new(_run.Image);
+        if (_run.Image.Topic(Topic) is null) delta.Apply(new TopicRecord { Name = "t", TopicId = Topic });
+        for (int index = _run.Image.Topic(Topic)?.Partitions.Length ?? 0; index < partitions; index++)
+        {
+            delta.Apply(new PartitionRecord { TopicId = Topic, PartitionId = index, Replicas = [1], Isr = [1], Leader = 1 });
+        }
+
+        _run.Image = delta.ToImage(_run.Image.Offset + 1, 1);
+        MetadataChanges changes = new();
+        changes.ChangedTopics.Add(Topic);
+        _run.Step(step => _run.Shard.MetadataChanged(step, _run.Image, changes));
+    }
+}
