@@ -6,6 +6,10 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// <summary>The checks of a Produce request that Apache Kafka makes before it touches a log.</summary>
 internal static class ProduceChecks
 {
+    private const short ZstdVersion = 7;
+
+    public static bool AllowsZstd(short version) => version >= ZstdVersion;
+
     /// <summary>
     /// TRANSACTIONAL_ID_AUTHORIZATION_FAILED for transactional records without a transactional id; the request fails as a whole, since
     /// a client that does so is broken.
