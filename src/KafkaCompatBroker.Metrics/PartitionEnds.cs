@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -13,13 +14,13 @@ namespace KafkaCompatBroker.Metrics;
 /// </summary>
 internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+    private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(2));
 
     public async Task<Dictionary<TopicPartition, PartitionEnd?>> FindAsync(IReadOnlyCollection<TopicPartition> partitions)
     {
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         Dictionary<TopicPartition, PartitionEnd?> found = new(partitions.Count);
-        Dictionary<int, List<TopicPartition>> elsewhere = [];
+        List<LedPartition> elsewhere = [];
         foreach (TopicPartition name in partitions)
         {
             found[name] = null;
@@ -27,34 +28,19 @@ internal sealed class PartitionEnds(PartitionHost host, PeerConnections peers, T
             {
                 found[name] = new PartitionEnd(partition!.HighWatermark, partition.Log, nowMs);
             }
-            else if (host.Placement(name.Topic, name.Partition) is { Leader: >= 0 } placement && placement.Leader != host.BrokerId)
+            else if (LedPartition.Find(host.Image, name) is { } led && led.Leader != host.BrokerId)
             {
-                (elsewhere.TryGetValue(placement.Leader, out List<TopicPartition>? led) ? led : elsewhere[placement.Leader] = []).Add(name);
+                elsewhere.Add(led);
             }
         }
 
-        ListOffsetsResponse[] responses =
-            await Task.WhenAll(elsewhere.ToArray(leader => SendAsync(leader.Key, leader.Value))).WithoutHostPool();
-        foreach (ListedOffset end in responses.SelectMany(OffsetListing.Offsets))
+        foreach ((TopicPartition name, long end) in await _client.FindOffsetsAsync(elsewhere, OffsetListing.Latest).WithoutHostPool())
         {
-            found[end.Partition] = new PartitionEnd(end.Offset, null, nowMs);
+            found[name] = new PartitionEnd(end, null, nowMs);
         }
 
         return found;
     }
 
     public void Dispose() => peers.Dispose();
-
-    private async Task<ListOffsetsResponse> SendAsync(int broker, List<TopicPartition> partitions)
-    {
-        ListOffsetsRequest request = new OffsetListing().Request(partitions, OffsetListing.Latest);
-        try
-        {
-            return await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(broker, request, RequestTimeout).WithoutHostPool();
-        }
-        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
-        {
-            return new ListOffsetsResponse();
-        }
-    }
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
@@ -12,7 +13,6 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;
@@ -52,7 +52,7 @@ internal static class TieringServices
         PartitionHost host, ClusterView cluster, TopicCreation creation, PeerConnections peers, TimerQueue timers)
         : ITieringHost
     {
-        private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+        public PartitionClient Peers { get; } = new(peers, TimeSpan.FromSeconds(30));
 
         public int BrokerId => host.BrokerId;
 
@@ -73,11 +73,6 @@ internal static class TieringServices
             await Task.WhenAll(creation.Begin([topic], client: null)).WithoutHostPool();
             if (creation.LastErrorOf(topic.Name) is { } refusal) throw new IOException($"{topic.Name} was not created: {refusal}");
         }
-
-        public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request)
-            where TRequest : IRequest<TRequest>
-            where TResponse : class, IMessage<TResponse> =>
-            peers.CallAsync<TRequest, TResponse>(brokerId, request, RequestTimeout);
 
         public Uuid NewSegmentId() => RandomId.Next();
     }

@@ -1,8 +1,8 @@
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Tiering;
@@ -28,10 +28,8 @@ public interface ITieringHost
     /// <exception cref="IOException">The controller refused it.</exception>
     Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic);
 
-    /// <summary>Sends a request to another broker, and fails as <see cref="Client.Peers.PeerConnections"/> does.</summary>
-    Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request)
-        where TRequest : IRequest<TRequest>
-        where TResponse : class, IMessage<TResponse>;
+    /// <summary>Reaches the other brokers.</summary>
+    PartitionClient Peers { get; }
 
     Uuid NewSegmentId();
 }

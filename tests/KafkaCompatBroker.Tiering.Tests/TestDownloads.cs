@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
@@ -172,9 +173,7 @@ internal sealed class TestDownloads : TimeProvider
 
         public Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic) => throw new NotSupportedException();
 
-        public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request)
-            where TRequest : IRequest<TRequest>
-            where TResponse : class, IMessage<TResponse> => throw new NotSupportedException();
+        public PartitionClient Peers => throw new NotSupportedException();
 
         public Uuid NewSegmentId() => throw new NotSupportedException();
     }

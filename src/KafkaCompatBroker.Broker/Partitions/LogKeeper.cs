@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;

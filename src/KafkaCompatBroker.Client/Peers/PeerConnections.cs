@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
@@ -11,7 +12,7 @@ namespace KafkaCompatBroker.Client.Peers;
 /// <param name="image">Returns the metadata with the brokers' endpoints.</param>
 /// <param name="receiveBufferBytes">The socket receive buffer size; the system default when not positive.</param>
 public sealed class PeerConnections(PeerListener listener, string clientId, Func<MetadataImage> image, int receiveBufferBytes = -1)
-    : IDisposable
+    : IBrokerConnections, IDisposable
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<int, NodeConnection> _connections = [];
@@ -23,22 +24,11 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     /// <inheritdoc cref="NodeConnection.ThreadName"/>
     public string? ThreadName { get; init; }
 
-    /// <summary>Sends a request to another broker.</summary>
-    /// <exception cref="IOException">It cannot be reached, or the connection failed.</exception>
-    /// <exception cref="TimeoutException">The request timed out.</exception>
-    /// <exception cref="WireFormatException">The response is malformed.</exception>
-    public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> =>
-        Connection(brokerId).CallAsync<TRequest, TResponse>(request, timeout);
-
-    /// <summary>As above, but the response refers to the given buffer and is valid until that is reused.</summary>
-    public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame frame)
+    public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Connection(brokerId).CallAsync<TRequest, TResponse>(request, timeout, frame);
 
-    /// <summary>Closes the connection to a broker; the next request makes another.</summary>
     public void Drop(int brokerId)
     {
         lock (_lock)

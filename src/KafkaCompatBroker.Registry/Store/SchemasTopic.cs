@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
@@ -6,7 +7,6 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Threading;
 
@@ -35,7 +35,6 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     private const int AppendTimeoutMs = 500;
     private const int FetchBytes = 4 * 1024 * 1024;
     private const int ExpandedBytesMax = 64 * 1024 * 1024;
-    private const short AllReplicas = -1;
 
     // Longer than the timeout in the requests, so that the broker's own error arrives.
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMilliseconds(TimeoutMs + 1_000);
@@ -43,6 +42,10 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     // Responses of a connection come in order, so a write that waits for replicas would delay reads.
     private readonly PeerConnections _reading = node.Connect("schema-registry");
     private readonly PeerConnections _writing = node.Connect(ConditionalAppend.ClientId);
+
+    private PartitionClient Reader => new(_reading, ResponseTimeout);
+
+    private PartitionClient Writer => new(_writing, ResponseTimeout);
 
     private string Name => node.Config.Registry.Topic;
 
@@ -65,7 +68,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     /// </summary>
     public async Task ConfirmMissingAsync()
     {
-        if ((await SendCreateAsync(_reading, isDryRun: true).WithoutHostPool()).ErrorCode == ErrorCode.TopicAlreadyExists)
+        if ((await SendCreateAsync(Reader, isDryRun: true).WithoutHostPool()).ErrorCode == ErrorCode.TopicAlreadyExists)
         {
             throw new IOException($"This broker has not yet learned of topic {Name}.");
         }
@@ -73,7 +76,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
 
     public async Task CreateAsync()
     {
-        CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(_writing, isDryRun: false).WithoutHostPool();
+        CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(Writer, isDryRun: false).WithoutHostPool();
         if (result.ErrorCode == ErrorCode.TopicAlreadyExists) return;
         ThrowIfError(result.ErrorCode, result.ErrorMessage);
         RegistryLog.TopicCreated(node.Logger, Name, Describe().ReplicationFactor);
@@ -91,8 +94,8 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         ];
         IncrementalAlterConfigsRequest request =
             new() { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = Name, Configs = configs }] };
-        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            _writing, node.Config.NodeId, request).WithoutHostPool();
+        var response = await Writer.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            node.Config.NodeId, request).WithoutHostPool();
         ErrorCode error = response.Responses[0].ErrorCode;
         if (error != ErrorCode.None && !error.IsRetriable()) throw NotCompacted();
         ThrowIfError(error);
@@ -132,9 +135,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     /// <summary>The first offset, or the high watermark. A new leader refuses until its high watermark has caught up (KIP-207).</summary>
     public async Task<long> FindOffsetAsync(TopicLeader leader, long timestamp)
     {
-        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = leader.Epoch }.Request([new(Name, leader.Partition)], timestamp);
-        var response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(_reading, leader.Id, request).WithoutHostPool();
-        ListedOffset listed = OffsetListing.Results(response).Single();
+        ListedOffset listed = await Reader.ListOffsetAsync(Led(leader), timestamp).WithoutHostPool();
         ThrowIfError(listed.Error);
         return listed.Offset;
     }
@@ -142,12 +143,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     /// <summary>Fetches once from an offset on. Returns the offset at which to continue. It throws if no record follows.</summary>
     public async Task<long> FetchAsync(TopicLeader leader, long offset, Action<long, StoreRecord> apply)
     {
-        FetchRequest.FetchPartition wanted =
-            new() { Partition = leader.Partition, CurrentLeaderEpoch = leader.Epoch, FetchOffset = offset, PartitionMaxBytes = FetchBytes };
-        FetchRequest request = new() { Topics = [new() { Topic = Name, TopicId = leader.TopicId, Partitions = [wanted] }] };
-        FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(_reading, leader.Id, request).WithoutHostPool();
-        ThrowIfError(response.ErrorCode);
-        if (response.Responses is not [{ Partitions: [var data] }]) throw new IOException($"Fetches of topic {Name} are throttled.");
+        FetchResponse.PartitionData data = await Reader.FetchAsync(new(Led(leader), offset, FetchBytes)).WithoutHostPool();
         ThrowIfError(data.ErrorCode);
         long next = offset;
         for (ReadOnlySpan<byte> bytes = data.Records.GetValueOrDefault().Span;
@@ -168,15 +164,8 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         foreach (StoreRecord record in records) builder.Append(node.Time.GetUtcNow().ToUnixTimeMilliseconds(), record.Key, record.Value);
         byte[] batch = builder.Build();
         ConditionalAppend.Require(batch, logEndOffset);
-        ProduceRequest request = new()
-        {
-            Acks = AllReplicas,
-            TimeoutMs = AppendTimeoutMs,
-            TopicData = [new() { Name = Name, TopicId = leader.TopicId, PartitionData = [new() { Records = batch }] }],
-        };
-        ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(_writing, leader.Id, request).WithoutHostPool();
-        ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
-        switch (result.ErrorCode)
+        ProduceResult result = await Writer.ProduceAsync(Led(leader), batch, AppendTimeoutMs).WithoutHostPool();
+        switch (result.Error)
         {
             case ConditionalAppend.Conflict:
                 return false;
@@ -187,7 +176,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
                 throw Failure($"Broker {leader.Id} leads topic {Name} and runs Apache Kafka or an older release, so this registry can "
                     + "only read. Move the leadership to a broker of this release.");
             default:
-                ThrowIfError(result.ErrorCode, result.ErrorMessage);
+                ThrowIfError(result.Error, result.Message);
                 return true;
         }
     }
@@ -218,11 +207,10 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         RegistryException Damaged(long offset, string reason) => Failure($"The batch at offset {offset} of {Name} is damaged. {reason}");
     }
 
-    private async Task<CreateTopicsResponse.CreatableTopicResult> SendCreateAsync(PeerConnections brokers, bool isDryRun)
+    private async Task<CreateTopicsResponse.CreatableTopicResult> SendCreateAsync(PartitionClient brokers, bool isDryRun)
     {
         CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, ValidateOnly = isDryRun, Topics = [Describe()] };
-        var response =
-            await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(brokers, node.Config.NodeId, request).WithoutHostPool();
+        var response = await brokers.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(node.Config.NodeId, request).WithoutHostPool();
         CreateTopicsResponse.CreatableTopicResult result = response.Topics[0];
         if (result.ErrorCode.IsRetriable()) ThrowIfError(result.ErrorCode, result.ErrorMessage);
         return result;
@@ -230,21 +218,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
 
     private CreateTopicsRequest.CreatableTopic Describe() => node.Config.Registry.DescribeTopic(node.Image().Brokers.Count);
 
-    private static async Task<TResponse> CallAsync<TRequest, TResponse>(PeerConnections brokers, int broker, TRequest request)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse>
-    {
-        try
-        {
-            return await brokers.CallAsync<TRequest, TResponse>(broker, request, ResponseTimeout).WithoutHostPool();
-        }
-        catch (TimeoutException)
-        {
-            // The late response would delay all that follow.
-            brokers.Drop(broker);
-            throw;
-        }
-    }
+    private LedPartition Led(TopicLeader leader) => new(Name, leader.TopicId, leader.Partition, leader.Id, leader.Epoch);
 
     private void ThrowIfError(ErrorCode error, string? message = null)
     {

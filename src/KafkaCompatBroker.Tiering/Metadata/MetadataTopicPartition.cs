@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -34,11 +35,8 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
             return timestamp == OffsetListing.Latest ? replica.Log.HighWatermark : replica.Log.LogStartOffset;
         }
 
-        ListOffsetsRequest request = new OffsetListing { LeaderEpoch = placement.LeaderEpoch }.Request([Name], timestamp);
-        ListedOffset? listed = OffsetListing.Results(
-            await host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(placement.Leader, request).WithoutHostPool())
-                .FirstOrDefault();
-        return listed?.Error == ErrorCode.None ? listed.Offset : throw Failure(listed?.Error ?? ErrorCode.UnknownServerError);
+        ListedOffset listed = await host.Peers.ListOffsetAsync(Led(placement), timestamp).WithoutHostPool();
+        return listed.Error == ErrorCode.None ? listed.Offset : throw Failure(listed.Error);
     }
 
     public async Task<MetadataBatches> ReadAsync(long offset, int lastEpoch, CancellationToken cancellation)
@@ -52,18 +50,8 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
             return await log.OnDiskAsync(() => Read(log, offset, lastEpoch), cancellation).WithoutHostPool();
         }
 
-        FetchRequest.FetchPartition wanted = new()
-        {
-            Partition = index,
-            CurrentLeaderEpoch = placement.LeaderEpoch,
-            FetchOffset = offset,
-            LastFetchedEpoch = lastEpoch,
-            PartitionMaxBytes = ReadBytes,
-        };
-        FetchRequest request =
-            new() { SessionEpoch = -1, Topics = [new() { Topic = Name.Topic, TopicId = topicId, Partitions = [wanted] }] };
-        FetchResponse response = await host.CallAsync<FetchRequest, FetchResponse>(placement.Leader, request).WithoutHostPool();
-        if (response.Responses is not [{ Partitions: [var data] }]) throw Failure(response.ErrorCode);
+        PartitionFetch fetch = new(Led(placement), offset, ReadBytes) { LastFetchedEpoch = lastEpoch };
+        FetchResponse.PartitionData data = await host.Peers.FetchAsync(fetch).WithoutHostPool();
         if (data.ErrorCode == ErrorCode.OffsetOutOfRange || data.DivergingEpoch is { EndOffset: >= 0 })
         {
             return new(default, IsOutOfRange: true);
@@ -77,7 +65,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
         PartitionImage placement = Placement();
         ErrorCode error = Local(placement) is { } replica
             ? await replica.AppendAsync(batch).WithoutHostPool()
-            : await ProduceAsync(placement.Leader, batch).WithoutHostPool();
+            : (await host.Peers.ProduceAsync(Led(placement), batch, TimeoutMs).WithoutHostPool()).Error;
         if (error != ErrorCode.None) throw Failure(error);
     }
 
@@ -100,17 +88,7 @@ internal sealed class MetadataTopicPartition(ITieringHost host, Uuid topicId, in
         }
     }
 
-    private async Task<ErrorCode> ProduceAsync(int leader, byte[] batch)
-    {
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = TimeoutMs,
-            TopicData = [new() { Name = Name.Topic, TopicId = topicId, PartitionData = [new() { Index = index, Records = batch }] }],
-        };
-        ProduceResponse response = await host.CallAsync<ProduceRequest, ProduceResponse>(leader, request).WithoutHostPool();
-        return response.Responses is [{ PartitionResponses: [var partition] }] ? partition.ErrorCode : ErrorCode.UnknownServerError;
-    }
+    private LedPartition Led(PartitionImage placement) => new(Name.Topic, topicId, index, placement.Leader, placement.LeaderEpoch);
 
     private PartitionImage Placement() =>
         host.Image.Topic(topicId)?.Partition(index) is { Leader: >= 0 } placement ? placement : throw Failure(ErrorCode.LeaderNotAvailable);

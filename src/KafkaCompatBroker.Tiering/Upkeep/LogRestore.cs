@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
@@ -149,11 +150,10 @@ public sealed class LogRestore
     // Null if the leader has changed or is not ready; the next fetch shows which.
     private async Task<long?> ListAsync(PartitionLog log, int leaderId, int leaderEpoch, long timestamp)
     {
-        ListOffsetsRequest request = new OffsetListing { ReplicaId = _context.Host.BrokerId, LeaderEpoch = leaderEpoch }
-            .Request([log.TopicPartition], timestamp);
-        ListOffsetsResponse response = await _context.Host.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request)
+        LedPartition partition = new(log.TopicPartition.Topic, log.TopicId, log.TopicPartition.Partition, leaderId, leaderEpoch);
+        ListedOffset listed = await _context.Host.Peers.ListOffsetAsync(partition, timestamp, new() { ReplicaId = _context.Host.BrokerId })
             .WaitAsync(_stopping).WithoutHostPool();
-        return OffsetListing.Offsets(response).FirstOrDefault()?.Offset;
+        return listed.Error == ErrorCode.None ? listed.Offset : null;
     }
 
     // The whole segment belongs to the leader's log if its last record does.
@@ -166,7 +166,7 @@ public sealed class LogRestore
             ReplicaId = _context.Host.BrokerId,
             Topics = [new() { Topic = log.TopicPartition.Topic, Partitions = [wanted] }],
         };
-        OffsetForLeaderEpochResponse response = await _context.Host
+        OffsetForLeaderEpochResponse response = await _context.Host.Peers
             .CallAsync<OffsetForLeaderEpochRequest,
             OffsetForLeaderEpochResponse>(leaderId, request).WaitAsync(_stopping).WithoutHostPool();
         return response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } end] }]

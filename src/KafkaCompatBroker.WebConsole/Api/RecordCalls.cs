@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -22,7 +23,6 @@ internal static class RecordCalls
 
     // In the worst case a search costs this many comparisons for each byte of a record.
     private const int SearchTextLengthMax = 500;
-    private const short AllReplicas = -1;
 
     private enum Origin
     {
@@ -43,7 +43,7 @@ internal static class RecordCalls
         (TextFilter text, FieldFilter fields) = (new(SearchTextOf(given, "text")), new(SearchTextOf(given, "where")));
         Topic topic = await FindReadableAsync(call).WithoutHostPool();
         List<LedPartition> partitions =
-            given.NumberOrNull<int>("partition") is { } index ? [LedPartition.Of(topic, index)] : [.. LedPartition.AllOf(topic)];
+            given.NumberOrNull<int>("partition") is { } index ? [PartitionOf(topic, index)] : [.. LedPartition.AllOf(topic)];
         Dictionary<int, OffsetRange> cursor = [];
         foreach (Arguments range in given.Items("cursor"))
         {
@@ -85,7 +85,7 @@ internal static class RecordCalls
     /// <summary>One record, whole.</summary>
     public static async Task<JsonObject> ReadAsync(ConsoleCall call)
     {
-        LedPartition partition = LedPartition.Of(await FindReadableAsync(call).WithoutHostPool(), call.Given.Number<int>("partition"));
+        LedPartition partition = PartitionOf(await FindReadableAsync(call).WithoutHostPool(), call.Given.Number<int>("partition"));
         long offset = Math.Clamp(call.Given.Number<long>("offset"), -1, long.MaxValue - 1);
         RecordSearch search =
             new(call.Link, DecoderOf(call), new(""), new(""), call.WorkAsync, call.Node.Time) { FieldBytesMax = WholeFieldBytesMax };
@@ -99,20 +99,12 @@ internal static class RecordCalls
         Topic topic = await call.Link.FindTopicAsync(call.Given.Text("topic")).WithoutHostPool();
         byte[]? key = await EncodeAsync(call, "key").WithoutHostPool(), value = await EncodeAsync(call, "value").WithoutHostPool();
         int count = topic.Partitions.Length;
-        LedPartition partition = LedPartition.Of(
+        LedPartition partition = PartitionOf(
             topic, call.Given.NumberOrNull<int>("partition") ?? (key is null ? Random.Shared.Next(count) : Murmur2.Partition(key, count)));
         RecordBatchBuilder batch = new(new RecordBatchOptions());
         batch.Append(call.Node.NowMs, key, value, [.. call.Given.Items("headers").Select(HeaderOf)]);
-        ProduceRequest.PartitionProduceData data = new() { Index = partition.Index, Records = batch.Build() };
-        ProduceRequest request = new()
-        {
-            Acks = AllReplicas,
-            TimeoutMs = ClusterLink.ChangeTimeoutMs,
-            TopicData = [new() { Name = partition.Topic, TopicId = partition.TopicId, PartitionData = [data] }],
-        };
-        var response = await call.Link.SendAsync<ProduceRequest, ProduceResponse>(request, partition.Leader).WithoutHostPool();
-        ProduceResponse.PartitionProduceResponse sent = response.Responses[0].PartitionResponses[0];
-        RefusedCallException.ThrowIfError(sent.ErrorCode, sent.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? sent.ErrorMessage);
+        ProduceResult sent = await call.Link.Brokers.ProduceAsync(partition, batch.Build(), ClusterLink.ChangeTimeoutMs).WithoutHostPool();
+        RefusedCallException.ThrowIfError(sent.Error, sent.Message);
         return new() { ["partition"] = partition.Index, ["offset"] = sent.BaseOffset };
     }
 
@@ -157,6 +149,14 @@ internal static class RecordCalls
         {
             throw RefusedCallException.Invalid($"The JSON does not match the latest version of {subject}: {cause.Message}");
         }
+    }
+
+    private static LedPartition PartitionOf(Topic topic, int index)
+    {
+        LedPartition partition = LedPartition.AllOf(topic).ElementAtOrDefault(index)
+            ?? throw new RefusedCallException(HttpStatusCode.NotFound, $"{topic.Name} has no partition {index}.");
+        if (partition.Leader < 0) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
+        return partition;
     }
 
     private static RecordDecoder DecoderOf(ConsoleCall call) => new(call.Given.Text("topic"), call.Registry, call.Cancellation);

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -24,6 +25,12 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
     private readonly PeerConnections _brokers = Connect(node, listener, ClientId);
 
+    /// <summary>For requests that a page cannot do without.</summary>
+    public PartitionClient Brokers => new(_brokers, Timeout);
+
+    /// <summary>For one broker's part of a page.</summary>
+    public PartitionClient OptionalBrokers => new(_brokers, PartTimeout);
+
     /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
     public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) =>
         new(listener, clientId, () => node.Image)
@@ -34,7 +41,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     /// <summary>Sends a request to a broker; to this one when none is named.</summary>
     public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? broker = null)
         where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => _brokers.CallAsync<TRequest, TResponse>(broker ?? node.Config.NodeId, request, Timeout);
+        where TResponse : IMessage<TResponse> => Brokers.CallAsync<TRequest, TResponse>(broker ?? node.Config.NodeId, request);
 
     /// <summary>Sends a request for one broker's part of a page; null when the broker does not respond.</summary>
     public async Task<TResponse?> TrySendAsync<TRequest, TResponse>(TRequest request, int broker)
@@ -43,12 +50,10 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     {
         try
         {
-            return await _brokers.CallAsync<TRequest, TResponse>(broker, request, PartTimeout).WithoutHostPool();
+            return await OptionalBrokers.CallAsync<TRequest, TResponse>(broker, request).WithoutHostPool();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
-            // Responses come in order, so the late one would delay all that follow.
-            _brokers.Drop(broker);
             return null;
         }
     }
@@ -94,13 +99,9 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     public async Task<FetchResponse.PartitionData> FetchAsync(
         LedPartition partition, long offset, int bytesMax, bool isCommitted, ReusedFrame frame)
     {
-        FetchRequest.FetchPartition wanted = new() { Partition = partition.Index, FetchOffset = offset, PartitionMaxBytes = bytesMax };
-        FetchRequest request = new() { Topics = [new() { Topic = partition.Topic, TopicId = partition.TopicId, Partitions = [wanted] }] };
-        request.IsolationLevel = isCommitted ? (sbyte)1 : (sbyte)0;
-        FetchResponse response =
-            await _brokers.CallAsync<FetchRequest, FetchResponse>(partition.Leader, request, Timeout, frame).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.ErrorCode);
-        if (response.Responses is not [{ Partitions: [var data] }])
+        PartitionFetch fetch = new(partition, offset, bytesMax) { IsReadCommitted = isCommitted };
+        FetchResponse.PartitionData data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();
+        if (data.ErrorCode == ErrorCode.ThrottlingQuotaExceeded)
         {
             throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Your quota for reading is used up; go on in a moment.");
         }

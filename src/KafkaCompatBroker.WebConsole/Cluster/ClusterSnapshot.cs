@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

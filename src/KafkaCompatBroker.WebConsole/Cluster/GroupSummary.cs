@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Client.Partitions;
+
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
 /// <summary>A group's committed offset in one partition; the log is null when the leader did not respond.</summary>

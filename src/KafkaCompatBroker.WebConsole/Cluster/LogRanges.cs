@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 
@@ -39,15 +39,6 @@ internal static class LogRanges
     }
 
     /// <summary>The offsets for a timestamp, which may be one of the special values.</summary>
-    public static async Task<Dictionary<TopicPartition, long>> SendAsync(ClusterLink link, List<LedPartition> partitions, long time)
-    {
-        ListOffsetsResponse?[] responses = await Task.WhenAll(
-            partitions.Where(static partition => partition.Leader >= 0).GroupBy(static partition => partition.Leader)
-                .ToArray(led => link.TrySendAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(led, time), led.Key))).WithoutHostPool();
-        return responses.OfType<ListOffsetsResponse>().SelectMany(OffsetListing.Offsets)
-            .ToDictionary(static result => result.Partition, static result => result.Offset);
-    }
-
-    private static ListOffsetsRequest Request(IEnumerable<LedPartition> partitions, long time) =>
-        Listing.Request(partitions.Select(static partition => new TopicPartition(partition.Topic, partition.Index)), time);
+    public static Task<Dictionary<TopicPartition, long>> SendAsync(ClusterLink link, List<LedPartition> partitions, long time) =>
+        link.OptionalBrokers.FindOffsetsAsync(partitions, time, Listing);
 }

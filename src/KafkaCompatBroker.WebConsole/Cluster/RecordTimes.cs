@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;

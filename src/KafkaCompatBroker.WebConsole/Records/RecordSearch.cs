@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Schemas;

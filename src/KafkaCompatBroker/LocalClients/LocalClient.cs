@@ -1,6 +1,8 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
@@ -15,7 +17,7 @@ namespace KafkaCompatBroker.LocalClients;
 /// Calls the request handlers of the nodes in this process directly. It needs no listener and no credentials, and neither ACLs nor
 /// injected network and request faults apply to it. Its members throw <see cref="RetriableException"/> while a node is unavailable.
 /// </summary>
-internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
+internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConnections
 {
     private const string ClientId = "embedded-client";
 
@@ -24,6 +26,8 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
 
     /// <summary>The newest metadata of any running node.</summary>
     public MetadataImage Image => Newest.Server!.Metadata.Image;
+
+    public PartitionClient Partitions => new(this, RequestTimeout);
 
     public bool AutoCreatesTopics => nodes[0].Config.Values.Boolean("auto.create.topics.enable");
 
@@ -54,9 +58,10 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
             timeout: null, token);
     }
 
-    public int LeaderOf(TopicPartition partition) =>
-        Image.Topic(partition.Topic)?.Partition(partition.Partition) is { Leader: >= 0 } led
-            ? led.Leader : throw new RetriableException($"Partition {partition} has no leader.");
+    public LedPartition Locate(TopicPartition partition) => LedPartition.Find(Image, partition) is { Leader: >= 0 } led
+        ? led : throw new RetriableException($"Partition {partition} has no leader.");
+
+    public int LeaderOf(TopicPartition partition) => Locate(partition).Leader;
 
     /// <summary>The partition of an internal topic that holds a group or a transactional id; null until that topic exists.</summary>
     public TopicPartition? CoordinatorPartition(string internalTopic, string key) =>
@@ -85,6 +90,14 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes)
         {
             throw new RetriableException($"Broker {server.NodeId} did not respond to {TRequest.ApiKey}: {cause.Message}", cause);
         }
+    }
+
+    Task<TResponse> IBrokerConnections.CallAsync<TRequest, TResponse>(
+        int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame) => SendAsync<TRequest, TResponse>(request, brokerId);
+
+    // There is no connection.
+    void IBrokerConnections.Drop(int brokerId)
+    {
     }
 
     // The response is encoded before the leases end, because fetched records still refer to their segments.

@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -12,7 +13,6 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
 {
     private const int FetchBytesMax = 1024 * 1024;
     private const int FetchWaitMs = 1_000;
-    private const sbyte ReadCommitted = 1;
     private static readonly long TimestampMsMax = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     private long _position = position;
@@ -27,7 +27,9 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
         while (_position < end && Records.Count < enough)
         {
             long before = _position;
-            FetchResponse.PartitionData data = await FetchAsync().WithoutHostPool();
+            PartitionFetch fetch =
+                new(client.Locate(partition), _position, FetchBytesMax) { IsReadCommitted = true, WaitMsMax = FetchWaitMs };
+            FetchResponse.PartitionData data = await client.Partitions.FetchAsync(fetch).WithoutHostPool();
             if (data.ErrorCode == ErrorCode.OffsetOutOfRange)
             {
                 _position = Math.Max(_position, await ListOffsetAsync(OffsetListing.Earliest).WithoutHostPool());
@@ -45,26 +47,9 @@ internal sealed class PartitionCursor(LocalClient client, TopicPartition partiti
     public async Task<long> ListOffsetAsync(long timestamp, bool isReadCommitted = false)
     {
         OffsetListing listing = new() { IsReadCommitted = isReadCommitted, TimeoutMs = FetchWaitMs };
-        ListOffsetsResponse response = await client.SendAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            listing.Request([partition], timestamp), client.LeaderOf(partition)).WithoutHostPool();
-        ListedOffset listed = OffsetListing.Results(response).Single();
+        ListedOffset listed = await client.Partitions.ListOffsetAsync(client.Locate(partition), timestamp, listing).WithoutHostPool();
         LocalClient.Check(listed.Error, $"Partition {partition}");
         return listed.Offset;
-    }
-
-    private async Task<FetchResponse.PartitionData> FetchAsync()
-    {
-        FetchRequest request = new()
-        {
-            MaxWaitMs = FetchWaitMs,
-            MinBytes = 1,
-            IsolationLevel = ReadCommitted,
-            Topics = RecordFetcher.Wanted([partition], _ => _position, FetchBytesMax),
-        };
-        FetchResponse response = await client.SendAsync<FetchRequest, FetchResponse>(
-            request, client.LeaderOf(partition), RecordFetcher.NamesHighest).WithoutHostPool();
-        LocalClient.Check(response.ErrorCode, $"Partition {partition}");
-        return response.Responses[0].Partitions[0];
     }
 
     private void Add(FetchResponse.PartitionData data)

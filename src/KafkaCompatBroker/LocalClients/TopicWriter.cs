@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -11,7 +12,6 @@ internal sealed class TopicWriter(LocalClient client, string topic)
 {
     private const int BatchBytes = 16 * 1024;
     private const int RequestTimeoutMs = 3_000;
-    private const short TopicNamesVersion = 12;
 
     private readonly string _activity = $"writing to topic {topic}";
 
@@ -94,16 +94,7 @@ internal sealed class TopicWriter(LocalClient client, string topic)
 
     private async Task AppendAsync(TopicPartition partition, byte[] batch)
     {
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = RequestTimeoutMs,
-            TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition.Partition, Records = batch }] }],
-        };
-        ProduceResponse response = await client.SendAsync<ProduceRequest, ProduceResponse>(
-            request, client.LeaderOf(partition), TopicNamesVersion).WithoutHostPool();
-        ProduceResponse.PartitionProduceResponse result = response.Responses[0].PartitionResponses[0];
-        string? detail = result.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? result.ErrorMessage;
-        LocalClient.Check(result.ErrorCode, $"Partition {partition}", detail);
+        ProduceResult result = await client.Partitions.ProduceAsync(client.Locate(partition), batch, RequestTimeoutMs).WithoutHostPool();
+        LocalClient.Check(result.Error, $"Partition {partition}", result.Message);
     }
 }

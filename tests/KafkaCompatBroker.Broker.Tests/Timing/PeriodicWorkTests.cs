@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Timing;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
 using KafkaCompatBroker.Metadata.Configs;
@@ -16,7 +17,13 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 /// <summary>Builds and owns a broker's share coordinator and its related services (KIP-932).</summary>
 public sealed class ShareServices : CoordinatorServices<ShareStateShard>
 {
-    private readonly ShareRetries _attempts;
+    /// <summary>The timeout of one request for the state of share groups or with dead letters.</summary>
+    internal static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
+
+    // Longer than the cluster needs to detect a failed broker, and shorter than a client's request timeout.
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly RequestRetries _attempts;
 
     /// <param name="context">The dependencies that this broker's coordinators share.</param>
     /// <param name="peerListener">The inter-broker listener.</param>
@@ -44,11 +51,11 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
             values.Int("share.coordinator.snapshot.update.records.per.snapshot"),
             values.Int("share.coordinator.cold.partition.snapshot.interval.ms"),
             values.Int("share.coordinator.state.topic.prune.interval.ms")));
-        _attempts = new ShareRetries(context.Time);
+        _attempts = new RequestRetries(context.Time, RetryTimeout);
         PeerConnections peers = Connect("shares");
-        EndOffsets = new EndOffsets(context.Partitions, peers, RequestTimeout);
+        EndOffsets = new EndOffsets(context.Partitions, new(peers, RequestTimeout));
         States = new ShareStates(cluster, runtime, peers, creation, _attempts);
-        DeadLetterQueue deadLetters = new(context, Connect("dead-letters"), creation, _attempts);
+        DeadLetterQueue deadLetters = new(context, new(Connect("dead-letters"), WriteTimeout), creation, _attempts);
         Delivery = new ShareDelivery(context, States, deadLetters, new DiskReadThreads(context.Timers));
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
@@ -13,8 +14,11 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 
 /// <summary>A client of the share coordinator that owns a share partition, on this broker or another. Thread-safe.</summary>
 public sealed class ShareStates(
-    ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation, ShareRetries attempts)
+    ClusterView cluster, CoordinatorRuntime<ShareStateShard> runtime, PeerConnections peers, TopicCreation creation,
+    RequestRetries attempts)
 {
+    private static TimeSpan Timeout => ShareServices.WriteTimeout;
+
     private static readonly ShareStateResult NoCoordinator = ShareStateResult.Refused(ErrorCode.CoordinatorNotAvailable);
 
     // Without a persister, a group's delivery state lasts only while it has members that read.
@@ -93,7 +97,7 @@ public sealed class ShareStates(
         };
         InitializeShareGroupStateResponse response =
             await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
-                leader, request, ShareRetries.Timeout).WithoutHostPool();
+                leader, request, Timeout).WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
@@ -106,7 +110,7 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = leaderEpoch }] }],
         };
         ReadShareGroupStateResponse response =
-            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
+            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, Timeout)
                 .WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
@@ -126,7 +130,7 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [data] }],
         };
         WriteShareGroupStateResponse response =
-            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
+            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, Timeout)
                 .WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
@@ -141,7 +145,7 @@ public sealed class ShareStates(
         };
         ReadShareGroupStateSummaryResponse response =
             await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                leader, request, ShareRetries.Timeout).WithoutHostPool();
+                leader, request, Timeout).WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, result.LeaderEpoch, result.StartOffset, result.DeliveryCompleteCount))
             : ShareStateResult.Refused(ErrorCode.UnknownServerError);
@@ -155,7 +159,7 @@ public sealed class ShareStates(
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition }] }],
         };
         DeleteShareGroupStateResponse response =
-            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, ShareRetries.Timeout)
+            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, Timeout)
                 .WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);

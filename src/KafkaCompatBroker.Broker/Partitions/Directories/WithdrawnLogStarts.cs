@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
@@ -17,8 +17,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(5));
     private readonly Lock _lock = new();
     private bool _isRunning;
     private bool _isStopped;
@@ -54,10 +54,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
                 if (!_isRunning) return;
             }
 
-            foreach (var alike in full.Select(Find).OfType<Withdrawn>().GroupBy(static replica => (replica.Leader, replica.LeaderEpoch)))
-            {
-                await FollowAsync(alike.Key.Leader, [.. alike]).WithoutHostPool();
-            }
+            await DeleteRemovedRecordsAsync([.. full.Select(Find).OfType<Withdrawn>()]).WithoutHostPool();
         }
     }
 
@@ -69,35 +66,30 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
             ? new Withdrawn(partition, placement.Leader, placement.LeaderEpoch) : null;
     }
 
-    private async Task FollowAsync(int leader, Withdrawn[] replicas)
+    private async Task DeleteRemovedRecordsAsync(Withdrawn[] replicas)
     {
-        try
+        OffsetListing listing = new() { ReplicaId = host.BrokerId };
+        LedPartition[] led = replicas.ToArray(static replica => new LedPartition(
+            replica.Partition.Name.Topic, replica.Partition.TopicId, replica.Partition.Name.Partition,
+            replica.Leader, replica.LeaderEpoch));
+
+        // The order matters: an end offset that is not above the start offset read before it proves that the leader's log was empty.
+        Dictionary<TopicPartition, long> starts = await _client.FindOffsetsAsync(led, OffsetListing.Earliest, listing).WithoutHostPool();
+        Dictionary<TopicPartition, long> ends = await _client.FindOffsetsAsync(led, OffsetListing.Latest, listing).WithoutHostPool();
+        foreach ((Partition partition, _, int leaderEpoch) in replicas)
         {
-            // The order matters: an end offset that is not above the start offset read before it proves that the leader's log was empty.
-            Dictionary<TopicPartition, long> starts = await ListAsync(leader, replicas, OffsetListing.Earliest).WithoutHostPool();
-            Dictionary<TopicPartition, long> ends = await ListAsync(leader, replicas, OffsetListing.Latest).WithoutHostPool();
-            foreach ((Partition partition, _, int leaderEpoch) in replicas)
+            long start = starts.GetValueOrDefault(partition.Name, -1);
+            long end = ends.GetValueOrDefault(partition.Name, -1);
+            if (start < 0 || end < 0) continue;
+            try
             {
-                if (starts.TryGetValue(partition.Name, out long start) && ends.TryGetValue(partition.Name, out long end))
-                {
-                    partition.Follow(leaderEpoch, log => partition.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None);
-                }
+                partition.Follow(leaderEpoch, log => partition.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None);
+            }
+            catch (Exception cause) when (cause is IOException or ObjectDisposedException)
+            {
+                // The next round retries.
             }
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
-        {
-            // The next round retries.
-        }
-    }
-
-    private async Task<Dictionary<TopicPartition, long>> ListAsync(int leader, Withdrawn[] replicas, long timestamp)
-    {
-        ListOffsetsRequest request = new OffsetListing { ReplicaId = host.BrokerId, LeaderEpoch = replicas[0].LeaderEpoch }
-            .Request(replicas.Select(static replica => replica.Partition.Name), timestamp);
-        ListOffsetsResponse response =
-            await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leader, request, RequestTimeout).WithoutHostPool();
-        return OffsetListing.Offsets(response).Where(static listed => listed.Offset >= 0).DistinctBy(static listed => listed.Partition)
-            .ToDictionary(static listed => listed.Partition, static listed => listed.Offset);
     }
 
     // Above its own high watermark the replica may diverge from the leader or hold committed records, so that part is left for the next

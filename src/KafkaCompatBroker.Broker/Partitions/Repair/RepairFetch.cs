@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
 
@@ -13,28 +14,12 @@ internal sealed class RepairFetch(int brokerId, Partition partition, long offset
 
     public int BrokerId => brokerId;
 
-    public FetchRequest Request { get; } = new()
-    {
-        // Every replica serves the debugging consumer, in Apache Kafka too, and none treats its offset as a follower's progress.
-        ReplicaState = new() { ReplicaId = FetchParameters.DebuggingConsumerId },
-        MaxBytes = BytesMax,
-        IsolationLevel = readsCommitted ? (sbyte)1 : (sbyte)0,
-        SessionEpoch = -1,
-        Topics =
-        [
-            new()
-            {
-                Topic = partition.Name.Topic,
-                TopicId = partition.TopicId,
-
-                // No other consumer names a log start offset: see IsRepair.
-                Partitions =
-                [
-                    new() { Partition = partition.Name.Partition, FetchOffset = offset, LogStartOffset = 0, PartitionMaxBytes = BytesMax },
-                ],
-            },
-        ],
-    };
+    public FetchRequest Request { get; } =
+        new PartitionFetch(new(partition.Name.Topic, partition.TopicId, partition.Name.Partition, brokerId), offset, BytesMax)
+        {
+            IsRepair = true,
+            IsReadCommitted = readsCommitted,
+        }.CreateRequest();
 
     /// <summary>
     /// Whether a fetch is that of a repair. If it fails for want of the offset, the log start offset of its response is the next one that
@@ -46,7 +31,6 @@ internal sealed class RepairFetch(int brokerId, Partition partition, long offset
     public FetchResponse? Response { get; set; }
 
     /// <summary>The part of the response for the partition; an error where it has none.</summary>
-    public FetchResponse.PartitionData Result => Response is { ErrorCode: ErrorCode.None, Responses: [{ Partitions: [var result] }] }
-        ? result
-        : new() { ErrorCode = Response is { ErrorCode: not ErrorCode.None } failed ? failed.ErrorCode : ErrorCode.NetworkException };
+    public FetchResponse.PartitionData Result =>
+        Response is null ? new() { ErrorCode = ErrorCode.NetworkException } : PartitionFetch.ResultOf(Response);
 }

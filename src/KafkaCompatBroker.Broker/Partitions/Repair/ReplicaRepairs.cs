@@ -1,7 +1,8 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -12,8 +13,8 @@ internal sealed class ReplicaRepairs(
     PartitionHost host, LogStore logs, PeerConnections peers, long timeoutMs, TimeProvider time, ILogger logger) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(10));
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly Dictionary<TopicPartition, ReplicaRepair> _repairs = [];
@@ -130,11 +131,10 @@ internal sealed class ReplicaRepairs(
     {
         try
         {
-            return peers.CallAsync<FetchRequest, FetchResponse>(fetch.BrokerId, fetch.Request, RequestTimeout).GetAwaiter().GetResult();
+            return _client.CallAsync<FetchRequest, FetchResponse>(fetch.BrokerId, fetch.Request).GetAwaiter().GetResult();
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
-            peers.Drop(fetch.BrokerId);
             return null;
         }
     }

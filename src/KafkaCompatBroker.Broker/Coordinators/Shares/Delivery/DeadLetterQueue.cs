@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
-using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
@@ -17,14 +17,14 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// Writes the records that share groups failed to process to their dead-letter topics (KIP-1191), at least once each. As in Kafka, a topic
 /// that rejects them does not block the group; the broker logs the loss instead. Thread-safe.
 /// </summary>
-public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections peers, TopicCreation creation, ShareRetries attempts)
+public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient peers, TopicCreation creation, RequestRetries attempts)
 {
     private const string TakesDeadLetters = "errors.deadletterqueue.group.enable";
     private const short AllReplicas = -1;
 
     private readonly RepeatedFailures _failures = new(context.Time);
 
-    private static int TimeoutMs => (int)ShareRetries.Timeout.TotalMilliseconds;
+    private static int TimeoutMs => (int)ShareServices.WriteTimeout.TotalMilliseconds;
 
     private long NowMs => context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -102,15 +102,8 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PeerConnections 
 
     private async Task<ErrorCode> ProduceAsync(TopicImage topic, int index, ReadOnlyMemory<byte> batch)
     {
-        ProduceRequest request = new()
-        {
-            Acks = AllReplicas,
-            TimeoutMs = TimeoutMs,
-            TopicData = [new() { Name = topic.Name, TopicId = topic.Id, PartitionData = [new() { Index = index, Records = batch }] }],
-        };
-        ProduceResponse response = await peers.CallAsync<ProduceRequest, ProduceResponse>(
-            topic.Partitions[index].Leader, request, ShareRetries.Timeout).WithoutHostPool();
-        return response.Responses is [{ PartitionResponses: [var result] }] ? result.ErrorCode : ErrorCode.UnknownServerError;
+        LedPartition partition = new(topic.Name, topic.Id, index, topic.Partitions[index].Leader);
+        return (await peers.ProduceAsync(partition, batch, TimeoutMs).WithoutHostPool()).Error;
     }
 
     private sealed record Outcome(ErrorCode Error, string? Reason = null, int Count = 0);

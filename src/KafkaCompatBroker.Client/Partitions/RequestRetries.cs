@@ -1,26 +1,18 @@
-using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 
-namespace KafkaCompatBroker.Broker.Coordinators.Shares;
+namespace KafkaCompatBroker.Client.Partitions;
 
-/// <summary>
-/// Retries requests while leaders change or coordinators load, so that members of share groups do not see those errors. Thread-safe.
-/// </summary>
-public sealed class ShareRetries(TimeProvider time)
+/// <summary>Retries requests while leaders change or coordinators load. Each attempt finds its broker again. Thread-safe.</summary>
+/// <param name="time">The clock.</param>
+/// <param name="timeout">No attempt follows one that ends later than this.</param>
+public sealed class RequestRetries(TimeProvider time, TimeSpan timeout)
 {
-    private const int InitialBackoffMs = 5;
-    private const int BackoffMsMax = 500;
-
-    // Longer than the cluster needs to detect a failed broker, and shorter than a client's request timeout.
-    private static readonly TimeSpan RetryTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
 
     private volatile bool _isStopped;
 
-    /// <summary>The timeout of one request to another broker.</summary>
-    public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
-
-    /// <summary>True once the broker stops.</summary>
     public bool IsStopped => _isStopped;
 
     /// <summary>Stops all retries.</summary>
@@ -33,7 +25,8 @@ public sealed class ShareRetries(TimeProvider time)
     public async ValueTask<T> RunAsync<T>(Func<ValueTask<T>> attempt, Func<T, ErrorCode> errorOf, T unreachable)
     {
         long began = time.GetTimestamp();
-        for (int backoffMs = InitialBackoffMs; !_isStopped; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
+        RetryPause pause = new(FirstPause, LongestPause);
+        while (!_isStopped)
         {
             T response;
             try
@@ -45,8 +38,8 @@ public sealed class ShareRetries(TimeProvider time)
                 response = unreachable;
             }
 
-            if (!IsRetriable(errorOf(response)) || time.GetElapsedTime(began) > RetryTimeout) return response;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time).WithoutHostPool();
+            if (!IsRetriable(errorOf(response)) || time.GetElapsedTime(began) > timeout) return response;
+            await Task.Delay(pause.Next(), time).WithoutHostPool();
         }
 
         return unreachable;

@@ -1,7 +1,7 @@
-namespace KafkaCompatBroker.Broker.Timing;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>Exponential backoff: the pause doubles after each failed attempt, up to a maximum. Not thread-safe.</summary>
-internal sealed class RetryPause(TimeSpan first, TimeSpan longest)
+public sealed class RetryPause(TimeSpan first, TimeSpan longest)
 {
     private TimeSpan _last;
 

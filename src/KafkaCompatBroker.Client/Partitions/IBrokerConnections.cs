@@ -1,0 +1,20 @@
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Protocol.Wire;
+
+namespace KafkaCompatBroker.Client.Partitions;
+
+/// <summary>The way to the brokers of one cluster. Thread-safe.</summary>
+public interface IBrokerConnections
+{
+    /// <summary>Sends a request to a broker. If it gets no response, <see cref="RequestFailures.IsNoResponse"/> holds.</summary>
+    /// <param name="brokerId">The broker.</param>
+    /// <param name="request">The request.</param>
+    /// <param name="timeout">The timeout of the whole call, including connecting.</param>
+    /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
+    Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
+        where TRequest : IRequest<TRequest>
+        where TResponse : IMessage<TResponse>;
+
+    /// <summary>Closes the connection to a broker; the next request makes another.</summary>
+    void Drop(int brokerId);
+}
