@@ -1,5 +1,5 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
+using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -22,40 +22,41 @@ public enum AuditEvents
 public sealed record AuditConfig(AuditEvents Events, string? File, long FileBytes, int RolledFiles)
 {
     public const string LoggerName = "kafka.audit.logger";
-    public const string FileProperty = "audit.log.file";
 
-    private const string EventsProperty = "audit.events";
-    private const string BytesProperty = "audit.log.file.bytes";
-    private const string CountProperty = "audit.log.file.count";
+    public static readonly AddedProperty<string?> FileProperty = new(
+        "audit.log.file", static text => text,
+        "The file of the [audit log](audit-log.md); setting it switches the log on. The node does not start if it cannot open it");
 
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is EventsProperty or FileProperty or BytesProperty or CountProperty;
+    private static readonly AddedProperty<AuditEvents?> Kinds = new(
+        "audit.events",
+        static text => text.Split(',', StringSplitOptions.TrimEntries).Select(ParseEvent).Aggregate(static (all, kind) => all | kind),
+        "Which lines are written; `access` is the fourth kind")
+    { DefaultNote = "`changes,logins,refusals` once the log is on" };
 
-    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">One of them is invalid.</exception>
-    internal static AuditConfig Take(Dictionary<string, string> properties, ObservationConfig observation)
+    private static readonly AddedProperty<long> Bytes = new(
+        "audit.log.file.bytes", static text => Number(text, 1), "The size at which the file is rolled to `NAME.1`")
+    { Default = "104857600" };
+
+    private static readonly AddedProperty<int> Count = new(
+        "audit.log.file.count", static text => (int)Number(text, 1, 10_000), "How many rolled files are kept")
+    { Default = "9" };
+
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [FileProperty, Kinds, Bytes, Count];
+
+    internal static AuditConfig Read(IReadOnlyDictionary<string, string> properties, (string Logger, LogLevel Level)[] levels)
     {
-        string? file = TakeText(FileProperty);
-        bool isOn = file is not null
-            || Array.Exists(observation.Levels, static entry => entry is (LoggerName, <= LogLevel.Information));
-        AuditEvents events = TakeText(EventsProperty) is { } list
-            ? list.Split(',', StringSplitOptions.TrimEntries).Aggregate(AuditEvents.None, (all, name) => all | ParseEvent(name, list))
-            : isOn ? AuditEvents.Changes | AuditEvents.Logins | AuditEvents.Refusals : AuditEvents.None;
-        return new(events, file, TakeNumber(BytesProperty, long.MaxValue, 100 * 1024 * 1024), (int)TakeNumber(CountProperty, 10_000, 9));
-
-        string? TakeText(string name) => properties.Remove(name, out string? text) && text.Trim() is { Length: > 0 } given ? given : null;
-
-        long TakeNumber(string name, long most, long otherwise) => TakeText(name) is not { } text ? otherwise
-            : long.TryParse(text, CultureInfo.InvariantCulture, out long number) && number >= 1 && number <= most ? number
-            : throw new BrokerConfigException($"{name}={text}: expected a number from 1 to {most}.");
+        string? file = FileProperty.Read(properties);
+        bool isOn = file is not null || Array.Exists(levels, static entry => entry is (LoggerName, <= LogLevel.Information));
+        AuditEvents usual = isOn ? AuditEvents.Changes | AuditEvents.Logins | AuditEvents.Refusals : AuditEvents.None;
+        return new(Kinds.Read(properties) ?? usual, file, Bytes.Read(properties), Count.Read(properties));
     }
 
-    private static AuditEvents ParseEvent(string name, string list) => name.ToLowerInvariant() switch
+    private static AuditEvents ParseEvent(string name) => name.ToLowerInvariant() switch
     {
         "changes" => AuditEvents.Changes,
         "logins" => AuditEvents.Logins,
         "refusals" => AuditEvents.Refusals,
         "access" => AuditEvents.Access,
-        _ => throw new BrokerConfigException($"{EventsProperty}={list}: expected a list of changes, logins, refusals and access."),
+        _ => throw Expected("a list of changes, logins, refusals and access"),
     };
 }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage;
 
@@ -58,36 +59,36 @@ public sealed record BrokerConfig
     public required string MetadataDirectory { get; init; }
 
     /// <summary>controller.quorum.voters</summary>
-    public IReadOnlyList<string> QuorumVoters => ConfigItems.Of(Values, "controller.quorum.voters");
+    public IReadOnlyList<string> QuorumVoters => Values.Items(ControllerDefinitions.ControllerQuorumVoters);
 
     /// <summary>controller.quorum.bootstrap.servers</summary>
-    public IReadOnlyList<string> QuorumBootstrapServers => ConfigItems.Of(Values, "controller.quorum.bootstrap.servers");
+    public IReadOnlyList<string> QuorumBootstrapServers => Values.Items(ControllerDefinitions.ControllerQuorumBootstrapServers);
 
     /// <summary>The listener that nodes use to connect to controllers: the first of controller.listener.names.</summary>
-    public string ControllerListener => ConfigItems.Of(Values, "controller.listener.names").FirstOrDefault("CONTROLLER");
+    public string ControllerListener => Values.Items(ControllerDefinitions.ControllerListenerNames).FirstOrDefault("CONTROLLER");
 
     /// <summary>
     /// The inter-broker listener: inter.broker.listener.name, or else the listener named after security.inter.broker.protocol.
     /// </summary>
     public string InterBrokerListener =>
-        (Values.Text("inter.broker.listener.name") ?? Values.Text("security.inter.broker.protocol")!).ToUpperInvariant();
+        (Values.Get(NetworkDefinitions.InterBrokerListenerName)
+            ?? Values.Get(SecurityDefinitions.SecurityInterBrokerProtocol)!).ToUpperInvariant();
 
     /// <summary>The security protocol of a listener, which may be one that only other nodes bind.</summary>
     public string SecurityProtocolOf(string listener) => ListenerConfig.ProtocolOf(Values, Resolver.StaticConfigs, listener);
 
     /// <summary>broker.rack</summary>
-    public string? Rack => Values.Text("broker.rack");
+    public string? Rack => Values.Get(ServerDefinitions.BrokerRack);
 
     /// <summary>Reads the properties of a node.</summary>
     /// <exception cref="BrokerConfigException">A property is missing, is invalid, or contradicts another.</exception>
     public static BrokerConfig From(IReadOnlyDictionary<string, string> properties)
     {
-        Dictionary<string, string> given = new(properties, StringComparer.Ordinal);
-        ObservationConfig observation = ObservationConfig.Take(given);
-        DamageConfig damage = DamageConfig.Take(given);
-        FailureConfig failures = FailureConfig.Take(given);
-        TransportConfig transport = TransportConfig.Take(given);
-        RegistryConfig registry = RegistryConfig.Take(given);
+        // No tool of Apache Kafka knows the added properties, so DescribeConfigs does not list them.
+        Dictionary<string, string> given =
+            new(properties.Where(static pair => !AddedProperties.Contains(pair.Key)), StringComparer.Ordinal);
+        RegistryConfig registry = RegistryConfig.Read(properties);
+
         // KIP-1232: broker.id is the old name.
         if (!given.ContainsKey("node.id") && given.TryGetValue("broker.id", out string? brokerId)) given["node.id"] = brokerId;
         foreach (string required in (string[])["process.roles", "node.id"])
@@ -109,17 +110,18 @@ public sealed record BrokerConfig
         string[] directories = Directories(values);
         BrokerConfig config = new(resolver, values)
         {
-            NodeId = values.Int("node.id"),
+            NodeId = values.Get(ControllerDefinitions.NodeId),
             IsBroker = isBroker,
             IsController = isController,
             Listeners = ListenerConfig.Of(values, given),
             LogDirectories = directories,
-            Observation = observation,
-            Damage = damage,
-            Failures = failures,
-            Transport = transport,
+            Observation = ObservationConfig.Read(properties),
+            Damage = DamageConfig.Read(properties),
+            Failures = FailureConfig.Read(properties),
+            Transport = TransportConfig.Read(properties),
             Registry = registry,
-            MetadataDirectory = values.Text("metadata.log.dir") is { Length: > 0 } own ? DirectoryPath.Of(own) : directories[0],
+            MetadataDirectory = values.Get(ControllerDefinitions.MetadataLogDir) is { Length: > 0 } own
+                ? DirectoryPath.Of(own) : directories[0],
         };
         return NodeRules.FindProblem(config) is { } problem ? throw new BrokerConfigException(problem) : config;
     }
@@ -153,22 +155,22 @@ public sealed record BrokerConfig
     {
         Link = Link,
         UsesPortableTransport = Transport.IsPortable,
-        FrameBytesMax = Values.Int("socket.request.max.bytes"),
-        ConnectionsMax = values.Int("max.connections"),
-        ConnectionsPerAddressMax = values.Int("max.connections.per.ip"),
-        ConnectionsPerAddressOverrides = Overrides(values, "max.connections.per.ip.overrides"),
-        ConnectionsPerSecondMax = values.Int("max.connection.creation.rate"),
-        IdleMsMax = Values.Long("connections.max.idle.ms"),
-        ListenBacklog = Values.Int("socket.listen.backlog.size"),
-        SendBufferBytes = SocketBuffer("socket.send.buffer.bytes"),
-        ReceiveBufferBytes = SocketBuffer("socket.receive.buffer.bytes"),
-        RequestMemoryBytesMax = Values.Long("queued.max.request.bytes") is > 0 and var limit
+        FrameBytesMax = Values.Get(NetworkDefinitions.SocketRequestMaxBytes),
+        ConnectionsMax = values.Get(NetworkDefinitions.MaxConnections),
+        ConnectionsPerAddressMax = values.Get(NetworkDefinitions.MaxConnectionsPerIp),
+        ConnectionsPerAddressOverrides = Overrides(values, NetworkDefinitions.MaxConnectionsPerIpOverrides),
+        ConnectionsPerSecondMax = values.Get(NetworkDefinitions.MaxConnectionCreationRate),
+        IdleMsMax = Values.Get(NetworkDefinitions.ConnectionsMaxIdleMs),
+        ListenBacklog = Values.Get(NetworkDefinitions.SocketListenBacklogSize),
+        SendBufferBytes = SocketBuffer(NetworkDefinitions.SocketSendBufferBytes),
+        ReceiveBufferBytes = SocketBuffer(NetworkDefinitions.SocketReceiveBufferBytes),
+        RequestMemoryBytesMax = Values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var limit
             ? limit : new NetworkOptions().RequestMemoryBytesMax,
     };
 
     // Kafka's default of 100 KiB would only slow down a kernel that tunes buffer sizes itself, so a size is set only if the operator
     // configured one.
-    private int SocketBuffer(string property) => Resolver.StaticConfigs.ContainsKey(property) ? Values.Int(property) : -1;
+    private int SocketBuffer(ConfigDefinition<int> size) => Resolver.StaticConfigs.ContainsKey(size.Name) ? Values.Get(size) : -1;
 
     public LogStoreOptions LogStoreOptions() => new()
     {
@@ -177,17 +179,17 @@ public sealed record BrokerConfig
         ReserveBytes = Failures.ReserveBytes,
         KeptRetentionMs = Failures.KeptRetentionMs,
         MapsSegments = Failures.MapsSegments,
-        RecoveryThreads = Values.Int("num.recovery.threads.per.data.dir"),
-        OffsetCheckpointMs = Values.Int("log.flush.offset.checkpoint.interval.ms"),
-        LogStartCheckpointMs = Values.Int("log.flush.start.offset.checkpoint.interval.ms"),
-        HighWatermarkCheckpointMs = Values.Long("replica.high.watermark.checkpoint.interval.ms"),
-        RetentionCheckMs = Values.Long("log.retention.check.interval.ms"),
-        InitialTaskDelayMs = Values.Long("log.initial.task.delay.ms"),
+        RecoveryThreads = Values.Get(LogDefinitions.NumRecoveryThreadsPerDataDir),
+        OffsetCheckpointMs = Values.Get(LogDefinitions.LogFlushOffsetCheckpointIntervalMs),
+        LogStartCheckpointMs = Values.Get(LogDefinitions.LogFlushStartOffsetCheckpointIntervalMs),
+        HighWatermarkCheckpointMs = Values.Get(ReplicationDefinitions.ReplicaHighWatermarkCheckpointIntervalMs),
+        RetentionCheckMs = Values.Get(LogDefinitions.LogRetentionCheckIntervalMs),
+        InitialTaskDelayMs = Values.Get(LogDefinitions.LogInitialTaskDelayMs),
     };
 
     private static (bool IsBroker, bool IsController) Roles(ConfigValues values)
     {
-        IReadOnlyList<string> roles = ConfigItems.Of(values, "process.roles");
+        IReadOnlyList<string> roles = values.Items(ControllerDefinitions.ProcessRoles);
         bool isBroker = roles.Contains(BrokerRole);
         bool isController = roles.Contains(ControllerRole);
         return isBroker || isController
@@ -197,8 +199,8 @@ public sealed record BrokerConfig
 
     private static string[] Directories(ConfigValues values)
     {
-        IReadOnlyList<string> named = ConfigItems.Of(values, "log.dirs");
-        if (named.Count == 0) named = ConfigItems.Of(values, "log.dir");
+        IReadOnlyList<string> named = values.Items(LogDefinitions.LogDirs);
+        if (named.Count == 0) named = values.Items(LogDefinitions.LogDir);
         return named.Count > 0
             ? [.. named.Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)]
             : throw new BrokerConfigException("log.dirs=: at least one log directory must be given.");
@@ -214,15 +216,15 @@ public sealed record BrokerConfig
                 ? limit : int.MaxValue;
     }
 
-    private static Dictionary<string, int> Overrides(ConfigValues values, string key)
+    private static Dictionary<string, int> Overrides(ConfigValues values, ConfigDefinition property)
     {
         Dictionary<string, int> overrides = new(StringComparer.Ordinal);
-        foreach (string entry in ConfigItems.Of(values, key))
+        foreach (string entry in values.Items(property))
         {
             int colon = entry.LastIndexOf(':');
             if (colon <= 0 || !int.TryParse(entry.AsSpan(colon + 1), out int count))
             {
-                throw new BrokerConfigException($"{key}={entry}: expected ADDRESS:COUNT.");
+                throw new BrokerConfigException($"{property.Name}={entry}: expected ADDRESS:COUNT.");
             }
 
             overrides[entry[..colon]] = count;

@@ -1,3 +1,5 @@
+using static KafkaCompatBroker.Configuration.PropertyValues;
+
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>What users of the console may do, in addition to the limits of their ACLs.</summary>
@@ -20,38 +22,34 @@ public enum ConsoleMode
 /// <param name="HasTls">http.ssl.enable</param>
 public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnlyList<string> Hosts, bool IsOnKafkaListeners, bool HasTls)
 {
-    public const string ModeProperty = "console.mode";
-    public const string ListenerProperty = "console.listener.name";
-    public const string HostsProperty = "console.hosts";
-    private const string SharingProperty = "http.on.kafka.listeners";
-    private const string TlsProperty = "http.ssl.enable";
+    public static readonly AddedProperty<ConsoleMode> ModeProperty = new(
+        "console.mode", Choice<ConsoleMode>,
+        "`auto`: changes need a log-in or a browser on this machine. `read`: no changes. `full`: changes from anywhere; a log-in is "
+        + "still needed where there is one. `off`")
+    { Default = "auto" };
 
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) =>
-        property is ModeProperty or ListenerProperty or HostsProperty or SharingProperty or TlsProperty;
+    public static readonly AddedProperty<string?> ListenerProperty = new(
+        "console.listener.name", static text => text.ToUpperInvariant(),
+        "The listener that the console is a client of. Naming an open one lets everybody in as `User:ANONYMOUS`; `HTTP` means "
+        + "certificates")
+    { DefaultNote = "chosen by the node" };
 
-    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
-    internal static ConsoleConfig Read(Dictionary<string, string> properties)
-    {
-        ConsoleMode mode = Value(ModeProperty) switch
-        {
-            null or "auto" => ConsoleMode.Auto,
-            "off" => ConsoleMode.Off,
-            "read" => ConsoleMode.Read,
-            "full" => ConsoleMode.Full,
-            var other => throw new BrokerConfigException($"{ModeProperty}={other}: expected auto, off, read or full."),
-        };
-        string[] hosts = Value(HostsProperty)?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
-        return new(mode, Value(ListenerProperty)?.ToUpperInvariant(), hosts, IsOn(SharingProperty), IsOn(TlsProperty));
+    public static readonly AddedProperty<string[]?> HostsProperty = new(
+        "console.hosts", static text => Items(text.ToLowerInvariant()),
+        "Further host names under which browsers reach the node, separated by commas. IP addresses, `localhost`, the machine's name "
+        + "and the hosts of its listeners are always accepted");
 
-        string? Value(string name) =>
-            properties.TryGetValue(name, out string? text) && !string.IsNullOrWhiteSpace(text) ? text.Trim().ToLowerInvariant() : null;
+    private static readonly AddedProperty<bool> Tls = new(
+        "http.ssl.enable", Flag, "Serve `http.listener` by HTTPS, also for metrics and health, with `ssl.*` or `listener.name.http.ssl.*`")
+    { Default = "false" };
 
-        bool IsOn(string name) => Value(name) switch
-        {
-            null or "false" => false,
-            "true" => true,
-            var other => throw new BrokerConfigException($"{name}={other}: expected true or false."),
-        };
-    }
+    private static readonly AddedProperty<bool> Sharing = new(
+        "http.on.kafka.listeners", Flag, "Serve HTTP on the broker's plaintext listeners too, for setups that publish only port 9092")
+    { Default = "false" };
+
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [Tls, Sharing, ModeProperty, ListenerProperty, HostsProperty];
+
+    internal static ConsoleConfig Read(IReadOnlyDictionary<string, string> properties) => new(
+        ModeProperty.Read(properties), ListenerProperty.Read(properties), HostsProperty.Read(properties) ?? [], Sharing.Read(properties),
+        Tls.Read(properties));
 }

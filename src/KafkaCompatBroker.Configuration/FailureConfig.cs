@@ -1,4 +1,4 @@
-using System.Globalization;
+using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -7,67 +7,39 @@ namespace KafkaCompatBroker.Configuration;
 /// <param name="FencesEarly">broker.early.fencing.enable</param>
 /// <param name="StallTimeoutMs">log.dir.stall.timeout.ms; 0 when a directory never counts as stalled.</param>
 /// <param name="MapsSegments">log.segment.read.mode is auto: segments are read through memory mappings where that is safe.</param>
-public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int StallTimeoutMs, bool MapsSegments)
+/// <param name="KeptRetentionMs">log.kept.retention.ms; 0 when what a replica gives up is not kept.</param>
+public sealed record FailureConfig(long? ReserveBytes, bool FencesEarly, int StallTimeoutMs, bool MapsSegments, long KeptRetentionMs)
 {
-    private const string ReserveProperty = "log.dir.reserve.bytes";
-    private const string EarlyFencingProperty = "broker.early.fencing.enable";
-    private const string StallTimeoutProperty = "log.dir.stall.timeout.ms";
-    private const string ReadModeProperty = "log.segment.read.mode";
-    private const string KeptRetentionProperty = "log.kept.retention.ms";
-
-    // Time for somebody to see the alert and look at the records.
-    private const long KeptRetentionMsDefault = 24 * 3600_000L;
+    // Twice the value must not overflow.
+    private static readonly AddedProperty<long?> Reserve = new(
+        "log.dir.reserve.bytes", static text => Number(text, 0, long.MaxValue / 2),
+        "Space that is kept free, so that topics can still be deleted; `0` for none")
+    { DefaultNote = "by the volume's size" };
 
     // Longer than a busy disk needs for a write, and shorter than the session timeout after which a dead broker is replaced.
-    private const int StallTimeoutMsDefault = 5_000;
+    private static readonly AddedProperty<int> StallTimeout = new(
+        "log.dir.stall.timeout.ms", static text => (int)Number(text, 0, int.MaxValue),
+        "After this long without a completed write, a directory hands its leaderships over; `0` for never")
+    { Default = "5000" };
 
-    // Twice this value must not overflow.
-    private const long ReserveBytesMax = long.MaxValue / 2;
+    // Time for somebody to see the alert and look at the records.
+    private static readonly AddedProperty<long> KeptRetention = new(
+        "log.kept.retention.ms", static text => Number(text, 0),
+        "How long [records that a replica gave up](kept-records.md) are kept; `0` keeps nothing")
+    { Default = "86400000", DefaultNote = "a day" };
 
-    /// <summary>log.kept.retention.ms; 0 when what a replica gives up is not kept.</summary>
-    public long KeptRetentionMs { get; init; } = KeptRetentionMsDefault;
+    private static readonly AddedProperty<bool> ReadMode = new(
+        "log.segment.read.mode", static text => IsFirst(text, "auto", "calls"),
+        "`auto` reads segments through [memory mappings](durability.md#memory-mappings) where that is safe; `calls` never maps them")
+    { Default = "auto" };
 
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) =>
-        property is ReserveProperty or EarlyFencingProperty or StallTimeoutProperty or ReadModeProperty or KeptRetentionProperty;
+    private static readonly AddedProperty<bool> EarlyFencing = new(
+        "broker.early.fencing.enable", Flag, "Fence a broker whose process is certainly gone before its session expires")
+    { Default = "true" };
 
-    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
-    internal static FailureConfig Take(Dictionary<string, string> properties)
-    {
-        long? reserveBytes = null;
-        if (properties.Remove(ReserveProperty, out string? text))
-        {
-            reserveBytes = long.TryParse(text, CultureInfo.InvariantCulture, out long bytes) && bytes is >= 0 and <= ReserveBytesMax
-                ? bytes : throw new BrokerConfigException($"{ReserveProperty}={text}: expected a number of bytes, or 0 for no reserve.");
-        }
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [Reserve, StallTimeout, KeptRetention, ReadMode, EarlyFencing];
 
-        bool fencesEarly = true;
-        if (properties.Remove(EarlyFencingProperty, out text) && !bool.TryParse(text, out fencesEarly))
-        {
-            throw new BrokerConfigException($"{EarlyFencingProperty}={text}: expected true or false.");
-        }
-
-        int stallTimeoutMs = StallTimeoutMsDefault;
-        if (properties.Remove(StallTimeoutProperty, out text)
-            && !(int.TryParse(text, CultureInfo.InvariantCulture, out stallTimeoutMs) && stallTimeoutMs >= 0))
-        {
-            throw new BrokerConfigException($"{StallTimeoutProperty}={text}: expected milliseconds, or 0 to wait for a disk for ever.");
-        }
-
-        long keptRetentionMs = KeptRetentionMsDefault;
-        if (properties.Remove(KeptRetentionProperty, out text)
-            && !(long.TryParse(text, CultureInfo.InvariantCulture, out keptRetentionMs) && keptRetentionMs >= 0))
-        {
-            throw new BrokerConfigException($"{KeptRetentionProperty}={text}: expected milliseconds, or 0 to keep nothing.");
-        }
-
-        bool mapsSegments = !properties.Remove(ReadModeProperty, out text) || text.Trim().ToUpperInvariant() switch
-        {
-            "AUTO" => true,
-            "CALLS" => false,
-            _ => throw new BrokerConfigException($"{ReadModeProperty}={text}: expected auto or calls."),
-        };
-        return new FailureConfig(reserveBytes, fencesEarly, stallTimeoutMs, mapsSegments) { KeptRetentionMs = keptRetentionMs };
-    }
+    internal static FailureConfig Read(IReadOnlyDictionary<string, string> properties) => new(
+        Reserve.Read(properties), EarlyFencing.Read(properties), StallTimeout.Read(properties), ReadMode.Read(properties),
+        KeptRetention.Read(properties));
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -50,16 +51,18 @@ public sealed record ListenerConfig(
     /// </exception>
     public static IReadOnlyList<ListenerConfig> Of(ConfigValues values, IReadOnlyDictionary<string, string> properties)
     {
-        List<ListenerAddress> bound = Parse(values, "listeners", areBound: true);
-        List<ListenerAddress> advertised = Parse(values, "advertised.listeners", areBound: false);
-        string[] controllerNames = ConfigItems.Of(values, "controller.listener.names").ToArray(static name => name.ToUpperInvariant());
+        List<ListenerAddress> bound = Parse(values, NetworkDefinitions.Listeners, areBound: true);
+        List<ListenerAddress> advertised = Parse(values, NetworkDefinitions.AdvertisedListeners, areBound: false);
+        string[] controllerNames =
+            values.Items(ControllerDefinitions.ControllerListenerNames).ToArray(static name => name.ToUpperInvariant());
         Dictionary<string, string> protocols = ProtocolMap(values, properties, bound, controllerNames);
-        foreach ((string property, List<ListenerAddress> listeners) in new[] { ("listeners", bound), ("advertised.listeners", advertised) })
+        foreach ((ConfigDefinition property, List<ListenerAddress> listeners) in
+            new[] { (NetworkDefinitions.Listeners, bound), (NetworkDefinitions.AdvertisedListeners, advertised) })
         {
             if (listeners.Find(listener => !protocols.ContainsKey(listener.Name)) is { } unknown)
             {
                 throw new BrokerConfigException(ListenerAddress.ErrorMessage(
-                    ConfigItems.Of(values, property), $"No security protocol defined for listener {unknown.Name}"));
+                    values.Items(property), $"No security protocol defined for listener {unknown.Name}"));
             }
         }
 
@@ -95,7 +98,8 @@ public sealed record ListenerConfig(
     /// <summary>The security protocol of a listener, which may be one that only other nodes bind. The default is PLAINTEXT.</summary>
     public static string ProtocolOf(ConfigValues values, IReadOnlyDictionary<string, string> properties, string listener) =>
         ProtocolMap(
-            values, properties, [], ConfigItems.Of(values, "controller.listener.names").ToArray(static name => name.ToUpperInvariant()))
+            values, properties, [],
+            values.Items(ControllerDefinitions.ControllerListenerNames).ToArray(static name => name.ToUpperInvariant()))
             .GetValueOrDefault(listener.ToUpperInvariant(), Plaintext);
 
     private static string OwnHostName()
@@ -116,14 +120,15 @@ public sealed record ListenerConfig(
     private static Dictionary<string, string> ProtocolMap(
         ConfigValues values, IReadOnlyDictionary<string, string> properties, List<ListenerAddress> bound, string[] controllerNames)
     {
-        const string Property = "listener.security.protocol.map";
-        if (SecurityProtocolMap.TryParse(values.Text(Property) ?? "", out Dictionary<string, string> map) is { } problem)
+        ConfigDefinition<string?> property = NetworkDefinitions.ListenerSecurityProtocolMap;
+        if (SecurityProtocolMap.TryParse(values.Get(property) ?? "", out Dictionary<string, string> map) is { } problem)
         {
             throw new BrokerConfigException(problem);
         }
 
         // As long as no listener uses TLS or SASL, controller listeners need no entry in the map.
-        if (!properties.ContainsKey(Property) && bound.TrueForAll(address => map.GetValueOrDefault(address.Name, Plaintext) == Plaintext))
+        if (!properties.ContainsKey(property.Name)
+            && bound.TrueForAll(address => map.GetValueOrDefault(address.Name, Plaintext) == Plaintext))
         {
             foreach (string name in controllerNames) map.TryAdd(name, Plaintext);
         }
@@ -131,8 +136,8 @@ public sealed record ListenerConfig(
         return map;
     }
 
-    private static List<ListenerAddress> Parse(ConfigValues values, string property, bool areBound) =>
-        ListenerAddress.TryParse(ConfigItems.Of(values, property), areBound, out List<ListenerAddress> addresses) is { } problem
+    private static List<ListenerAddress> Parse(ConfigValues values, ConfigDefinition property, bool areBound) =>
+        ListenerAddress.TryParse(values.Items(property), areBound, out List<ListenerAddress> addresses) is { } problem
             ? throw new BrokerConfigException(problem) : addresses;
 
     private static string Names(List<ListenerAddress> listeners) => string.Join(',', listeners.Select(static listener => listener.Name));

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Configuration;
@@ -14,7 +15,7 @@ public static class NodeRules
     private static string? CheckNames(BrokerConfig node)
     {
         IReadOnlyDictionary<string, string> given = node.Resolver.StaticConfigs;
-        if (node.Values.Int("broker.id") is >= 0 and var brokerId && brokerId != node.NodeId)
+        if (node.Values.Get(ControllerDefinitions.BrokerId) is >= 0 and var brokerId && brokerId != node.NodeId)
         {
             return "`node.id` and `broker.id` must be set to the same value. `broker.id` is deprecated, please use `node.id` instead.";
         }
@@ -60,7 +61,7 @@ public static class NodeRules
 
     private static string? CheckListenersOfRoles(BrokerConfig node)
     {
-        IReadOnlyList<string> names = ConfigItems.Of(node.Values, "controller.listener.names");
+        IReadOnlyList<string> names = node.Values.Items(ControllerDefinitions.ControllerListenerNames);
         bool hasController = node.Listeners.Any(static listener => listener.IsController);
         if (!node.IsController)
         {

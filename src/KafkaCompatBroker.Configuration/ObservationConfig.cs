@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -12,25 +13,66 @@ namespace KafkaCompatBroker.Configuration;
 /// <param name="SeriesMax">Maximum number of series for one metric. Above it, the series of a topic's partitions are summed.</param>
 public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 {
-    /// <summary>HOST:PORT of the HTTP endpoint; an empty value disables it.</summary>
-    public const string ListenerProperty = "http.listener";
-
-    /// <summary>HOST:PORT of an additional endpoint that serves only /metrics, like the JMX exporter's.</summary>
-    public const string MetricsListenerProperty = "metrics.listener";
-
-    /// <summary>Maximum number of series for one metric.</summary>
-    public const string SeriesProperty = "metrics.series.max";
-
-    /// <summary>Whether metrics and MBeans require authentication.</summary>
-    public const string MetricsAuthenticationProperty = "metrics.login.required";
-
-    /// <summary>LOGGER=LEVEL, ...: the levels with which the node starts.</summary>
-    public const string LevelsProperty = "log.levels";
-
     /// <summary>The name of a node's meter and of its activity source.</summary>
     public const string SourceName = "KafkaCompatBroker";
 
-    private const int SeriesMaxDefault = 50_000;
+    // The executable supplies the default; an embedded broker has no endpoint unless it is asked for.
+    public static readonly AddedProperty<(string Host, int? Port)?> ListenerProperty = new(
+        "http.listener", static text => Address(text), "`HOST:PORT` for metrics, health and the console; empty for none")
+    { DefaultNote = "`127.0.0.1:9404`" };
+
+    public static readonly AddedProperty<(string Host, int? Port)?> MetricsListenerProperty = new(
+        "metrics.listener", static text => Address(text), "`HOST:PORT` that serves only `/metrics`, by plain HTTP")
+    { DefaultNote = "the JMX exporter's address" };
+
+    public static readonly AddedProperty<bool?> MetricsAuthenticationProperty = new(
+        "metrics.login.required", static text => Flag(text), "`true`: metrics and Jolokia need a log-in");
+
+    public static readonly AddedProperty<(string, LogLevel)[]?> LevelsProperty = new(
+        "log.levels", static text => Array.ConvertAll(Pairs(text), Level), "`LOGGER=LEVEL,...` at the start")
+    { DefaultNote = "`root=INFO`" };
+
+    private static readonly AddedProperty<int> Series = new(
+        "metrics.series.max", static text => (int)Number(text, 1, int.MaxValue),
+        "Most series of one metric; above it, a topic's partitions are added up")
+    { Default = "50000" };
+
+    private static readonly AddedProperty<ImmutableArray<(string, string)>> ExtraLabels = new(
+        "metrics.labels", ConstantLabels, "Labels for every series: `env=prod,rack=a`")
+    { Default = "" };
+
+    private static readonly AddedProperty<bool> JvmNames = new(
+        "metrics.jvm.names", Flag, "Show the runtime's figures as `jvm_*`, too")
+    { Default = "true" };
+
+    private static readonly AddedProperty<Regex?> IncludedTopics = new(
+        "metrics.topics.include", Pattern, "Regular expression for topics that get series of their own")
+    { DefaultNote = "all" };
+
+    private static readonly AddedProperty<Regex?> ExcludedTopics = new(
+        "metrics.topics.exclude", Pattern, "Regular expression for topics that get none");
+
+    private static readonly AddedProperty<Regex?> IncludedGroups = new(
+        "metrics.groups.include", Pattern, "The same for groups")
+    { DefaultNote = "all" };
+
+    private static readonly AddedProperty<Regex?> ExcludedGroups = new(
+        "metrics.groups.exclude", Pattern, "The same for groups");
+
+    private static readonly AddedProperty<bool> LogFormat = new(
+        "log.format", static text => IsFirst(text, "json", "text"), "`text` or `json`")
+    { Default = "text" };
+
+    private static readonly AddedProperty<TimeSpan?> SlowRequests = new(
+        "log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0, int.MaxValue)),
+        "Log each request that takes this long");
+
+    /// <summary>Those of metrics and the log.</summary>
+    public static IReadOnlyList<AddedProperty> Properties { get; } =
+    [
+        MetricsListenerProperty, MetricsAuthenticationProperty, Series, ExtraLabels, JvmNames, IncludedTopics, ExcludedTopics,
+        IncludedGroups, ExcludedGroups, LogFormat, LevelsProperty, SlowRequests,
+    ];
 
     /// <summary>The endpoint that serves only /metrics; the port is null when there is none.</summary>
     public (string Host, int? Port) MetricsListener { get; private init; } = ("", null);
@@ -63,52 +105,29 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
 
     public AuditConfig Audit { get; private init; } = new(AuditEvents.None, null, 0, 0);
 
-    /// <summary>Whether a property is one of these. Those of OpenTelemetry are read by the executable.</summary>
-    public static bool Owns(string property) => property.StartsWith("otel.", StringComparison.Ordinal) || ConsoleConfig.Owns(property)
-        || AuditConfig.Owns(property)
-        || property is ListenerProperty or SeriesProperty or LevelsProperty or "log.format" or "log.slow.request.ms"
-            or MetricsListenerProperty or MetricsAuthenticationProperty or "metrics.labels" or "metrics.jvm.names"
-            or "metrics.topics.include" or "metrics.topics.exclude" or "metrics.groups.include" or "metrics.groups.exclude";
-
     /// <summary>Whether Prometheus accepts a text as the name of a label.</summary>
     public static bool IsLabelName(string name) =>
         name.Length > 0 && char.IsAsciiLetter(name[0]) && name.All(static letter => char.IsAsciiLetterOrDigit(letter) || letter == '_');
 
-    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
     /// <exception cref="BrokerConfigException">A property is invalid.</exception>
-    public static ObservationConfig Take(Dictionary<string, string> properties)
+    public static ObservationConfig Read(IReadOnlyDictionary<string, string> properties)
     {
-        (string host, int? port) = Read(ListenerProperty, Address, ("", null));
-        ObservationConfig config = new(host, port, Read(SeriesProperty, static text => Number(text, 1), SeriesMaxDefault))
+        (string host, int? port) = ListenerProperty.Read(properties) ?? ("", null);
+        (string, LogLevel)[] levels = LevelsProperty.Read(properties) ?? [];
+        return new(host, port, Series.Read(properties))
         {
-            MetricsListener = Read(MetricsListenerProperty, Address, ("", null)),
-            IsLogJson = Read("log.format", static text => IsFirst(text, "json", "text"), false),
-            Levels = Read(LevelsProperty, static text => Array.ConvertAll(Pairs(text), Level), []),
-            SlowRequest = Read<TimeSpan?>("log.slow.request.ms", static text => TimeSpan.FromMilliseconds(Number(text, 0)), null),
-            Labels = Read("metrics.labels", ConstantLabels, []),
-            HasJvmNames = Read("metrics.jvm.names", static text => IsFirst(text, "true", "false"), true),
-            MetricsRequireAuthentication = Read<bool?>(MetricsAuthenticationProperty, static text => IsFirst(text, "true", "false"), null),
-            Topics = Filter("metrics.topics"),
-            Groups = Filter("metrics.groups"),
+            MetricsListener = MetricsListenerProperty.Read(properties) ?? ("", null),
+            IsLogJson = LogFormat.Read(properties),
+            Levels = levels,
+            SlowRequest = SlowRequests.Read(properties),
+            Labels = ExtraLabels.Read(properties),
+            HasJvmNames = JvmNames.Read(properties),
+            MetricsRequireAuthentication = MetricsAuthenticationProperty.Read(properties),
+            Topics = new(IncludedTopics.Read(properties), ExcludedTopics.Read(properties)),
+            Groups = new(IncludedGroups.Read(properties), ExcludedGroups.Read(properties)),
             Console = ConsoleConfig.Read(properties),
+            Audit = AuditConfig.Read(properties, levels),
         };
-        config = config with { Audit = AuditConfig.Take(properties, config) };
-        foreach (string name in properties.Keys.Where(Owns).ToList()) properties.Remove(name);
-        return config;
-
-        NameFilter Filter(string of) => new(Read<Regex?>($"{of}.include", Pattern, null), Read<Regex?>($"{of}.exclude", Pattern, null));
-
-        T Read<T>(string name, Func<string, T> parse, T otherwise)
-        {
-            try
-            {
-                return properties.GetValueOrDefault(name)?.Trim() is { Length: > 0 } text ? parse(text) : otherwise;
-            }
-            catch (Exception cause) when (cause is FormatException or ArgumentException or NotSupportedException)
-            {
-                throw new BrokerConfigException($"{name}={properties[name]}: {cause.Message}");
-            }
-        }
     }
 
     private static (string Host, int? Port) Address(string text)
@@ -120,20 +139,10 @@ public sealed record ObservationConfig(string Host, int? Port, int SeriesMax)
             ? (host, port) : throw new FormatException("expected HOST:PORT, or nothing for no endpoint.");
     }
 
-    private static int Number(string text, int least) =>
-        int.TryParse(text, CultureInfo.InvariantCulture, out int number) && number >= least
-            ? number : throw new FormatException($"expected a number of at least {least}.");
-
-    private static bool IsFirst(string text, string first, string second)
-    {
-        string word = text.ToLowerInvariant();
-        return word == first || word == second ? word == first : throw new FormatException($"expected {first} or {second}.");
-    }
-
     private static Regex Pattern(string text) => new($"^(?:{text})\\z", RegexOptions.NonBacktracking | RegexOptions.Singleline);
 
     private static (string Name, string Value)[] Pairs(string text) => Array.ConvertAll(
-        text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+        Items(text),
         static pair => pair.Split('=', 2, StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]
             ? (name, value) : throw new FormatException("expected NAME=VALUE, NAME=VALUE, ..."));
 

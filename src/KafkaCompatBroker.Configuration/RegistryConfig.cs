@@ -1,52 +1,95 @@
 using System.Globalization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>The properties of the Schema Registry, which Apache Kafka does not have. Most have the names of Confluent's.</summary>
 public sealed record RegistryConfig
 {
-    public const string ListenersProperty = "schema.registry.listeners";
-    public const string AuthenticationProperty = "schema.registry.login.required";
-    public const string ConsoleUrlProperty = "console.schema.registry.url";
-
     /// <summary>For TLS properties with the prefix <c>listener.name.schemaregistry.</c></summary>
     public const string ListenerName = "SCHEMAREGISTRY";
 
-    private const string ConsoleUserProperty = "console.schema.registry.basic.auth.user.info";
-    private const string GroupProperty = "schema.registry.group.id";
-    private const string LevelProperty = "schema.compatibility.level";
-    private const string DefaultsProperty = "schema.providers.avro.validate.defaults";
-    private const string FieldsProperty = "schema.validate.fields";
-    private const string TopicProperty = "kafkastore.topic";
-    private const string ReplicationProperty = "kafkastore.topic.replication.factor";
-    private const string TimeoutProperty = "kafkastore.timeout.ms";
     private const int ReplicationFactorDefault = 3;
+
+    public static IReadOnlyList<string> Levels { get; } =
+        ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
+
+    public static readonly AddedProperty<(string, int, bool)[]?> ListenersProperty = new(
+        "schema.registry.listeners", static text => text.Split(',', StringSplitOptions.TrimEntries).ToArray(ParseListener),
+        "Where to serve [the registry](schema-registry.md): `http://` or `https://` addresses, separated by commas")
+    { DefaultNote = "off" };
+
+    public static readonly AddedProperty<bool?> AuthenticationProperty = new(
+        "schema.registry.login.required", static text => Flag(text), "`false` lets clients without credentials in as `User:ANONYMOUS`")
+    { DefaultNote = "if the cluster is secured" };
+
+    public static readonly AddedProperty<Uri?> ConsoleUrlProperty = new(
+        "console.schema.registry.url", ParseUrl, "Another registry for the console to read")
+    { DefaultNote = "this broker's registry", IsSensitive = true };
+
+    private static readonly AddedProperty<string?> ConsoleUser = new(
+        "console.schema.registry.basic.auth.user.info", static text => text.Contains(':') ? text : throw Expected("USER:PASSWORD"),
+        "`USER:PASSWORD` for that registry")
+    { IsSensitive = true };
+
+    private static readonly AddedProperty<string> GroupId = new(
+        "schema.registry.group.id", static text => text, "The group of another registry on the same topic")
+    { Default = "schema-registry" };
+
+    private static readonly AddedProperty<string> Level = new(
+        "schema.compatibility.level", static text => ParseLevel(text) ?? throw Expected($"one of {string.Join(", ", Levels)}"),
+        "The level where none is set through the API")
+    { Default = "BACKWARD" };
+
+    private static readonly AddedProperty<bool> Fields = new(
+        "schema.validate.fields", Flag, "`validateFields` where it is not set through the API")
+    { Default = "false" };
+
+    private static readonly AddedProperty<bool> Defaults = new(
+        "schema.providers.avro.validate.defaults", Flag, "Whether a new Avro schema needs defaults that match their types")
+    { Default = "false" };
+
+    private static readonly AddedProperty<string> StoreTopic = new(
+        "kafkastore.topic", static text => TopicName.IsValid(text) ? text : throw Expected("the name of a topic"),
+        "The topic that holds the schemas: one partition, compacted")
+    { Default = "_schemas" };
+
+    private static readonly AddedProperty<short?> Replication = new(
+        "kafkastore.topic.replication.factor", static text => (short)Number(text, 1, short.MaxValue), "Used when that topic is created")
+    { DefaultNote = "3, or all brokers if fewer" };
+
+    private static readonly AddedProperty<int> StoreTimeout = new(
+        "kafkastore.timeout.ms", static text => (int)Number(text, 1, int.MaxValue), "How long a request waits for that topic")
+    { Default = "10000" };
+
+    public static IReadOnlyList<AddedProperty> Properties { get; } =
+    [
+        ListenersProperty, AuthenticationProperty, GroupId, Level, Fields, Defaults, StoreTopic, Replication, StoreTimeout,
+        ConsoleUrlProperty, ConsoleUser,
+    ];
 
     /// <summary>What the topic needs. An acknowledged id must survive a power cut, or it would be given again.</summary>
     public static IReadOnlyList<(string Name, string Value)> TopicConfigs { get; } =
         [("cleanup.policy", "compact"), ("flush.messages", "1")];
 
-    public static IReadOnlyList<string> Levels { get; } =
-        ["NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"];
-
     /// <summary>The addresses to serve; none when the registry is off.</summary>
-    public IReadOnlyList<(string Host, int Port, bool HasTls)> Listeners { get; private init; } = [];
+    public required IReadOnlyList<(string Host, int Port, bool HasTls)> Listeners { get; init; }
 
     /// <summary>Null when the property is not set: authentication is then required if the cluster is secured.</summary>
     public bool? RequiresAuthentication { get; private init; }
 
-    public string Topic { get; private init; } = "_schemas";
+    public required string Topic { get; init; }
 
     /// <summary>Null for 3, or for the number of brokers if that is smaller.</summary>
     public short? ReplicationFactor { get; private init; }
 
     /// <summary>How long a request waits for the topic.</summary>
-    public int TimeoutMs { get; private init; } = 10_000;
+    public required int TimeoutMs { get; init; }
 
     /// <summary>The compatibility level where no config in the topic sets one.</summary>
-    public string DefaultLevel { get; private init; } = "BACKWARD";
+    public required string DefaultLevel { get; init; }
 
     /// <summary>Whether a new Avro schema is refused for a default that does not match its type.</summary>
     public bool ValidatesDefaults { get; private init; }
@@ -55,18 +98,13 @@ public sealed record RegistryConfig
     public bool ValidatesFields { get; private init; }
 
     /// <summary>The group in which other registries on the same topic elect their leader.</summary>
-    public string Group { get; private init; } = "schema-registry";
+    public required string Group { get; init; }
 
     /// <summary>Another registry, which the console uses instead of this node's.</summary>
     public Uri? ConsoleUrl { get; private init; }
 
     /// <summary>USER:PASSWORD for <see cref="ConsoleUrl"/>.</summary>
     public string? ConsoleUserInfo { get; private init; }
-
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is ListenersProperty or AuthenticationProperty or ConsoleUrlProperty
-        or ConsoleUserProperty or GroupProperty or LevelProperty or TopicProperty or ReplicationProperty or TimeoutProperty
-        or DefaultsProperty or FieldsProperty;
 
     /// <summary>One of <see cref="Levels"/>; null if the text is none, in any case.</summary>
     public static string? ParseLevel(string text) => Levels.FirstOrDefault(level => level.Equals(text, StringComparison.OrdinalIgnoreCase));
@@ -83,63 +121,33 @@ public sealed record RegistryConfig
         return new() { Name = Topic, NumPartitions = 1, ReplicationFactor = replicas, Configs = configs };
     }
 
-    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">One of them is invalid.</exception>
-    internal static RegistryConfig Take(Dictionary<string, string> properties)
+    public static RegistryConfig Read(IReadOnlyDictionary<string, string> properties) => new()
     {
-        RegistryConfig config = new();
-        foreach (string name in properties.Keys.Where(Owns).ToList())
-        {
-            if (properties.Remove(name, out string? text) && text.Trim() is { Length: > 0 } value) config = config.With(name, value);
-        }
+        Listeners = ListenersProperty.Read(properties) ?? [],
+        RequiresAuthentication = AuthenticationProperty.Read(properties),
+        Topic = StoreTopic.Read(properties),
+        ReplicationFactor = Replication.Read(properties),
+        TimeoutMs = StoreTimeout.Read(properties),
+        DefaultLevel = Level.Read(properties),
+        ValidatesDefaults = Defaults.Read(properties),
+        ValidatesFields = Fields.Read(properties),
+        Group = GroupId.Read(properties),
+        ConsoleUrl = ConsoleUrlProperty.Read(properties),
+        ConsoleUserInfo = ConsoleUser.Read(properties),
+    };
 
-        return config;
-    }
+    private static Uri ParseUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", UserInfo: "" }
+            ? url : throw Expected("one http or https URL without a user");
 
-    private RegistryConfig With(string name, string value)
+    private static (string Host, int Port, bool HasTls) ParseListener(string url)
     {
-        return name switch
-        {
-            ListenersProperty => this with
-            {
-                Listeners = value.Split(',', StringSplitOptions.TrimEntries).ToArray(url => ParseListener(url) ?? throw Expected(
-                    "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081")),
-            },
-            AuthenticationProperty => this with { RequiresAuthentication = Flag() },
-            DefaultsProperty => this with { ValidatesDefaults = Flag() },
-            FieldsProperty => this with { ValidatesFields = Flag() },
-            TopicProperty => this with { Topic = TopicName.IsValid(value) ? value : throw Expected("the name of a topic") },
-            ReplicationProperty => this with { ReplicationFactor = (short)Number(short.MaxValue) },
-            TimeoutProperty => this with { TimeoutMs = Number(int.MaxValue) },
-            LevelProperty => this with { DefaultLevel = ParseLevel(value) ?? throw Expected($"one of {string.Join(", ", Levels)}") },
-            GroupProperty => this with { Group = value },
-
-            // These two values may contain a password, so the messages do not repeat them.
-            ConsoleUrlProperty => this with
-            {
-                ConsoleUrl = Uri.TryCreate(value, UriKind.Absolute, out Uri? url) && url is { Scheme: "http" or "https", UserInfo: "" }
-                    ? url : throw new BrokerConfigException($"{name}: expected one http or https URL without a user."),
-            },
-            _ => this with
-            {
-                ConsoleUserInfo = value.Contains(':') ? value : throw new BrokerConfigException($"{name}: expected USER:PASSWORD."),
-            },
-        };
-
-        bool Flag() => bool.TryParse(value, out bool isOn) ? isOn : throw Expected("true or false");
-
-        int Number(int most) => int.TryParse(value, CultureInfo.InvariantCulture, out int number) && number > 0 && number <= most
-            ? number : throw Expected($"a number from 1 to {most}");
-
-        BrokerConfigException Expected(string what) => new($"{name}={value}: expected {what}.");
-    }
-
-    private static (string Host, int Port, bool HasTls)? ParseListener(string url)
-    {
-        if (url.TrimEnd('/').ToLowerInvariant().Split("://") is not [("http" or "https") and var scheme, var address]) return null;
+        const string Form = "http://HOST:PORT or https://HOST:PORT, such as http://0.0.0.0:8081";
+        if (url.TrimEnd('/').ToLowerInvariant().Split("://") is not [("http" or "https") and var scheme, var address]) throw Expected(Form);
         int colon = address.LastIndexOf(':');
         string host = address[..Math.Max(0, colon)].Trim('[', ']');
         return colon >= 0 && ushort.TryParse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture, out ushort port)
-            && (host.Length == 0 || Uri.CheckHostName(host) != UriHostNameType.Unknown) ? (host, port, scheme == "https") : null;
+            && (host.Length == 0 || Uri.CheckHostName(host) != UriHostNameType.Unknown)
+            ? (host, port, scheme == "https") : throw Expected(Form);
     }
 }

@@ -1,20 +1,17 @@
+using static KafkaCompatBroker.Configuration.PropertyValues;
+
 namespace KafkaCompatBroker.Configuration;
 
 /// <summary>Properties about sockets that Apache Kafka does not have.</summary>
 /// <param name="IsPortable">socket.portable.transport.enable</param>
 public sealed record TransportConfig(bool IsPortable)
 {
-    private const string PortableProperty = "socket.portable.transport.enable";
+    private static readonly AddedProperty<bool> Portable = new(
+        "socket.portable.transport.enable", Flag,
+        "Serve the listeners on Linux as on other systems, by .NET's sockets and System.IO.Pipelines")
+    { Default = "false" };
 
-    /// <summary>Whether a property is one of these.</summary>
-    public static bool Owns(string property) => property is PortableProperty;
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [Portable];
 
-    /// <summary>Reads the properties and removes them, because no tool of Apache Kafka knows them.</summary>
-    /// <exception cref="BrokerConfigException">A property is invalid.</exception>
-    internal static TransportConfig Take(Dictionary<string, string> properties)
-    {
-        if (!properties.Remove(PortableProperty, out string? text)) return new(IsPortable: false);
-        return bool.TryParse(text, out bool isPortable)
-            ? new(isPortable) : throw new BrokerConfigException($"{PortableProperty}={text}: expected true or false.");
-    }
+    internal static TransportConfig Read(IReadOnlyDictionary<string, string> properties) => new(Portable.Read(properties));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
@@ -18,12 +19,12 @@ public sealed class ControllerSettings
         ClusterId = clusterId;
         Resolver = resolver;
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
-        DefaultPartitions = values.Int("num.partitions");
-        DefaultReplicationFactor = (short)values.Int("default.replication.factor");
-        IsTopicDeletionEnabled = values.Boolean("delete.topic.enable");
-        SessionTimeoutMs = values.Int("broker.session.timeout.ms");
-        TokenSecret = values.Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null;
-        SupportedFeatures = values.Boolean("unstable.feature.versions.enable")
+        DefaultPartitions = values.Get(ServerDefinitions.NumPartitions);
+        DefaultReplicationFactor = (short)values.Get(ReplicationDefinitions.DefaultReplicationFactor);
+        IsTopicDeletionEnabled = values.Get(ServerDefinitions.DeleteTopicEnable);
+        SessionTimeoutMs = values.Get(ControllerDefinitions.BrokerSessionTimeoutMs);
+        TokenSecret = values.Get(SecurityDefinitions.DelegationTokenSecretKey) is { Length: > 0 } key ? new TokenSecret(key) : null;
+        SupportedFeatures = values.Get(ServerDefinitions.UnstableFeatureVersionsEnable)
             ? FeatureCatalog.SupportedWithUnstable
             : FeatureCatalog.Supported;
     }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -24,7 +25,7 @@ internal static class TokenCommand
         if (context.Settings.TokenSecret is not { } secret) return Refuse(ErrorCode.DelegationTokenAuthDisabled);
         if (context.Image.MetadataVersion < FirstVersionWithTokens) return Refuse(ErrorCode.UnsupportedVersion);
         ConfigValues values = context.Resolver.BrokerValues(DynamicBrokerConfigs.None);
-        long lifetimeMs = values.Long("delegation.token.max.lifetime.ms");
+        long lifetimeMs = values.Get(SecurityDefinitions.DelegationTokenMaxLifetimeMs);
         if (request.MaxLifetimeMs > 0) lifetimeMs = Math.Min(lifetimeMs, request.MaxLifetimeMs);
         DelegationTokenRecord token = new()
         {
@@ -33,7 +34,7 @@ internal static class TokenCommand
             Renewers = request.Renewers.ToArray(static renewer => UserPrefix + renewer.PrincipalName),
             IssueTimestamp = nowMs,
             MaxTimestamp = After(nowMs, lifetimeMs),
-            ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Long("delegation.token.expiry.time.ms"))),
+            ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Get(SecurityDefinitions.DelegationTokenExpiryTimeMs))),
             TokenId = context.NewTopicId().ToString(),
         };
         return new Decision<CreateDelegationTokenResponse>([token], new CreateDelegationTokenResponse
@@ -58,7 +59,7 @@ internal static class TokenCommand
             return Decision<RenewDelegationTokenResponse>.WithoutRecords(new RenewDelegationTokenResponse { ErrorCode = error });
         }
 
-        long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Long("delegation.token.expiry.time.ms");
+        long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(SecurityDefinitions.DelegationTokenExpiryTimeMs);
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
         DelegationTokenRecord renewed = Until(token, After(nowMs, periodMs));
         return new Decision<RenewDelegationTokenResponse>(

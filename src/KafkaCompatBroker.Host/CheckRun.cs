@@ -24,7 +24,7 @@ internal static class CheckRun
         Dictionary<string, string> properties = NodeProperties.Load(options, environment, findings);
         _ = new InitialTopics(properties, findings);
         findings.Warnings.AddRange([.. IgnoredProperties.Warnings(properties), .. IgnoredProperties.WithoutEffect(properties)]);
-        properties.TryAdd(ObservationConfig.ListenerProperty, NodeRun.DefaultHttpListener);
+        properties.TryAdd(ObservationConfig.ListenerProperty.Name, NodeRun.DefaultHttpListener);
         IReadOnlyList<string> open = [];
         string? remoteStore = null;
         if (Read(properties, findings.Errors) is { } config)

@@ -22,7 +22,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         var properties = NodeProperties.Load(options, environment, findings);
         InitialTopics topics = new(properties, findings);
         if (findings.Errors is [var refusal, ..]) throw new BrokerConfigException(refusal);
-        properties.TryAdd(ObservationConfig.ListenerProperty, DefaultHttpListener);
+        properties.TryAdd(ObservationConfig.ListenerProperty.Name, DefaultHttpListener);
         var config = BrokerConfig.From(properties);
         _ = RemoteStores.Read(config, findings);
         PrepareDirectories(new DataDirectories(config, properties), properties);

@@ -2,6 +2,7 @@ using System.Collections;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.ObjectStorage.Settings;
@@ -22,7 +23,7 @@ internal static class RemoteStores
     /// <exception cref="BrokerConfigException">The store's properties cannot be obeyed.</exception>
     public static RemoteStoreSettings? Read(BrokerConfig config, Findings findings)
     {
-        if (!config.IsBroker || !config.Values.Boolean("remote.log.storage.system.enable")) return null;
+        if (!config.IsBroker || !config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)) return null;
         _ = TieringOptions.From(config.Values, config.Resolver.StaticConfigs);
         RemoteStoreSettings settings = RemoteStoreSettings.Read(config.Resolver);
         if (settings.IgnoredProperties.Count > 0)

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Metadata.Audit;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Protocol.Messages;
@@ -45,7 +46,7 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
         ControllerChannel channel = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-balancer", node.Time);
         node.Stops.Add("connection to the balancer", _ => channel.Dispose());
         HandlerTable? here = _balancer is null ? null : controllers;
-        TimeSpan timeout = TimeSpan.FromMilliseconds(node.Config.Values.Int("request.timeout.ms"));
+        TimeSpan timeout = TimeSpan.FromMilliseconds(node.Config.Values.Get(NetworkDefinitions.RequestTimeoutMs));
         brokers
             .Forward<DescribeBalanceRequest, DescribeBalanceResponse>(
                 channel, here, timeout, _ => IsForeign ? new() { ErrorCode = Unsupported, ErrorMessage = ForeignController } : null)

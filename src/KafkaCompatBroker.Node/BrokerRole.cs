@@ -19,6 +19,7 @@ using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
@@ -77,7 +78,7 @@ internal sealed class BrokerRole
         TransactionServices transactions = new(context, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         FetchSessions sessions = new(
-            node.Config.Values.Int("max.incremental.fetch.session.cache.slots"), FetchSessions.EvictionMs, new Random());
+            node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());
         DataHandlers data = new(host, directories.Logs, cluster, node.Timers, transactions.Verifier, sessions);
         WaitingFetches = data.WaitingFetches;
         data.AddToBroker(brokers);
@@ -141,7 +142,8 @@ internal sealed class BrokerRole
         BrokerRegistrationRequest registration = _lifecycle.Describe(
             _node.IncarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
         registration.Features = [.. registration.Features, .. (await ownSockets.WithoutHostPool()).ToArray(DirectListeners.Declare)];
-        TimeSpan registrationTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Int("initial.broker.registration.timeout.ms"));
+        TimeSpan registrationTimeout =
+            TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.InitialBrokerRegistrationTimeoutMs));
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).WithoutHostPool();
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
         await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).WithoutHostPool();
@@ -156,10 +158,10 @@ internal sealed class BrokerRole
         publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
         _lifecycle.Follow(publisher);
         await _lifecycle.UnfenceAsync(token).WithoutHostPool();
-        _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Int("broker.heartbeat.interval.ms")));
+        _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.BrokerHeartbeatIntervalMs)));
         _node.Stops.Add("broker lifecycle", async isClean =>
         {
-            if (isClean && _node.Config.Values.Boolean("controlled.shutdown.enable"))
+            if (isClean && _node.Config.Values.Get(ServerDefinitions.ControlledShutdownEnable))
             {
                 await _lifecycle.ShutDownAsync(CancellationToken.None).WithoutHostPool();
             }
@@ -182,9 +184,9 @@ internal sealed class BrokerRole
 
     private BrokerLifecycle CreateLifecycle(ActiveController controller, ClusterView cluster)
     {
-        TimeSpan failureTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Long("log.dir.failure.timeout.ms"));
+        TimeSpan failureTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Get(LogDefinitions.LogDirFailureTimeoutMs));
         ReportedDirectories reported = new(
-            () => _directories.IdsOf(cluster.BrokerValues().List("cordoned.log.dirs")),
+            () => _directories.IdsOf(cluster.BrokerValues().Get(LogDefinitions.CordonedLogDirs)),
             new DirectoryFailures(_directories.Logs, _node.Config.LogDirectories, failureTimeout, _node.Time, _node.Services.Fail));
         return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger);
     }

@@ -17,6 +17,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
@@ -229,7 +230,7 @@ public sealed class BrokerServer : IAsyncDisposable
         ControllerActivation activation = new(shell, endpoints, metadataLog, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(
             shell is null ? publisher.Publish : shell.Publish, activation.LeadershipChanged,
-            _config.Values.Boolean("unstable.feature.versions.enable"));
+            _config.Values.Get(ServerDefinitions.UnstableFeatureVersionsEnable));
         await JoinAsync(metadataLog, machine, transport, token).WithoutHostPool();
         _services.Start(StartPhase.QuorumJoined);
         if (controllerRole is not null)
@@ -273,10 +274,10 @@ public sealed class BrokerServer : IAsyncDisposable
             lifecycle.Dispose();
             requests.Dispose();
         });
-        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(_config.Values.Int("request.timeout.ms"));
+        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(_config.Values.Get(NetworkDefinitions.RequestTimeoutMs));
         ControllerHandlers.Forward(brokers, requests, shell is null ? null : controllers, requestTimeout);
         // Half of the session timeout, so that a lost heartbeat leaves time for another.
-        TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(_config.Values.Int("broker.session.timeout.ms") / 2.0);
+        TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(_config.Values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / 2.0);
         return new ActiveController(shell, lifecycle, requests, heartbeatTimeout, requestTimeout);
     }
 

@@ -19,7 +19,7 @@ internal static partial class HttpExposure
         if (node.Authorizer is not null && node.Config.Observation.MetricsRequireAuthentication is null
             && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } reachable)
         {
-            NamesExposed(node.Logger, reachable, ObservationConfig.MetricsAuthenticationProperty);
+            NamesExposed(node.Logger, reachable, ObservationConfig.MetricsAuthenticationProperty.Name);
         }
 
         if (node.Config.Observation.MetricsRequireAuthentication != true) return;
@@ -33,7 +33,7 @@ internal static partial class HttpExposure
     public static void WarnOfRegistry(IConsoleNode node, IPEndPoint endpoint, bool isOpen, bool takesCertificates)
     {
         bool isReachable = !IPAddress.IsLoopback(endpoint.Address);
-        if (isOpen && isReachable) RegistryExposed(node.Logger, endpoint, RegistryConfig.ListenersProperty);
+        if (isOpen && isReachable) RegistryExposed(node.Logger, endpoint, RegistryConfig.ListenersProperty.Name);
         foreach (ListenerIdentity listener in HttpAuthenticator.SaslListenersOf(node))
         {
             if (isReachable && listener.Sasl!.AcceptsUnsignedTokens) UnsignedTokens(node.Logger, listener.Name, endpoint);

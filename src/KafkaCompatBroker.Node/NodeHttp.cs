@@ -79,7 +79,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
         }
         catch (SocketException cause)
         {
-            NodeLog.NotObservable(node.Logger, ObservationConfig.ListenerProperty, $"{Config.Host}:{port}", cause.Message);
+            NodeLog.NotObservable(node.Logger, ObservationConfig.ListenerProperty.Name, $"{Config.Host}:{port}", cause.Message);
         }
     }
 
@@ -95,7 +95,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
         }
         catch (SocketException cause)
         {
-            NodeLog.NotObservable(node.Logger, ObservationConfig.MetricsListenerProperty, $"{host}:{port}", cause.Message);
+            NodeLog.NotObservable(node.Logger, ObservationConfig.MetricsListenerProperty.Name, $"{host}:{port}", cause.Message);
             return null;
         }
     }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
@@ -27,7 +28,6 @@ namespace KafkaCompatBroker.Node;
 internal sealed class NodeListeners(
     BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, ILogger logger)
 {
-    private const string EarlyListeners = "early.start.listeners";
 
     private readonly Lock _changing = new();
     private ImmutableDictionary<string, (ListenerConfig Config, TcpListenerLoop Loop)> _open =
@@ -97,9 +97,9 @@ internal sealed class NodeListeners(
 
     // The ACLs arrive through the quorum's listener, so that listener cannot wait for them.
     private bool WaitsForAcls(ListenerConfig listener) => listener.IsController && listener.Name != config.ControllerListener
-        && !string.IsNullOrWhiteSpace(config.Values.Text("authorizer.class.name"))
-        && config.Resolver.StaticConfigs.ContainsKey(EarlyListeners)
-        && !config.Values.List(EarlyListeners).Contains(listener.Name, StringComparer.OrdinalIgnoreCase);
+        && !string.IsNullOrWhiteSpace(config.Values.Get(SecurityDefinitions.AuthorizerClassName))
+        && config.Resolver.StaticConfigs.ContainsKey(NetworkDefinitions.EarlyStartListeners.Name)
+        && !config.Values.Get(NetworkDefinitions.EarlyStartListeners).Contains(listener.Name, StringComparer.OrdinalIgnoreCase);
 
     private void Start(Func<ListenerConfig, bool> which)
     {

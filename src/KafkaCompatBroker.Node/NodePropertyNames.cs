@@ -10,9 +10,6 @@ namespace KafkaCompatBroker.Node;
 public static class NodePropertyNames
 {
     public static bool Contains(string name) =>
-        BrokerConfigRules.IsKnown(name) || ConfigProviders.Owns(name) || Authorizer.Owns(name) || ObservationConfig.Owns(name)
-        || FailureConfig.Owns(name) || DamageConfig.Owns(name) || JavaOptions.SecurityNames.Contains(name)
-        || RegistryConfig.Owns(name) || TransportConfig.Owns(name)
-        || TieringOptions.Owns(name)
-        || name is InitialQuorum.Property;
+        BrokerConfigRules.IsKnown(name) || AddedProperties.Contains(name) || TieringOptions.Owns(name) || ConfigProviders.Owns(name)
+        || Authorizer.Owns(name) || JavaOptions.SecurityNames.Contains(name) || name is InitialQuorum.Property;
 }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.ObjectStorage.Segments;
@@ -28,7 +29,7 @@ internal static class TieringServices
         NodeContext node, NodeDirectories directories, PartitionHost host, ClusterView cluster, TopicCreation creation,
             PeerListener listener)
     {
-        if (!node.Config.Values.Boolean("remote.log.storage.system.enable")) return [];
+        if (!node.Config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)) return [];
         TieringOptions options = TieringOptions.From(node.Config.Values, node.Config.Resolver.StaticConfigs);
         IRemoteSegmentStore store = RemoteStoreSettings.Read(node.Config.Resolver).Open(node.OpenBucket);
         PeerConnections peers = new(listener, $"broker-{host.BrokerId}-tiering", () => host.Image);

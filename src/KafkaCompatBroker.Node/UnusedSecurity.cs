@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using Microsoft.Extensions.Logging;
 
@@ -11,7 +12,7 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 internal sealed partial class UnusedSecurity(BrokerConfig config, MetadataPublisher publisher, ILogger logger)
 {
-    private bool _isDoneWithAcls = !string.IsNullOrWhiteSpace(config.Values.Text("authorizer.class.name"));
+    private bool _isDoneWithAcls = !string.IsNullOrWhiteSpace(config.Values.Get(SecurityDefinitions.AuthorizerClassName));
 
     // A controller may start before it has read the ACLs, so they are checked with every image.
     public NodeService CreateService() =>

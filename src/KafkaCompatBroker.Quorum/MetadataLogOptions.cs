@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
@@ -53,34 +54,36 @@ public sealed record MetadataLogOptions
         var standard =
             new MetadataLogOptions
             {
-                Raft = new RaftOptions(new ReplicaKey(values.Int("node.id"), VoterRecords.ToDirectoryId(directoryId))),
+                Raft = new RaftOptions(new ReplicaKey(values.Get(ControllerDefinitions.NodeId), VoterRecords.ToDirectoryId(directoryId))),
             };
         return standard with
         {
-            IsController = values.List("process.roles").Contains("controller"),
+            IsController = values.Get(ControllerDefinitions.ProcessRoles).Contains("controller"),
             Raft = standard.Raft with
             {
                 BootstrapIds =
-                    Enumerable.Range(0, values.List("controller.quorum.bootstrap.servers").Count).ToArray(QuorumEndpoints.BootstrapId),
-                ElectionTimeoutMs = values.Int("controller.quorum.election.timeout.ms"),
-                ElectionBackoffMaxMs = values.Int("controller.quorum.election.backoff.max.ms"),
-                FetchTimeoutMs = values.Int("controller.quorum.fetch.timeout.ms"),
-                RequestTimeoutMs = values.Int("controller.quorum.request.timeout.ms"),
-                RetryBackoffMs = values.Int("controller.quorum.retry.backoff.ms"),
-                FetchBytesMax = values.Int("controller.quorum.fetch.max.bytes"),
-                AutoJoins = values.Boolean("controller.quorum.auto.join.enable"),
+                    Enumerable.Range(0, values.Get(ControllerDefinitions.ControllerQuorumBootstrapServers).Count).ToArray(
+                        QuorumEndpoints.BootstrapId),
+                ElectionTimeoutMs = values.Get(ControllerDefinitions.ControllerQuorumElectionTimeoutMs),
+                ElectionBackoffMaxMs = values.Get(ControllerDefinitions.ControllerQuorumElectionBackoffMaxMs),
+                FetchTimeoutMs = values.Get(ControllerDefinitions.ControllerQuorumFetchTimeoutMs),
+                RequestTimeoutMs = values.Get(ControllerDefinitions.ControllerQuorumRequestTimeoutMs),
+                RetryBackoffMs = values.Get(ControllerDefinitions.ControllerQuorumRetryBackoffMs),
+                FetchBytesMax = values.Get(ControllerDefinitions.ControllerQuorumFetchMaxBytes),
+                AutoJoins = values.Get(ControllerDefinitions.ControllerQuorumAutoJoinEnable),
             },
-            StaticVoters = QuorumAddresses.ParseVoters(values.List("controller.quorum.voters")),
+            StaticVoters = QuorumAddresses.ParseVoters(values.Get(ControllerDefinitions.ControllerQuorumVoters)),
             Log = standard.Log with
             {
-                SegmentBytes = values.IntOrNull("internal.metadata.log.segment.bytes") ?? values.Int("metadata.log.segment.bytes"),
-                SegmentMs = values.Long("metadata.log.segment.ms"),
+                SegmentBytes = values.Get(ControllerDefinitions.InternalMetadataLogSegmentBytes)
+                    ?? values.Get(ControllerDefinitions.MetadataLogSegmentBytes),
+                SegmentMs = values.Get(ControllerDefinitions.MetadataLogSegmentMs),
             },
-            SnapshotPieceBytesMax = values.Int("controller.quorum.fetch.snapshot.max.bytes"),
-            SnapshotBytes = values.Long("metadata.log.max.record.bytes.between.snapshots"),
-            SnapshotIntervalMs = values.Long("metadata.log.max.snapshot.interval.ms"),
-            RetentionBytes = values.Long("metadata.max.retention.bytes"),
-            RetentionMs = values.Long("metadata.max.retention.ms"),
+            SnapshotPieceBytesMax = values.Get(ControllerDefinitions.ControllerQuorumFetchSnapshotMaxBytes),
+            SnapshotBytes = values.Get(ControllerDefinitions.MetadataLogMaxRecordBytesBetweenSnapshots),
+            SnapshotIntervalMs = values.Get(ControllerDefinitions.MetadataLogMaxSnapshotIntervalMs),
+            RetentionBytes = values.Get(ControllerDefinitions.MetadataMaxRetentionBytes),
+            RetentionMs = values.Get(ControllerDefinitions.MetadataMaxRetentionMs),
         };
     }
 }

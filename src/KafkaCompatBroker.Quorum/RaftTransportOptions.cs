@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Quorum;
 
@@ -9,6 +10,6 @@ namespace KafkaCompatBroker.Quorum;
 public sealed record RaftTransportOptions(int RequestTimeoutMs, int FetchBytesMax, int SnapshotBytesMax)
 {
     public static RaftTransportOptions From(ConfigValues values) => new(
-        values.Int("controller.quorum.request.timeout.ms"), values.Int("controller.quorum.fetch.max.bytes"),
-        values.Int("controller.quorum.fetch.snapshot.max.bytes"));
+        values.Get(ControllerDefinitions.ControllerQuorumRequestTimeoutMs), values.Get(ControllerDefinitions.ControllerQuorumFetchMaxBytes),
+        values.Get(ControllerDefinitions.ControllerQuorumFetchSnapshotMaxBytes));
 }

@@ -1,16 +1,31 @@
-using System.Globalization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Tiering.Upkeep;
+using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Tiering;
 
 /// <summary>The settings that cannot change while the broker runs.</summary>
 public sealed record TieringOptions
 {
-    private const string ReadMemoryProperty = "tier.read.memory.bytes";
-    private const string GarbageProperty = "tier.garbage";
-    private const string GarbageIntervalProperty = "tier.garbage.interval.ms";
+    private const int BlockBytesDefault = 2 * 1024 * 1024;
+
+    private static readonly AddedProperty<long> ReadMemory = new(
+        "tier.read.memory.bytes", static text => Number(text, 2 * BlockBytesDefault),
+        "The memory for downloads and read-ahead of remote records, which consumers share; there is no disk cache")
+    { Default = "67108864" };
+
+    private static readonly AddedProperty<GarbagePolicy> GarbageAction = new(
+        "tier.garbage", Choice<GarbagePolicy>, "What happens to objects of unknown topics: `report`, `delete` or `off`")
+    { Default = "report" };
+
+    private static readonly AddedProperty<long> GarbageInterval = new(
+        "tier.garbage.interval.ms", static text => Number(text, 1, int.MaxValue),
+        "How often one broker looks for them, and how old they must be")
+    { Default = "86400000", DefaultNote = "a day" };
+
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [ReadMemory, GarbageAction, GarbageInterval];
 
     /// <summary>remote.log.manager.task.interval.ms</summary>
     public long IntervalMs { get; init; } = 30_000;
@@ -39,43 +54,34 @@ public sealed record TieringOptions
     public long MetadataRetentionMs { get; init; } = -1;
 
     /// <summary>The size of the largest read from the store, a power of two.</summary>
-    public int BlockBytes { get; init; } = 2 * 1024 * 1024;
+    public int BlockBytes { get; init; } = BlockBytesDefault;
 
     /// <summary>How many metadata records of a partition make a new checkpoint worth writing.</summary>
     public int CheckpointRecords { get; init; } = 1_000;
 
     /// <summary>Whether a property belongs to the store or the metadata topic, or is one that Apache Kafka does not have.</summary>
-    public static bool Owns(string property) => property is ReadMemoryProperty or GarbageProperty or GarbageIntervalProperty
+    public static bool Owns(string property) => Properties.Any(added => added.Name == property)
         || property.StartsWith("rsm.config.", StringComparison.Ordinal) || property.StartsWith("rlmm.config.", StringComparison.Ordinal);
 
-    /// <exception cref="BrokerStartException">A value is not a number in its range.</exception>
+    /// <exception cref="BrokerConfigException">A value is invalid.</exception>
     public static TieringOptions From(ConfigValues values, IReadOnlyDictionary<string, string> properties)
     {
-        string topic = values.Text("remote.log.metadata.manager.impl.prefix") + "remote.log.metadata.topic.";
+        string topic = values.Get(RemoteStorageDefinitions.RemoteLogMetadataManagerImplPrefix) + "remote.log.metadata.topic.";
         TieringOptions defaults = new();
         return new TieringOptions
         {
-            IntervalMs = values.Long("remote.log.manager.task.interval.ms"),
-            PendingReadsMax = values.Int("remote.log.reader.max.pending.tasks"),
-            ReadMemoryBytes = Number(ReadMemoryProperty, 2L * defaults.BlockBytes, long.MaxValue) ?? defaults.ReadMemoryBytes,
-            Garbage = properties.GetValueOrDefault(GarbageProperty) switch
-            {
-                null or "report" => GarbagePolicy.Report,
-                "off" => GarbagePolicy.Off,
-                "delete" => GarbagePolicy.Delete,
-                var other => throw new BrokerStartException($"{GarbageProperty}={other}: expected report, delete or off"),
-            },
-            GarbageIntervalMs = Number(GarbageIntervalProperty, 1, int.MaxValue) ?? defaults.GarbageIntervalMs,
-            MetadataPartitions = (int?)Number(topic + "num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,
-            MetadataReplicationFactor = (short?)Number(topic + "replication.factor", 1, short.MaxValue),
-            MetadataMinInSync = (int?)Number(topic + "min.isr", 1, short.MaxValue),
-            MetadataRetentionMs = Number(topic + "retention.ms", -1, long.MaxValue) ?? defaults.MetadataRetentionMs,
+            IntervalMs = values.Get(RemoteStorageDefinitions.RemoteLogManagerTaskIntervalMs),
+            PendingReadsMax = values.Get(RemoteStorageDefinitions.RemoteLogReaderMaxPendingTasks),
+            ReadMemoryBytes = ReadMemory.Read(properties),
+            Garbage = GarbageAction.Read(properties),
+            GarbageIntervalMs = GarbageInterval.Read(properties),
+            MetadataPartitions = (int?)OfTopic("num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,
+            MetadataReplicationFactor = (short?)OfTopic("replication.factor", 1, short.MaxValue),
+            MetadataMinInSync = (int?)OfTopic("min.isr", 1, short.MaxValue),
+            MetadataRetentionMs = OfTopic("retention.ms", -1, long.MaxValue) ?? defaults.MetadataRetentionMs,
         };
 
-        long? Number(string name, long least, long most) =>
-            !properties.TryGetValue(name, out string? text) ? null
-            : long.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out long value) && value >= least && value <= most
-            ? value
-            : throw new BrokerStartException($"{name}={text}: expected a whole number from {least} to {most}");
+        long? OfTopic(string name, long least, long most) =>
+            new AddedProperty<long?>(topic + name, text => Number(text, least, most), meaning: "").Read(properties);
     }
 }

@@ -125,12 +125,12 @@ internal sealed class LocalNode : IAsyncDisposable
             listener => $"{listener.Name}://{Bracketed(listener.Host)}:{Server!.Endpoints[listener.Name].Port}"));
         if (Server!.HttpEndpoint is { } http)
         {
-            _properties[ObservationConfig.ListenerProperty] = $"{Bracketed(Config.Observation.Host)}:{http.Port}";
+            _properties[ObservationConfig.ListenerProperty.Name] = $"{Bracketed(Config.Observation.Host)}:{http.Port}";
         }
 
         if (Server.SchemaRegistryEndpoint is { } registry && Config.Registry.Listeners is [{ Port: 0 } first])
         {
-            _properties[RegistryConfig.ListenersProperty] = $"{(first.HasTls ? "https" : "http")}://{registry}";
+            _properties[RegistryConfig.ListenersProperty.Name] = $"{(first.HasTls ? "https" : "http")}://{registry}";
         }
     }
 

@@ -137,7 +137,7 @@ public sealed class BrokerConfigTests
     {
         Assert.Equal(86_400_000, With().LogStoreOptions().KeptRetentionMs);
         Assert.Equal(0, With(("log.kept.retention.ms", "0")).LogStoreOptions().KeptRetentionMs);
-        Assert.Equal("log.kept.retention.ms=-1: expected milliseconds, or 0 to keep nothing.", Refusal("log.kept.retention.ms=-1"));
+        Assert.Equal("log.kept.retention.ms=-1: expected a number of at least 0.", Refusal("log.kept.retention.ms=-1"));
     }
 
     private static string Refusal(params string[] properties) =>

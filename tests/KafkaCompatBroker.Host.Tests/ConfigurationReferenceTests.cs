@@ -1,12 +1,15 @@
 using System.Reflection;
 using System.Text;
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Host.Tests;
 
-/// <summary>Holds docs/configuration.md current. With UPDATE_DOCS=1 in the environment, the first test writes its generated part.</summary>
+/// <summary>Holds docs/configuration.md current. With UPDATE_DOCS=1, the first test writes its generated parts.</summary>
 public sealed partial class ConfigurationReferenceTests
 {
     private const string Marker = "<!-- The rest is generated: run ConfigurationReferenceTests with UPDATE_DOCS=1. -->\n";
@@ -18,9 +21,9 @@ public sealed partial class ConfigurationReferenceTests
     private static string Handwritten => File.ReadAllText(Page).Split(Marker)[0];
 
     [Fact]
-    public void The_reference_has_every_property_of_Kafka_as_it_is_defined()
+    public void The_reference_has_every_property_as_it_is_defined()
     {
-        string expected = Handwritten + Marker
+        string expected = WithAddedProperties(Handwritten) + Marker
             + Section("Node properties", ConfigDefinitions.Broker, PropertiesWithoutEffect.Broker)
             + Section("Topic properties", ConfigDefinitions.Topic, PropertiesWithoutEffect.Topic)
             + Section("Group properties", ConfigDefinitions.Group, PropertiesWithoutEffect.Group)
@@ -42,6 +45,32 @@ public sealed partial class ConfigurationReferenceTests
 
         Assert.Equal("", string.Join(", ", inSource.Except(listed).Where(name => !name.StartsWith("otel.", StringComparison.Ordinal))));
         Assert.All(listed, name => Assert.True(KnownProperties.Contains(name), name));
+    }
+
+    /// <summary>Writes the table of each section anew; the text around it stays.</summary>
+    private static string WithAddedProperties(string page)
+    {
+        foreach ((string title, IReadOnlyList<AddedProperty> properties) in
+            AddedProperties.Sections.Append(("Tiered storage", TieringOptions.Properties)))
+        {
+            page = WithTable(page, title, properties.Select(added => Row(added.Name, added.Default, added.DefaultNote, added.Meaning)));
+        }
+
+        return WithTable(
+            page, "Balancing", BalanceDefinitions.All.Select(setting => Row(setting.Name, setting.Default, null, setting.Meaning)));
+    }
+
+    private static string Row(string name, string? standard, string? note, string? meaning)
+    {
+        if (string.IsNullOrEmpty(standard)) return $"| `{name}` | {note} | {meaning} |\n";
+        return $"| `{name}` | `{standard}`{(note is null ? "" : $" ({note})")} | {meaning} |\n";
+    }
+
+    private static string WithTable(string page, string title, IEnumerable<string> rows)
+    {
+        const string Rule = "|---|---|---|\n";
+        int start = page.IndexOf(Rule, page.IndexOf($"### {title}\n", StringComparison.Ordinal), StringComparison.Ordinal) + Rule.Length;
+        return page[..start] + string.Concat(rows) + page[(page.IndexOf("\n\n", start, StringComparison.Ordinal) + 1)..];
     }
 
     private static string Section(string title, ConfigSchema schema, IReadOnlyList<string> withoutEffect)

@@ -96,7 +96,8 @@ public sealed class SeriesTests
     [InlineData("log.levels", "root=LOUD")]
     [InlineData("http.listener", "9404")]
     public void A_bad_property_is_refused_by_its_name(string name, string value) => Assert.StartsWith(
-        $"{name}={value}: ", Assert.Throws<BrokerConfigException>(() => ObservationConfig.Take(new() { [name] = value })).Message,
+        $"{name}={value}: ", Assert.Throws<BrokerConfigException>(
+            () => ObservationConfig.Read(new Dictionary<string, string> { [name] = value })).Message,
         StringComparison.Ordinal);
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
@@ -90,7 +91,7 @@ public sealed class TakeOverTests
             state = state.Apply(state.Put(RecordKey.Of(version), version.ToRecordValue()), []);
         }
 
-        Catalog catalog = new(state, new(), new(), new());
+        Catalog catalog = new(state, new(), RegistryConfig.Read(new Dictionary<string, string>()), new());
         SchemaContent sent = new(new(SchemaTypes.Avro, AvroRecord("Other", "a"), []), null, null);
 
         Assert.Null(Candidate.Parse(catalog, "s", sent, normalizes: true, SchemaOrigin.New).FindVersion(catalog, includesDeleted: false));

@@ -106,7 +106,7 @@ public sealed class BalanceEngine
     /// <summary>Makes the next round plan, because a command has changed the notes.</summary>
     internal void Accept(BalancePlan preview) => (_plannedFor, Plan) = (null, preview);
 
-    internal long BytesPerSecond(BalanceView view) => RateFactor * (long)view.Setting(BalanceDefinitions.BytesPerSecond);
+    internal long BytesPerSecond(BalanceView view) => RateFactor * view.Setting(BalanceDefinitions.BytesPerSecond);
 
     private BalanceGoal ChooseGoals(BalanceView view, bool isOperatorActive, bool hasAllReports)
     {

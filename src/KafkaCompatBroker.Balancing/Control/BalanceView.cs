@@ -22,7 +22,7 @@ public sealed class BalanceView
 
     public MetadataImage Image => Context.Image;
 
-    public string Mode => (string)Setting(BalanceDefinitions.Mode);
+    public string Mode => Setting(BalanceDefinitions.Mode);
 
     internal ControllerContext Context { get; }
 
@@ -50,7 +50,7 @@ public sealed class BalanceView
             name != BalanceNotes.Paused && !name.StartsWith(BalanceNotes.Pin, StringComparison.Ordinal)
             && !name.StartsWith(DiskNotes.Prefix, StringComparison.Ordinal));
 
-    internal object Setting(ConfigDefinition setting) => OwnSettings.ValueOf(setting, Context.Resolver, Context.Dynamic.OfCluster)!;
+    internal T Setting<T>(ConfigDefinition<T> setting) => OwnSettings.ValueOf(setting, Context.Resolver, Context.Dynamic.OfCluster);
 
     /// <summary>The notes of one kind, each under the rest of its name.</summary>
     internal IEnumerable<KeyValuePair<string, string>> NotesOf(string kind) =>

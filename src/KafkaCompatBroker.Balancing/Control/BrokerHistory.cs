@@ -35,7 +35,7 @@ internal sealed class BrokerHistory
 
         // With half of the brokers fenced, a fault of the network is more likely than their loss. A broker without replicas does not count.
         int[] members = [.. survey.Nodes.Keys.Where(id => !image.IsDraining(id) && (image.IsAlive(id) || survey.Nodes[id].Replicas > 0))];
-        long lostAfterMs = (long)view.Setting(BalanceDefinitions.LostAfterMs);
+        long lostAfterMs = view.Setting(BalanceDefinitions.LostAfterMs);
         bool mayLose = view.Repairs && lostAfterMs >= 0 && 2 * members.Count(image.IsAlive) > members.Length;
         Lost = mayLose ? [.. survey.Nodes.Keys.Where(id => FencedMs(id) >= lostAfterMs)] : [];
         Disturbance = members.Except(Lost).Select(id =>
@@ -44,7 +44,7 @@ internal sealed class BrokerHistory
             : survey.Nodes[id].OutOfSync > 0 ? $"broker {id} has replicas that are not in sync" : null)
                 .FirstOrDefault(static why => why is not null);
         if (Disturbance is not null) _disturbedAtMs = nowMs;
-        else if (nowMs - _disturbedAtMs < (long)view.Setting(BalanceDefinitions.SettleMs)) Disturbance = "balance.settle.ms has not passed";
+        else if (nowMs - _disturbedAtMs < view.Setting(BalanceDefinitions.SettleMs)) Disturbance = "balance.settle.ms has not passed";
     }
 
     /// <summary>Ends the wait after a disturbance that is over.</summary>

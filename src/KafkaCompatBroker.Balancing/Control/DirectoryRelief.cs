@@ -15,14 +15,14 @@ public static class DirectoryRelief
     public static (TopicPartition Replica, string Directory)? Choose(
         MetadataImage image, ConfigResolver resolver, DescribeLogDirsResponse response)
     {
-        object? Setting(ConfigDefinition setting) => OwnSettings.ValueOf(setting, resolver, image.ConfigsOf(ConfigResource.AllBrokers));
+        T Setting<T>(ConfigDefinition<T> setting) => OwnSettings.ValueOf(setting, resolver, image.ConfigsOf(ConfigResource.AllBrokers));
         var known = response.Results.Where(static directory => directory is { ErrorCode: ErrorCode.None, TotalBytes: > 0 }).ToArray();
         if (known.Length < 2 || Setting(BalanceDefinitions.Mode) is "manual" || OwnNotes.Of(image).ContainsKey(BalanceNotes.Paused))
         {
             return null;
         }
 
-        int limit = (int)Setting(BalanceDefinitions.DiskPercent)!;
+        int limit = Setting(BalanceDefinitions.DiskPercent);
         var source = known.MinBy(directory => RoomBelow(directory, limit))!;
         var target = known.Where(static directory => !directory.IsCordoned).MaxBy(directory => RoomBelow(directory, limit - 5));
         if (target is null || RoomBelow(source, limit) >= 0) return null;

@@ -14,15 +14,15 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
     /// <summary>The replication factor that the properties give an internal topic; 0 for any other.</summary>
     public static int ConfiguredFactor(BalanceView view, string topic) => topic switch
     {
-        TopicName.GroupMetadata => "offsets.topic.replication.factor",
-        TopicName.TransactionState => "transaction.state.log.replication.factor",
-        TopicName.ShareGroupState => "share.coordinator.state.topic.replication.factor",
+        TopicName.GroupMetadata => GroupCoordinatorDefinitions.OffsetsTopicReplicationFactor,
+        TopicName.TransactionState => TransactionDefinitions.TransactionStateLogReplicationFactor,
+        TopicName.ShareGroupState => ShareAndStreamsDefinitions.ShareCoordinatorStateTopicReplicationFactor,
         _ => null,
-    } is { } property ? view.Context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Short(property) : 0;
+    } is { } property ? view.Context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(property) : 0;
 
     public ClusterLoad Read(BalanceView view, ClusterSurvey survey, DiskReports disks)
     {
-        string excluded = (string)view.Setting(BalanceDefinitions.ExcludedTopics);
+        string excluded = view.Setting(BalanceDefinitions.ExcludedTopics);
         if (excluded != _excluded.Text) _excluded = (excluded, excluded.Length == 0 ? null : new NamePattern(excluded));
         NodeLoad[] nodes = survey.Nodes.Keys.ToArray(id => ReadNode(view.Image, id, disks));
         int staying = view.Repairs ? nodes.Count(static node => node.Condition is NodeCondition.Up or NodeCondition.Unavailable) : 0;
@@ -30,7 +30,7 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
         HashSet<PartitionImage> own = new(view.Running.Select(static move => move.Partition!), ReferenceEqualityComparer.Instance);
         TopicLoad[] topics =
             view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).ToArray(ReadTopic);
-        return new ClusterLoad(nodes, topics, (int)view.Setting(BalanceDefinitions.DiskPercent));
+        return new ClusterLoad(nodes, topics, view.Setting(BalanceDefinitions.DiskPercent));
 
         TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, topic.Partitions.ToArray((_, index) => ReadPartition(topic, index)))
         {

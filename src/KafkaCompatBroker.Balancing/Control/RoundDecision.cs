@@ -69,7 +69,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     private bool TryCancel(OwnMove own)
     {
         (Move move, PartitionImage partition) = (own.Move, own.Partition!);
-        int limit = (int)view.Setting(BalanceDefinitions.DiskPercent);
+        int limit = view.Setting(BalanceDefinitions.DiskPercent);
         string? reason = move.To == Move.NoBroker ? null
             : move.Goal == BalanceGoal.Evacuation && _image.IsActive(move.From) && !_image.IsDraining(move.From)
             ? $"broker {move.From} stays"
@@ -121,7 +121,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     private void ElectLeaders()
     {
         bool electsAll = view.IsOnce || (view.Mode == "auto" && !view.IsPaused
-            && view.Context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Boolean("auto.leader.rebalance.enable"));
+            && view.Context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(ControllerDefinitions.AutoLeaderRebalanceEnable));
         int elections = 0;
         foreach ((TopicImage found, int index) in round.Survey.MisplacedLeaders)
         {
@@ -142,7 +142,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
 
     private void UpdateNodeNotes()
     {
-        int limit = (int)view.Setting(BalanceDefinitions.DiskPercent);
+        int limit = view.Setting(BalanceDefinitions.DiskPercent);
         foreach ((string id, _) in view.NotesOf(BalanceNotes.Full)) _edits[BalanceNotes.Full + id] = null;
         foreach (int id in _image.Brokers.Keys.Where(id => view.Mode != "manual" && round.Disks.UsedPercent(id) > limit))
         {

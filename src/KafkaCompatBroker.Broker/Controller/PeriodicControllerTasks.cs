@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;
@@ -18,9 +19,9 @@ internal sealed class PeriodicControllerTasks
     public PeriodicControllerTasks(ControllerShell controller, TimerQueue timers, ConfigValues values, ILogger logger)
     {
         // Brokers whose session has expired are fenced, one at a time.
-        Add(Math.Max(1, values.Int("broker.session.timeout.ms") / ChecksInSession),
+        Add(Math.Max(1, values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / ChecksInSession),
             static (active, nowMs) => active.FenceExpiredBroker(nowMs));
-        if (values.Int("metadata.max.idle.interval.ms") is > 0 and var idleMs)
+        if (values.Get(ControllerDefinitions.MetadataMaxIdleIntervalMs) is > 0 and var idleMs)
         {
             // A NoOpRecord shows followers and tools that an idle quorum still works (KIP-835).
             long lastOffset = -1;
@@ -32,13 +33,16 @@ internal sealed class PeriodicControllerTasks
             }, isOnce: true);
         }
 
-        if (values.Boolean("auto.leader.rebalance.enable"))
+        if (values.Get(ControllerDefinitions.AutoLeaderRebalanceEnable))
         {
-            Add(values.Long("leader.imbalance.check.interval.seconds") * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
+            Add(values.Get(ControllerDefinitions.LeaderImbalanceCheckIntervalSeconds) * 1000, static (active, _) =>
+                active.BalanceLeaders(ElectionsMax));
         }
 
-        Add(values.Long("delegation.token.expiry.check.interval.ms"), static (active, nowMs) => active.RemoveExpiredTokens(nowMs));
-        Add(values.Long("unclean.leader.election.interval.ms"), static (active, _) => active.ElectUncleanLeaders(ElectionsMax));
+        Add(values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), static (active, nowMs) =>
+            active.RemoveExpiredTokens(nowMs));
+        Add(values.Get(ControllerDefinitions.UncleanLeaderElectionIntervalMs), static (active, _) =>
+            active.ElectUncleanLeaders(ElectionsMax));
 
         void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, bool isOnce = false) =>
             _tasks.Add(new PeriodicControllerTask(controller, timers, intervalMs, due, logger) { IsOnce = isOnce });

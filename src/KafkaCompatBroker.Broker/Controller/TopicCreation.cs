@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -134,18 +135,20 @@ public sealed class TopicCreation(
     private CreateTopicsRequest.CreatableTopic Describe(string name, ConfigValues values) => name switch
     {
         TopicName.GroupMetadata =>
-            Internal(name, values.Int("offsets.topic.num.partitions"), values.Short("offsets.topic.replication.factor"),
+            Internal(name, values.Get(GroupCoordinatorDefinitions.OffsetsTopicNumPartitions),
+                values.Get(GroupCoordinatorDefinitions.OffsetsTopicReplicationFactor),
             ("compression.type", "producer"), ("cleanup.policy", "compact"),
             ("segment.bytes", values.Printed("offsets.topic.segment.bytes")!)),
         TopicName.TransactionState =>
-            Internal(name, values.Int("transaction.state.log.num.partitions"), values.Short("transaction.state.log.replication.factor"),
+            Internal(name, values.Get(TransactionDefinitions.TransactionStateLogNumPartitions),
+                values.Get(TransactionDefinitions.TransactionStateLogReplicationFactor),
             ("compression.type", "uncompressed"), ("cleanup.policy", "compact"),
             ("segment.bytes", values.Printed("transaction.state.log.segment.bytes")!),
             ("min.insync.replicas", values.Printed("transaction.state.log.min.isr")!), ("unclean.leader.election.enable", "false")),
         TopicName.ShareGroupState =>
             Internal(
-                name, values.Int("share.coordinator.state.topic.num.partitions"),
-                values.Short("share.coordinator.state.topic.replication.factor"),
+                name, values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicNumPartitions),
+                values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicReplicationFactor),
             ("compression.type", "producer"), ("cleanup.policy", "delete"), ("retention.ms", "-1"),
             ("segment.bytes", values.Printed("share.coordinator.state.topic.segment.bytes")!),
             ("min.insync.replicas", values.Printed("share.coordinator.state.topic.min.isr")!)),
@@ -153,9 +156,9 @@ public sealed class TopicCreation(
         _ => new CreateTopicsRequest.CreatableTopic
         {
             Name = name,
-            NumPartitions = IsSetHere("num.partitions") ? values.Int("num.partitions") : ControllerDefault,
+            NumPartitions = IsSetHere("num.partitions") ? values.Get(ServerDefinitions.NumPartitions) : ControllerDefault,
             ReplicationFactor = IsSetHere("default.replication.factor")
-                ? (short)values.Int("default.replication.factor") : ControllerDefault,
+                ? (short)values.Get(ReplicationDefinitions.DefaultReplicationFactor) : ControllerDefault,
         },
     };
 

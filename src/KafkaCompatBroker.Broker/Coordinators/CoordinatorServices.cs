@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -16,7 +17,7 @@ public abstract class CoordinatorServices<TShard>(CoordinatorContext context, Pe
     private CoordinatorRuntime<TShard>? _runtime;
 
     /// <summary>The timeout of requests to other brokers.</summary>
-    protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(context.Cluster.BrokerValues().Int("request.timeout.ms"));
+    protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(context.Cluster.BrokerValues().Get(NetworkDefinitions.RequestTimeoutMs));
 
     /// <summary>Starts the coordinator. Call it after the partition host has subscribed to the publisher.</summary>
     public void Follow(MetadataPublisher publisher) => _runtime?.Follow(publisher);

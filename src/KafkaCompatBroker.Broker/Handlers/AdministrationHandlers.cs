@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Handlers.Security;
 using KafkaCompatBroker.Broker.Handlers.Topics;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
@@ -47,7 +48,7 @@ public sealed class AdministrationHandlers(
         .AddActive(new IncrementalAlterConfigsHandler(here, loggers, cluster), WholeRequestErrors.To);
 
     private TokenSecret? Secret() =>
-        cluster.BrokerValues().Text("delegation.token.secret.key") is { Length: > 0 } key ? new TokenSecret(key) : null;
+        cluster.BrokerValues().Get(SecurityDefinitions.DelegationTokenSecretKey) is { Length: > 0 } key ? new TokenSecret(key) : null;
 
     private HandlerTable AddCommon(HandlerTable table) => table
         .Add(new DescribeConfigsHandler(cluster, loggers))

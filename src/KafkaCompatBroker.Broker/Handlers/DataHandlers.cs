@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
 
@@ -20,7 +21,7 @@ public sealed class DataHandlers(
     /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
         .Add(new ProduceHandler(host, timers, verifier, WaitingFetches.Disk))
-        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Int("fetch.max.bytes")))
+        .Add(new FetchHandler(host, sessions, WaitingFetches, cluster.BrokerValues().Get(ReplicationDefinitions.FetchMaxBytes)))
         .Add(new ListOffsetsHandler(host, WaitingFetches.Disk))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, cluster, timers))

@@ -1,6 +1,7 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
@@ -34,7 +35,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
     }
 
     /// <summary>telemetry.max.bytes</summary>
-    public int BytesMax => cluster.BrokerValues().Int("telemetry.max.bytes");
+    public int BytesMax => cluster.BrokerValues().Get(ServerDefinitions.TelemetryMaxBytes);
 
     public ErrorCode Subscribe(RequestContext context, Uuid instanceId, out TelemetryTerms terms)
     {

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Protocol.Types;
@@ -114,7 +115,7 @@ public sealed class ClusterView(int nodeId, string clusterId, ConfigResolver con
 
     private static SupportedFeature[] SupportedBy(ConfigResolver configs)
     {
-        bool hasUnstable = configs.BrokerValues(DynamicBrokerConfigs.None).Boolean("unstable.feature.versions.enable");
+        bool hasUnstable = configs.BrokerValues(DynamicBrokerConfigs.None).Get(ServerDefinitions.UnstableFeatureVersionsEnable);
         return (hasUnstable ? FeatureCatalog.SupportedWithUnstable : FeatureCatalog.Supported)
             .ToArray(static feature => new SupportedFeature(feature.Key, feature.Value.Lowest, feature.Value.Highest));
     }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
@@ -37,7 +38,8 @@ internal sealed record NodeDirectories(
     /// <exception cref="BrokerStartException">One is in use, not formatted, tiered, or belongs to another node or cluster.</exception>
     public static NodeDirectories Open(BrokerConfig config, TimeProvider time, ILoggerFactory loggers)
     {
-        TieredLogs tiered = new(config.NodeId, config.LogDirectories, config.Values.Boolean("remote.log.storage.system.enable"));
+        TieredLogs tiered =
+            new(config.NodeId, config.LogDirectories, config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable));
         tiered.ThrowIfAny(MetadataImage.Empty);
         LogStore logs;
         try

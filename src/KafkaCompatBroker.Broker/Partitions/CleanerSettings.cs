@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Storage.Compaction;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -12,11 +13,11 @@ internal static class CleanerSettings
 
     public static CleanerOptions Of(ConfigValues values) => new()
     {
-        IsEnabled = values.Boolean("log.cleaner.enable"),
-        Threads = values.Int("log.cleaner.threads"),
-        DedupeBufferBytes = values.Long("log.cleaner.dedupe.buffer.size"),
-        LoadFactor = Math.Clamp(values.Double("log.cleaner.io.buffer.load.factor"), LoadFactorLeast, LoadFactorMost),
-        BytesPerSecondMax = values.Double("log.cleaner.io.max.bytes.per.second"),
-        BackoffMs = values.Long("log.cleaner.backoff.ms"),
+        IsEnabled = values.Get(LogDefinitions.LogCleanerEnable),
+        Threads = values.Get(LogDefinitions.LogCleanerThreads),
+        DedupeBufferBytes = values.Get(LogDefinitions.LogCleanerDedupeBufferSize),
+        LoadFactor = Math.Clamp(values.Get(LogDefinitions.LogCleanerIoBufferLoadFactor), LoadFactorLeast, LoadFactorMost),
+        BytesPerSecondMax = values.Get(LogDefinitions.LogCleanerIoMaxBytesPerSecond),
+        BackoffMs = values.Get(LogDefinitions.LogCleanerBackoffMs),
     };
 }

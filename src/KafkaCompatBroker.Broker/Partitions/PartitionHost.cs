@@ -6,6 +6,7 @@ using KafkaCompatBroker.Broker.Partitions.Following;
 using KafkaCompatBroker.Broker.Partitions.Remote;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -43,7 +44,7 @@ public sealed class PartitionHost(
     private LeaderContext? _context;
 
     /// <summary>How long a follower may lag and stay in the ISR.</summary>
-    public long LagTimeMaxMs { get; } = config.Values.Long("replica.lag.time.max.ms");
+    public long LagTimeMaxMs { get; } = config.Values.Get(ReplicationDefinitions.ReplicaLagTimeMaxMs);
 
     /// <summary>The replica fetchers; null if this broker does not replicate.</summary>
     public ReplicaFetchers? Fetchers => fetchers;
@@ -81,7 +82,7 @@ public sealed class PartitionHost(
     /// Whether consumers get a preferred read replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.
     /// </summary>
     public bool PrefersNearbyReplicas { get; } =
-        config.Values.Text("replica.selector.class") == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+        config.Values.Get(ReplicationDefinitions.ReplicaSelectorClass) == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
     /// <summary>The image whose replicas are open.</summary>
     public MetadataImage Image => _image;
@@ -334,7 +335,7 @@ public sealed class PartitionHost(
     }
 
     private void ResizeFetchers(MetadataImage image) =>
-        Fetchers?.Resize(config.Resolver.BrokerValues(image.DynamicConfigsOf(_brokerId)).Int("num.replica.fetchers"));
+        Fetchers?.Resize(config.Resolver.BrokerValues(image.DynamicConfigsOf(_brokerId)).Get(ReplicationDefinitions.NumReplicaFetchers));
 
     private void Configure(MetadataImage image, HostedTopic topic)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -11,14 +12,14 @@ public sealed class ReplicationThrottles
     /// <param name="time">The clock.</param>
     public ReplicationThrottles(ConfigValues values, TimeProvider time)
     {
-        int windows = values.Int("replication.quota.window.num");
-        long windowMs = values.Int("replication.quota.window.size.seconds") * 1000L;
+        int windows = values.Get(ReplicationDefinitions.ReplicationQuotaWindowNum);
+        long windowMs = values.Get(ReplicationDefinitions.ReplicationQuotaWindowSizeSeconds) * 1000L;
         Leaders = new(new ByteRate(windows, windowMs), time);
         Followers = new(new ByteRate(windows, windowMs), time);
         Moves = new(
             new ByteRate(
-                values.Int("alter.log.dirs.replication.quota.window.num"),
-                values.Int("alter.log.dirs.replication.quota.window.size.seconds") * 1000L), time);
+                values.Get(ReplicationDefinitions.AlterLogDirsReplicationQuotaWindowNum),
+                values.Get(ReplicationDefinitions.AlterLogDirsReplicationQuotaWindowSizeSeconds) * 1000L), time);
     }
 
     /// <summary>Throttles what local leaders send to followers.</summary>

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
@@ -27,77 +28,78 @@ public sealed record TopicSettings(
     /// <param name="isInternal">Internal topics are never tiered.</param>
     public static TopicSettings Of(ConfigValues values, ConfigValues broker, int brokerId, bool isInternal = false)
     {
-        IReadOnlyList<string> policies = values.List("cleanup.policy");
+        IReadOnlyList<string> policies = values.Get(TopicDefinitions.CleanupPolicy);
         (CompressionType? codec, int? level) = Compression(values);
-        bool hasTieredStorage = broker.Boolean("remote.log.storage.system.enable");
+        bool hasTieredStorage = broker.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable);
 
         // A tiered topic cannot be given the policy compact, but a default may change under it. Its remote records must outlast that.
-        bool isTiered = hasTieredStorage && !isInternal && values.Boolean("remote.storage.enable");
+        bool isTiered = hasTieredStorage && !isInternal && values.Get(TopicDefinitions.RemoteStorageEnable);
         LogConfig log = new()
         {
-            SegmentBytes = values.IntOrNull("internal.segment.bytes") ?? values.Int("segment.bytes"),
-            SegmentMs = values.Long("segment.ms"),
-            SegmentJitterMs = values.Long("segment.jitter.ms"),
-            IndexBytesMax = values.Int("segment.index.bytes"),
-            IndexIntervalBytes = values.Int("index.interval.bytes"),
-            RetentionMs = values.Long("retention.ms"),
-            RetentionBytes = values.Long("retention.bytes"),
-            FileDeleteDelayMs = values.Long("file.delete.delay.ms"),
-            FlushMessages = values.Long("flush.messages"),
-            FlushMs = values.Long("flush.ms"),
+            SegmentBytes = values.Get(TopicDefinitions.InternalSegmentBytes) ?? values.Get(TopicDefinitions.SegmentBytes),
+            SegmentMs = values.Get(TopicDefinitions.SegmentMs),
+            SegmentJitterMs = values.Get(TopicDefinitions.SegmentJitterMs),
+            IndexBytesMax = values.Get(TopicDefinitions.SegmentIndexBytes),
+            IndexIntervalBytes = values.Get(TopicDefinitions.IndexIntervalBytes),
+            RetentionMs = values.Get(TopicDefinitions.RetentionMs),
+            RetentionBytes = values.Get(TopicDefinitions.RetentionBytes),
+            FileDeleteDelayMs = values.Get(TopicDefinitions.FileDeleteDelayMs),
+            FlushMessages = values.Get(TopicDefinitions.FlushMessages),
+            FlushMs = values.Get(TopicDefinitions.FlushMs),
             IsDeleted = policies.Contains("delete"),
             IsCompacted = policies.Contains("compact") && !isTiered,
-            MinCleanableDirtyRatio = values.Double("min.cleanable.dirty.ratio"),
-            MinCompactionLagMs = values.Long("min.compaction.lag.ms"),
-            MaxCompactionLagMs = values.Long("max.compaction.lag.ms"),
-            DeleteRetentionMs = values.Long("delete.retention.ms"),
-            MessageBytesMax = values.Int("max.message.bytes"),
-            ExpandedRecordBytesMax = values.Int("max.decompressed.message.bytes"),
-            TimestampType = values.Text("message.timestamp.type") == "LogAppendTime"
+            MinCleanableDirtyRatio = values.Get(TopicDefinitions.MinCleanableDirtyRatio),
+            MinCompactionLagMs = values.Get(TopicDefinitions.MinCompactionLagMs),
+            MaxCompactionLagMs = values.Get(TopicDefinitions.MaxCompactionLagMs),
+            DeleteRetentionMs = values.Get(TopicDefinitions.DeleteRetentionMs),
+            MessageBytesMax = values.Get(TopicDefinitions.MaxMessageBytes),
+            ExpandedRecordBytesMax = values.Get(TopicDefinitions.MaxDecompressedMessageBytes),
+            TimestampType = values.Get(TopicDefinitions.MessageTimestampType) == "LogAppendTime"
                 ? TimestampType.LogAppendTime : TimestampType.CreateTime,
-            TimestampBeforeMaxMs = values.Long("message.timestamp.before.max.ms"),
-            TimestampAfterMaxMs = values.Long("message.timestamp.after.max.ms"),
+            TimestampBeforeMaxMs = values.Get(TopicDefinitions.MessageTimestampBeforeMaxMs),
+            TimestampAfterMaxMs = values.Get(TopicDefinitions.MessageTimestampAfterMaxMs),
             Compression = codec,
             CompressionLevel = level,
-            ProducerExpirationMs = broker.Int("producer.id.expiration.ms"),
-            ProducerExpirationCheckMs = broker.Int("producer.id.expiration.check.interval.ms"),
-            VerifiesTransactions = broker.Boolean("transaction.partition.verification.enable"),
+            ProducerExpirationMs = broker.Get(TransactionDefinitions.ProducerIdExpirationMs),
+            ProducerExpirationCheckMs = broker.Get(TransactionDefinitions.ProducerIdExpirationCheckIntervalMs),
+            VerifiesTransactions = broker.Get(TransactionDefinitions.TransactionPartitionVerificationEnable),
             Tiering = isTiered ? Tiering(values) : null,
-            DeletesRemoteOnDisable = hasTieredStorage && values.Boolean("remote.log.delete.on.disable"),
+            DeletesRemoteOnDisable = hasTieredStorage && values.Get(TopicDefinitions.RemoteLogDeleteOnDisable),
         };
         return new(
             log,
-            values.Int("min.insync.replicas"),
-            ThrottledReplicas.Of(values.List("leader.replication.throttled.replicas"), brokerId),
-            ThrottledReplicas.Of(values.List("follower.replication.throttled.replicas"), brokerId));
+            values.Get(TopicDefinitions.MinInsyncReplicas),
+            ThrottledReplicas.Of(values.Get(TopicDefinitions.LeaderReplicationThrottledReplicas), brokerId),
+            ThrottledReplicas.Of(values.Get(TopicDefinitions.FollowerReplicationThrottledReplicas), brokerId));
     }
 
     private static TieredLogConfig Tiering(ConfigValues values)
     {
-        long localMs = Inherit("local.retention.ms", -2, values.Long("retention.ms"));
-        long localBytes = Inherit("local.retention.bytes", -2, values.Long("retention.bytes"));
+        long localMs = Inherit(TopicDefinitions.LocalRetentionMs, -2, values.Get(TopicDefinitions.RetentionMs));
+        long localBytes = Inherit(TopicDefinitions.LocalRetentionBytes, -2, values.Get(TopicDefinitions.RetentionBytes));
         return new TieredLogConfig
         {
             LocalRetentionMs = localMs,
             LocalRetentionBytes = localBytes,
-            IsCopyDisabled = values.Boolean("remote.log.copy.disable"),
-            InheritsCompaction = values.List("cleanup.policy").Contains("compact"),
-            CopyLagMs = Inherit("remote.copy.lag.ms", -1, localMs),
-            CopyLagBytes = Inherit("remote.copy.lag.bytes", -1, localBytes),
+            IsCopyDisabled = values.Get(TopicDefinitions.RemoteLogCopyDisable),
+            InheritsCompaction = values.Get(TopicDefinitions.CleanupPolicy).Contains("compact"),
+            CopyLagMs = Inherit(TopicDefinitions.RemoteCopyLagMs, -1, localMs),
+            CopyLagBytes = Inherit(TopicDefinitions.RemoteCopyLagBytes, -1, localBytes),
         };
 
-        long Inherit(string name, long marker, long inherited) => values.Long(name) is var own && own != marker ? own : inherited;
+        long Inherit(ConfigDefinition<long> property, long marker, long inherited) =>
+            values.Get(property) is var own && own != marker ? own : inherited;
     }
 
     private static (CompressionType? Codec, int? Level) Compression(ConfigValues values)
     {
-        string codec = values.Text("compression.type") ?? KeepProducersCodec;
+        string codec = values.Get(TopicDefinitions.CompressionType) ?? KeepProducersCodec;
         return codec switch
         {
-            "gzip" => (CompressionType.Gzip, values.IntOrNull("compression.gzip.level")),
+            "gzip" => (CompressionType.Gzip, values.Get(TopicDefinitions.CompressionGzipLevel)),
             "snappy" => (CompressionType.Snappy, null),
-            "lz4" => (CompressionType.Lz4, values.IntOrNull("compression.lz4.level")),
-            "zstd" => (CompressionType.Zstd, values.IntOrNull("compression.zstd.level")),
+            "lz4" => (CompressionType.Lz4, values.Get(TopicDefinitions.CompressionLz4Level)),
+            "zstd" => (CompressionType.Zstd, values.Get(TopicDefinitions.CompressionZstdLevel)),
             "uncompressed" => (CompressionType.None, null),
             _ => (null, null),
         };

@@ -8,8 +8,8 @@ namespace KafkaCompatBroker.Host.Configuration;
 internal static partial class JavaAgents
 {
     private const string Option = "-javaagent:";
-    private const string HttpListener = ObservationConfig.ListenerProperty;
-    private const string MetricsListener = ObservationConfig.MetricsListenerProperty;
+    private static string HttpListener => ObservationConfig.ListenerProperty.Name;
+    private static string MetricsListener => ObservationConfig.MetricsListenerProperty.Name;
     private const string StrimziListener = "prometheus.metrics.reporter.listener";
 
     public static void Apply(Dictionary<string, string> properties, IDictionary environment, Findings findings)
@@ -22,7 +22,7 @@ internal static partial class JavaAgents
                 && Address().Match(arguments) is { Success: true } address
                 ? IsProtected(arguments[address.Length..])
                     ? $"; its port stays closed because its file has an httpServer section. Use {HttpListener} with http.ssl.enable and "
-                        + ObservationConfig.MetricsAuthenticationProperty
+                        + ObservationConfig.MetricsAuthenticationProperty.Name
                     : Serve(properties, address)
                 : "";
             findings.Warnings.Add($"The Java agent {agent[0]} is not run{outcome}");

@@ -107,14 +107,15 @@ internal static class NodeProperties
 
         if (LevelsOfImage(environment) is { Length: > 0 } levels)
         {
-            properties.TryAdd(ObservationConfig.LevelsProperty, levels);
+            properties.TryAdd(ObservationConfig.LevelsProperty.Name, levels);
         }
 
         if (environment["KAFKA_LOG4J_OPTS"] is string log4j)
         {
             var ofFile = new Log4jFile($"{log4j} {environment["KAFKA_OPTS"]}", name => environment[name] as string).ReadLevels();
-            properties[ObservationConfig.LevelsProperty] =
-                $"{KeepValidLevels(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty)}".Trim(',');
+            properties[ObservationConfig.LevelsProperty.Name] =
+                $"{KeepValidLevels(string.Join(',', ofFile))},{properties.GetValueOrDefault(ObservationConfig.LevelsProperty.Name)}".Trim(
+                    ',');
         }
     }
 

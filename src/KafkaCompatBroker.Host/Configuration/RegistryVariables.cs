@@ -15,7 +15,8 @@ internal static class RegistryVariables
         foreach (string variable in environment.Keys.Cast<string>().Where(static name => name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
             string name = variable[Prefix.Length..].ToLowerInvariant().Replace('_', '.');
-            if (Array.Find([name, $"schema.registry.{name}"], RegistryConfig.Owns) is { } property)
+            if (RegistryConfig.Properties.Select(static added => added.Name)
+                .FirstOrDefault(known => known == name || known == $"schema.registry.{name}") is { } property)
             {
                 properties.TryAdd(property, environment[variable] as string ?? "");
             }

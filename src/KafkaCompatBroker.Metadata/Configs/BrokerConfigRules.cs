@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>Validates the properties file and dynamic changes to a running broker (KIP-226).</summary>
@@ -90,37 +92,37 @@ public static class BrokerConfigRules
     public static string? CheckTogether(ConfigValues values)
     {
         const long BytesPerCleanerLeast = 1024 * 1024;
-        int cleaners = values.Int("log.cleaner.threads");
-        if (cleaners > 0 && values.Long("log.cleaner.dedupe.buffer.size") / cleaners <= BytesPerCleanerLeast)
+        int cleaners = values.Get(LogDefinitions.LogCleanerThreads);
+        if (cleaners > 0 && values.Get(LogDefinitions.LogCleanerDedupeBufferSize) / cleaners <= BytesPerCleanerLeast)
         {
             return "log.cleaner.dedupe.buffer.size must be at least 1MB per cleaner thread.";
         }
 
-        if (values.LongOrNull("log.retention.ms") is 0 || values.IntOrNull("log.retention.minutes") is 0
-            || values.Int("log.retention.hours") is 0)
+        if (values.Get(LogDefinitions.LogRetentionMs) is 0 || values.Get(LogDefinitions.LogRetentionMinutes) is 0
+            || values.Get(LogDefinitions.LogRetentionHours) is 0)
         {
             return "log.retention.ms must be unlimited (-1) or, greater than or equal to 1";
         }
 
-        if (values.LongOrNull("log.roll.ms") is < 1) return "log.roll.ms must be greater than or equal to 1";
-        if (values.LongOrNull("log.roll.jitter.ms") is < 0) return "log.roll.jitter.ms must be greater than or equal to 0";
+        if (values.Get(LogDefinitions.LogRollMs) is < 1) return "log.roll.ms must be greater than or equal to 1";
+        if (values.Get(LogDefinitions.LogRollJitterMs) is < 0) return "log.roll.jitter.ms must be greater than or equal to 0";
         foreach (string codec in (string[])["offsets.topic.compression.codec", "share.coordinator.state.topic.compression.codec"])
         {
             if (values.Int(codec) is < 0 or > CodecsMax) return $"{codec}: Unknown compression type id: {values.Int(codec)}";
         }
 
-        if (!values.List("group.coordinator.rebalance.protocols").Contains("classic"))
+        if (!values.Get(GroupCoordinatorDefinitions.GroupCoordinatorRebalanceProtocols).Contains("classic"))
         {
             return "group.coordinator.rebalance.protocols: Disabling the 'classic' protocol is not supported.";
         }
 
-        if (values.Int("replica.fetch.wait.max.ms") > values.Long("replica.lag.time.max.ms"))
+        if (values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs) > values.Get(ReplicationDefinitions.ReplicaLagTimeMaxMs))
         {
             return "replica.fetch.wait.max.ms should always be less than or equal to replica.lag.time.max.ms to prevent frequent changes "
                 + "in ISR";
         }
 
-        if (values.Int("replica.socket.timeout.ms") < values.Int("replica.fetch.wait.max.ms"))
+        if (values.Get(ReplicationDefinitions.ReplicaSocketTimeoutMs) < values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs))
         {
             return "replica.socket.timeout.ms should always be at least replica.fetch.wait.max.ms to prevent unnecessary socket timeouts";
         }
@@ -130,28 +132,31 @@ public static class BrokerConfigRules
 
     private static string? CheckEarlyListeners(ConfigValues values)
     {
-        const string Property = "early.start.listeners";
-        ListenerAddress.TryParse(values.List("listeners"), areBound: true, out List<ListenerAddress> bound);
-        string? unknown = values.List(Property).Except(values.List("controller.listener.names"), StringComparer.OrdinalIgnoreCase)
+        ListenerAddress.TryParse(values.Get(NetworkDefinitions.Listeners), areBound: true, out List<ListenerAddress> bound);
+        string? unknown = values.Get(NetworkDefinitions.EarlyStartListeners).Except(
+            values.Get(ControllerDefinitions.ControllerListenerNames), StringComparer.OrdinalIgnoreCase)
             .Except(bound.Select(static listener => listener.Name), StringComparer.OrdinalIgnoreCase).FirstOrDefault();
         return unknown is null
-            ? null : $"{Property} contains listener {unknown}, but this is not contained in listeners or controller.listener.names";
+            ? null
+            : $"early.start.listeners contains listener {unknown}, but this is not contained in listeners or controller.listener.names";
     }
 
     private static string? CheckConnections(ConfigValues values)
     {
-        if (values.Int("max.connections.per.ip") == 0 && string.IsNullOrEmpty(values.Text("max.connections.per.ip.overrides")))
+        if (values.Get(NetworkDefinitions.MaxConnectionsPerIp) == 0
+            && string.IsNullOrEmpty(values.Get(NetworkDefinitions.MaxConnectionsPerIpOverrides)))
         {
             return "max.connections.per.ip can be set to zero only if max.connections.per.ip.overrides property is set.";
         }
 
-        if (values.Long("queued.max.request.bytes") is > 0 and var queued && queued < values.Int("socket.request.max.bytes"))
+        if (values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var queued
+            && queued < values.Get(NetworkDefinitions.SocketRequestMaxBytes))
         {
             return "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
         }
 
-        int delayMs = values.Int("connection.failed.authentication.delay.ms");
-        return values.Long("connections.max.idle.ms") is >= 0 and var idleMs && idleMs <= delayMs
+        int delayMs = values.Get(SecurityDefinitions.ConnectionFailedAuthenticationDelayMs);
+        return values.Get(NetworkDefinitions.ConnectionsMaxIdleMs) is >= 0 and var idleMs && idleMs <= delayMs
             ? $"connection.failed.authentication.delay.ms={delayMs} should always be less than connections.max.idle.ms={idleMs} to prevent "
                 + "failed authentication responses from timing out"
             : null;
@@ -195,13 +200,14 @@ public static class BrokerConfigRules
     /// <returns>Null when they are, else the reason in one line.</returns>
     public static string? CheckCordons(ConfigValues values)
     {
-        IReadOnlyList<string> cordoned = values.List("cordoned.log.dirs");
+        IReadOnlyList<string> cordoned = values.Get(LogDefinitions.CordonedLogDirs);
         if (cordoned.Contains("*"))
         {
             return cordoned.Count == 1 ? null : "When cordoned.log.dirs is set to *, it must not contain other values";
         }
 
-        IReadOnlyList<string> own = values.List("log.dirs") is { Count: > 0 } several ? several : values.List("log.dir");
+        IReadOnlyList<string> own = values.Get(LogDefinitions.LogDirs) is { Count: > 0 } several
+            ? several : values.Get(LogDefinitions.LogDir);
         string[] missing = [.. cordoned.ExceptBy(own.Select(DirectoryPath.Of), DirectoryPath.Of)];
         return missing.Length > 0
             ? $"All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : {string.Join(", ", missing)}"

@@ -3,7 +3,7 @@ using KafkaCompatBroker.Metadata.Configs.Texts;
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>What is known of one property: its name, type, default, allowed values and how it may be changed.</summary>
-public sealed record ConfigDefinition(
+public record ConfigDefinition(
     string Name,
     ConfigType Type,
     string? Default,
@@ -29,8 +29,11 @@ public sealed record ConfigDefinition(
     /// <summary>Broker properties that give the default of a topic or group property, in order of precedence.</summary>
     public IReadOnlyList<BrokerSynonym> BrokerSynonyms { get; init; } = NoBrokerSynonyms;
 
+    /// <summary>What a setting that Apache Kafka does not have means.</summary>
+    public string? Meaning { get; init; }
+
     /// <summary>The documentation for DescribeConfigs with includeDocumentation; only the type for an unknown property.</summary>
-    public string Documentation => PropertyTexts.Find(this) ?? $"{Name}: {Type.ToString().ToLowerInvariant()}.";
+    public string Documentation => Meaning ?? PropertyTexts.Find(this) ?? $"{Name}: {Type.ToString().ToLowerInvariant()}.";
 
     /// <summary>Parses and checks a value as Apache Kafka does (surrounding blanks are ignored).</summary>
     /// <returns>Null when the text is good, else the reason in one line (for INVALID_CONFIG or INVALID_REQUEST).</returns>
@@ -51,4 +54,23 @@ public sealed record ConfigDefinition(
 
     /// <summary>The error message for an invalid value, naming the value, the property and the reason.</summary>
     public string Invalid(string? value, string reason) => $"Invalid value {value ?? "null"} for configuration {Name}: {reason}";
+}
+
+/// <summary>A property that the code reads, with the type of its value. The type is nullable if the property may be unset.</summary>
+public sealed record ConfigDefinition<T> : ConfigDefinition
+{
+    public ConfigDefinition(string name, string? standard, ConfigImportance importance, ConfigUpdateMode mode, ConfigValidator? validator)
+        : base(name, TypeOfValue(), standard, importance, mode, validator)
+    {
+    }
+
+    private static ConfigType TypeOfValue()
+    {
+        if (typeof(T) == typeof(bool)) return ConfigType.Boolean;
+        if (typeof(T) == typeof(short)) return ConfigType.Short;
+        if (typeof(T) == typeof(int) || typeof(T) == typeof(int?)) return ConfigType.Int;
+        if (typeof(T) == typeof(long) || typeof(T) == typeof(long?)) return ConfigType.Long;
+        if (typeof(T) == typeof(double)) return ConfigType.Double;
+        return typeof(T) == typeof(string) ? ConfigType.String : ConfigType.List;
+    }
 }

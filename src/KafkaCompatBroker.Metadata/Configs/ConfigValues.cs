@@ -11,44 +11,34 @@ public sealed class ConfigValues
 
     internal ConfigValues(Dictionary<string, object?> values, ConfigValues? weaker = null) => (_values, _weaker) = (values, weaker);
 
-    /// <summary>Value of a BOOLEAN property.</summary>
-    /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
-    public bool Boolean(string name) => Require<bool>(name);
+    /// <exception cref="InvalidOperationException">The property belongs to another kind of resource, or lacks a required value.</exception>
+    public T Get<T>(ConfigDefinition<T> property) => Require<T>(property.Name);
 
-    /// <summary>Value of an INT property.</summary>
-    /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
-    public int Int(string name) => Require<int>(name);
+    /// <summary>The value of a list; empty when it is not set.</summary>
+    public IReadOnlyList<string> Get(ConfigDefinition<IReadOnlyList<string>> property) => Items(property);
 
-    /// <summary>Value of a SHORT property.</summary>
-    /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
-    public short Short(string name) => Require<short>(name);
-
-    /// <summary>Value of a LONG property.</summary>
-    /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
-    public long Long(string name) => Require<long>(name);
-
-    /// <summary>Value of a DOUBLE property.</summary>
-    /// <exception cref="InvalidOperationException">The property has no value or another type.</exception>
-    public double Double(string name) => Require<double>(name);
-
-    /// <summary>Value of a LIST property; empty when it is not set.</summary>
-    public IReadOnlyList<string> List(string name) => Find(name) as string[] ?? [];
-
-    /// <summary>Value of a STRING, CLASS or PASSWORD property, or null.</summary>
-    public string? Text(string name) => Find(name) as string;
-
-    /// <summary>Value of an INT property that may be unset.</summary>
-    public int? IntOrNull(string name) => Find(name) as int?;
-
-    /// <summary>Value of a LONG property that may be unset.</summary>
-    public long? LongOrNull(string name) => Find(name) as long?;
+    /// <summary>The items of a property, whether Kafka defines it as a list or as a string with commas.</summary>
+    public IReadOnlyList<string> Items(ConfigDefinition property) => Find(property.Name) switch
+    {
+        string[] items => items,
+        string text => text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+        _ => [],
+    };
 
     /// <summary>The value as DescribeConfigs prints it, or null.</summary>
     public string? Printed(string name) => ConfigText.Print(Find(name));
 
+    // For rules that go through tables of names.
+    internal int Int(string name) => Require<int>(name);
+
+    internal long Long(string name) => Require<long>(name);
+
     private object? Find(string name) => _values.TryGetValue(name, out object? value) ? value : _weaker?.Find(name);
 
-    private T Require<T>(string name) => Find(name) is T value
-        ? value
-        : throw new InvalidOperationException($"Property '{name}' has no {typeof(T).Name} value.");
+    private T Require<T>(string name) => Find(name) switch
+    {
+        T value => value,
+        null when default(T) is null => default!,
+        _ => throw new InvalidOperationException($"Property '{name}' has no {typeof(T).Name} value."),
+    };
 }

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>Validates group configs against the bounds that the broker's configs set.</summary>
@@ -46,7 +48,7 @@ public static class GroupConfigRules
             if (broker.Int(standard) > broker.Int(most)) return $"{standard} must be less than or equal to {most}";
         }
 
-        int assignors = broker.List("group.share.assignors").Count;
+        int assignors = broker.Get(ShareAndStreamsDefinitions.GroupShareAssignors).Count;
         return assignors == 1 ? null : $"group.share.assignors must contain exactly one assignor, but found {assignors}";
     }
 
@@ -87,7 +89,7 @@ public static class GroupConfigRules
             }
         }
 
-        int taskOffsetMs = broker.Int("group.streams.min.task.offset.interval.ms");
+        int taskOffsetMs = broker.Get(ShareAndStreamsDefinitions.GroupStreamsMinTaskOffsetIntervalMs);
         return configs.ContainsKey(TaskOffsetInterval) && group.Int(TaskOffsetInterval) < taskOffsetMs
             ? ConfigProblem.Config($"{TaskOffsetInterval} must be greater than or equal to {taskOffsetMs}")
             : CheckNames(configs, broker);
@@ -103,7 +105,7 @@ public static class GroupConfigRules
 
         string[] tags = configs.GetValueOrDefault(Tags, "").Split(',', StringSplitOptions.TrimEntries);
         if (tags.Distinct().Count() < tags.Length) return ConfigProblem.Config($"{Tags} must not contain duplicate tag keys.");
-        IReadOnlyList<string> known = broker.List("group.streams.assignors");
+        IReadOnlyList<string> known = broker.Get(ShareAndStreamsDefinitions.GroupStreamsAssignors);
         return configs.TryGetValue("streams.assignor.name", out string? assignor) && !known.Contains(assignor.Trim())
             ? ConfigProblem.Config($"streams.assignor.name '{assignor}' is not a registered task assignor. Registered assignors are: "
                 + $"[{string.Join(", ", known)}].")

@@ -27,15 +27,15 @@ public static class OwnSettings
     /// The parsed value of a setting: the dynamic one, else that of the properties file, else the default. An invalid value is skipped,
     /// because a controller of Apache Kafka stores these settings without checking them.
     /// </summary>
-    public static object? ValueOf(ConfigDefinition setting, ConfigResolver resolver, IReadOnlyDictionary<string, string> clusterDefaults)
+    public static T ValueOf<T>(ConfigDefinition<T> setting, ConfigResolver resolver, IReadOnlyDictionary<string, string> clusterDefaults)
     {
         foreach (IReadOnlyDictionary<string, string> source in (ReadOnlySpan<IReadOnlyDictionary<string, string>>)
             [clusterDefaults, resolver.StaticConfigs])
         {
-            if (source.TryGetValue(setting.Name, out string? text) && setting.Parse(text, out object? value) is null) return value;
+            if (source.TryGetValue(setting.Name, out string? text) && setting.Parse(text, out object? value) is null) return (T)value!;
         }
 
         setting.Parse(setting.Default, out object? standard);
-        return standard;
+        return (T)standard!;
     }
 }

@@ -1,22 +1,23 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>The rules for a topic's properties of tiered storage (KIP-405). The messages are Apache Kafka's.</summary>
 internal static class TieredTopicRules
 {
-    private const string Enable = "remote.storage.enable";
     private const long Unlimited = -1;
     private const long SameAsTotal = -2;
 
     /// <returns>Null if the values are allowed, else the reason.</returns>
     public static string? Check(ConfigValues topic, ConfigValues broker)
     {
-        if (!topic.Boolean(Enable)) return null;
-        if (!broker.Boolean("remote.log.storage.system.enable"))
+        if (!topic.Get(TopicDefinitions.RemoteStorageEnable)) return null;
+        if (!broker.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable))
         {
             return "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.";
         }
 
-        if (topic.List("cleanup.policy") is not ([] or ["delete"]))
+        if (topic.Get(TopicDefinitions.CleanupPolicy) is not ([] or ["delete"]))
         {
             return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.";
         }
@@ -28,16 +29,16 @@ internal static class TieredTopicRules
 
     /// <summary>Switching off deletes the remote records, so it must be confirmed. Removing the property switches off too.</summary>
     public static string? CheckSwitchOff(IReadOnlyDictionary<string, string> before, ConfigValues after) =>
-        bool.TryParse(before.GetValueOrDefault(Enable), out bool wasEnabled) && wasEnabled
-        && !after.Boolean(Enable) && !after.Boolean("remote.log.delete.on.disable")
+        bool.TryParse(before.GetValueOrDefault(TopicDefinitions.RemoteStorageEnable.Name), out bool wasEnabled) && wasEnabled
+        && !after.Get(TopicDefinitions.RemoteStorageEnable) && !after.Get(TopicDefinitions.RemoteLogDeleteOnDisable)
             ? "It is invalid to disable remote storage without deleting remote data. If you want to keep the remote data and turn to read "
                 + "only, please set `remote.storage.enable=true,remote.log.copy.disable=true`. If you want to disable remote storage and "
                 + "delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`."
             : null;
 
     private static (long Total, long Local) Retention(ConfigValues topic, string unit) => unit == "ms"
-        ? (topic.Long("retention.ms"), topic.Long("local.retention.ms"))
-        : (topic.Long("retention.bytes"), topic.Long("local.retention.bytes"));
+        ? (topic.Get(TopicDefinitions.RetentionMs), topic.Get(TopicDefinitions.LocalRetentionMs))
+        : (topic.Get(TopicDefinitions.RetentionBytes), topic.Get(TopicDefinitions.LocalRetentionBytes));
 
     private static string? CheckLocalRetention(ConfigValues topic, string unit)
     {
@@ -61,7 +62,7 @@ internal static class TieredTopicRules
     private static string? CheckDisabledCopy(ConfigValues topic, string unit)
     {
         (long total, long local) = Retention(topic, unit);
-        return topic.Boolean("remote.log.copy.disable") && local != SameAsTotal && local != total
+        return topic.Get(TopicDefinitions.RemoteLogCopyDisable) && local != SameAsTotal && local != total
             ? $"When `remote.log.copy.disable` is set to true, the `local.retention.{unit}` and `retention.{unit}` must be set to the "
                 + "identical value because there will be no more logs copied to the remote storage."
             : null;

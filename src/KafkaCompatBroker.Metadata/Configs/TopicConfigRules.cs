@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+
 namespace KafkaCompatBroker.Metadata.Configs;
 
 /// <summary>Validates a topic's configs as a whole, in addition to the range of each value.</summary>
@@ -15,11 +17,12 @@ public static class TopicConfigRules
         }
 
         ConfigValues values = inherited.TopicValues(configs, dynamic);
-        if (values.Long("min.compaction.lag.ms") > values.Long("max.compaction.lag.ms"))
+        if (values.Get(TopicDefinitions.MinCompactionLagMs) > values.Get(TopicDefinitions.MaxCompactionLagMs))
         {
             return ConfigProblem.Config(
-                $"conflict topic config setting min.compaction.lag.ms ({values.Long("min.compaction.lag.ms")}) > max.compaction.lag.ms "
-                + $"({values.Long("max.compaction.lag.ms")})");
+                $"conflict topic config setting min.compaction.lag.ms ({values.Get(TopicDefinitions.MinCompactionLagMs)}) "
+                + "> max.compaction.lag.ms "
+                + $"({values.Get(TopicDefinitions.MaxCompactionLagMs)})");
         }
 
         return TieredTopicRules.Check(values, inherited.BrokerValues(dynamic)) is { } problem ? ConfigProblem.Config(problem) : null;

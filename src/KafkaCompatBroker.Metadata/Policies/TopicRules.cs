@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Configs.Rules;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -93,7 +94,8 @@ public sealed class TopicRules
     /// <summary>Checks only the values that change or take effect, so that a topic that breaks a rule can still be changed.</summary>
     public string? CheckConfigs(string topic, string? principal, ConfigValues before, ConfigValues after) =>
         Check(topic, principal, name => ChangedValue(before, after, name))
-        ?? (before.Boolean(Tiering) && !after.Boolean(Tiering) ? CheckRemoteDeletion(topic, principal) : null);
+        ?? (before.Get(TopicDefinitions.RemoteStorageEnable) && !after.Get(TopicDefinitions.RemoteStorageEnable)
+        ? CheckRemoteDeletion(topic, principal) : null);
 
     /// <summary>Finds a topic that breaks a rule on one broker only, through that broker's file or its own dynamic defaults.</summary>
     public string? CheckBroker(MetadataImage image, ConfigResolver properties, int brokerId)
@@ -139,7 +141,7 @@ public sealed class TopicRules
 
     // A replica applies the whole retention if the local one is -2, and if the topic is not tiered.
     private static string? ValueOf(ConfigValues values, string name) =>
-        values.Printed(values.Printed(name) == "-2" || !values.Boolean(Tiering) ? TotalOf(name) : name);
+        values.Printed(values.Printed(name) == "-2" || !values.Get(TopicDefinitions.RemoteStorageEnable) ? TotalOf(name) : name);
 
     private static string? ChangedValue(ConfigValues before, ConfigValues after, string name) =>
         ValueOf(after, name) is var value && (value != ValueOf(before, name) || (IsApplied(after, name) && !IsApplied(before, name)))
@@ -148,9 +150,9 @@ public sealed class TopicRules
     // A value that the cleanup policy has left idle takes effect when the policy changes.
     private static bool IsApplied(ConfigValues values, string name) => TotalOf(name) switch
     {
-        "retention.ms" or "retention.bytes" => values.List(CleanupPolicy).Contains("delete"),
+        "retention.ms" or "retention.bytes" => values.Get(TopicDefinitions.CleanupPolicy).Contains("delete"),
         "delete.retention.ms" or "min.compaction.lag.ms" or "max.compaction.lag.ms" or "min.cleanable.dirty.ratio" =>
-            values.List(CleanupPolicy).Contains("compact"),
+            values.Get(TopicDefinitions.CleanupPolicy).Contains("compact"),
         _ => true,
     };
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Threading;
@@ -57,16 +58,17 @@ public sealed class RemoteStoreSettings
     public static RemoteStoreSettings Read(ConfigResolver resolver)
     {
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
-        string? builtIn = ConfigDefinitions.Broker.Find(MetadataClassProperty)!.Default;
-        if (values.Text(MetadataClassProperty) is var metadataClass && metadataClass != builtIn)
+        string? builtIn = RemoteStorageDefinitions.RemoteLogMetadataManagerClassName.Default;
+        if (values.Get(RemoteStorageDefinitions.RemoteLogMetadataManagerClassName) is var metadataClass && metadataClass != builtIn)
         {
             throw new BrokerConfigException(
                 $"{MetadataClassProperty}={metadataClass}: this Java class is not built in, and its metadata cannot be read. Only Kafka's "
                 + "default is, which uses the topic __remote_log_metadata.");
         }
 
-        string prefix = values.Text("remote.log.storage.manager.impl.prefix")!;
-        return new RemoteStoreSettings(values.Text(ClassProperty), new StoreProperties(resolver.StaticConfigs, prefix));
+        string prefix = values.Get(RemoteStorageDefinitions.RemoteLogStorageManagerImplPrefix)!;
+        return new RemoteStoreSettings(
+            values.Get(RemoteStorageDefinitions.RemoteLogStorageManagerClassName), new StoreProperties(resolver.StaticConfigs, prefix));
     }
 
     /// <summary>Opens the store, without reading or writing.</summary>

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -56,11 +57,11 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         if (image.Topic(Name) is not { } topic) return null;
         var own = image.ConfigsOf(ConfigResource.Topic(Name));
         ConfigValues values = node.Config.Resolver.TopicValues(own, image.DynamicConfigsOf(node.Config.NodeId));
-        bool isCompacted = values.List("cleanup.policy") is ["compact"];
+        bool isCompacted = values.Get(TopicDefinitions.CleanupPolicy) is ["compact"];
         if (!isCompacted && own.ContainsKey("cleanup.policy")) throw NotCompacted();
         PartitionImage partition = topic.Partitions[0];
         return partition.Leader == PartitionImage.NoLeader ? throw new IOException($"Topic {Name} has no leader.")
-            : new(topic.Id, partition.Leader, partition.LeaderEpoch, values.Long("delete.retention.ms"), isCompacted);
+            : new(topic.Id, partition.Leader, partition.LeaderEpoch, values.Get(TopicDefinitions.DeleteRetentionMs), isCompacted);
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -21,8 +22,6 @@ namespace KafkaCompatBroker.Security.Listeners;
 /// <param name="warn">Logs certificates, stores and keys that are rejected.</param>
 public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
 {
-    private const string InterBrokerMechanismProperty = "sasl.mechanism.inter.broker.protocol";
-    private const string ControllerMechanismProperty = "sasl.mechanism.controller.protocol";
     private const string HttpListener = "HTTP";
 
     private readonly ConcurrentDictionary<string, ListenerIdentity> _made = new(StringComparer.Ordinal);
@@ -31,11 +30,11 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 
     /// <summary>The security for connections to other brokers.</summary>
     public NodeSecurity ForBrokerConnections() =>
-        ForConnectionsTo(config.InterBrokerListener, InterBrokerMechanismProperty, mayBeAlone: true);
+        ForConnectionsTo(config.InterBrokerListener, SecurityDefinitions.SaslMechanismInterBrokerProtocol, mayBeAlone: true);
 
     /// <summary>The security for connections to controllers.</summary>
     public NodeSecurity ForControllerConnections() =>
-        ForConnectionsTo(config.ControllerListener, ControllerMechanismProperty, mayBeAlone: config.IsController);
+        ForConnectionsTo(config.ControllerListener, SecurityDefinitions.SaslMechanismControllerProtocol, mayBeAlone: config.IsController);
 
     /// <summary>Builds the TLS and SASL state of a listener.</summary>
     /// <exception cref="BrokerConfigException">A store, a user or a property is missing or invalid.</exception>
@@ -66,8 +65,8 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 
             if (_made.GetValueOrDefault(HttpListener) is { } https) change.CheckListener(https, image);
             if (_made.GetValueOrDefault(RegistryConfig.ListenerName) is { } registry) change.CheckListener(registry, image);
-            if (config.IsBroker) change.CheckClient(config.InterBrokerListener, InterBrokerMechanismProperty);
-            change.CheckClient(config.ControllerListener, ControllerMechanismProperty);
+            if (config.IsBroker) change.CheckClient(config.InterBrokerListener, SecurityDefinitions.SaslMechanismInterBrokerProtocol);
+            change.CheckClient(config.ControllerListener, SecurityDefinitions.SaslMechanismControllerProtocol);
             return null;
         }
         catch (BrokerConfigException cause)
@@ -193,9 +192,9 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         }
     }
 
-    private NodeSecurity ForConnectionsTo(string listener, string mechanismProperty, bool mayBeAlone) =>
+    private NodeSecurity ForConnectionsTo(string listener, ConfigDefinition<string?> mechanism, bool mayBeAlone) =>
         _clients[listener] = NodeSecurity.From(
-        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "", time, warn,
+        PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Get(mechanism) ?? "", time, warn,
         mayBeAlone);
 
     private ListenerProperties PropertiesOf(string listener) =>

@@ -41,13 +41,14 @@ internal sealed class SecurityChange(
     }
 
     /// <summary>Checks that this node could still connect to a listener of other nodes.</summary>
-    public void CheckClient(string listener, string mechanismProperty)
+    public void CheckClient(string listener, ConfigDefinition<string?> property)
     {
-        (string protocol, string mechanism) = (config.SecurityProtocolOf(listener), config.Values.Text(mechanismProperty) ?? "");
-        if (protocol.StartsWith("SASL_", StringComparison.Ordinal) && names.Contains(mechanismProperty)
-            && after.OfBroker.GetValueOrDefault(mechanismProperty, mechanism).Trim() != mechanism)
+        string protocol = config.SecurityProtocolOf(listener);
+        string mechanism = config.Values.Get(property) ?? "";
+        if (protocol.StartsWith("SASL_", StringComparison.Ordinal) && names.Contains(property.Name)
+            && after.OfBroker.GetValueOrDefault(property.Name, mechanism).Trim() != mechanism)
         {
-            throw new BrokerConfigException($"{mechanismProperty} cannot be changed while the node runs: set it in the properties file.");
+            throw new BrokerConfigException($"{property.Name} cannot be changed while the node runs: set it in the properties file.");
         }
 
         if (!Touches(PropertiesOf(listener, after), ["ssl.", "sasl."]) || FindProblem(after) is not { } problem) return;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
@@ -23,7 +24,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
 
     private readonly Lock _lock = new();
     private readonly List<Entry> _entries = [];
-    private readonly AsyncGate _downloads = new(() => context.Host.Values.Int("remote.log.reader.threads"));
+    private readonly AsyncGate _downloads = new(() => context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogReaderThreads));
     private TaskCompletionSource? _released;
     private long _usedBytes;
     private long _passedBytes;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -37,9 +38,9 @@ public sealed class RemoteReads
     }
 
     /// <summary>remote.fetch.max.wait.ms</summary>
-    public int FetchWaitMsMax => _context.Host.Values.Int("remote.fetch.max.wait.ms");
+    public int FetchWaitMsMax => _context.Host.Values.Get(RemoteStorageDefinitions.RemoteFetchMaxWaitMs);
 
-    private long BytesPerSecondMax => _context.Host.Values.Long("remote.log.manager.fetch.max.bytes.per.second");
+    private long BytesPerSecondMax => _context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerFetchMaxBytesPerSecond);
 
     /// <summary>Reads batches from an offset below the local start offset. After a cancellation the result is empty.</summary>
     /// <param name="log">The replica.</param>
@@ -67,7 +68,7 @@ public sealed class RemoteReads
     /// <summary>Starts the timeout of searches: that of the request, or remote.list.offsets.request.timeout.ms if it has none.</summary>
     public CancellationTokenSource StartSearchTimeout(int requestedMs = 0)
     {
-        long limitMs = requestedMs > 0 ? requestedMs : _context.Host.Values.Long("remote.list.offsets.request.timeout.ms");
+        long limitMs = requestedMs > 0 ? requestedMs : _context.Host.Values.Get(RemoteStorageDefinitions.RemoteListOffsetsRequestTimeoutMs);
         return new CancellationTokenSource(TimeSpan.FromMilliseconds(Math.Min(limitMs, int.MaxValue)), _context.Time);
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
@@ -122,7 +123,7 @@ public sealed class LogRestore
 
     private async Task<FollowerStart?> FindAsync(PartitionLog log, int leaderId, int leaderEpoch)
     {
-        long pending = log.LogEndOffset == 0 && _context.Host.Values.Boolean("follower.fetch.last.tiered.offset.enable")
+        long pending = log.LogEndOffset == 0 && _context.Host.Values.Get(RemoteStorageDefinitions.FollowerFetchLastTieredOffsetEnable)
             ? await ListAsync(log, leaderId, leaderEpoch, EarliestPendingUpload).WithoutHostPool() ?? -1 : -1;
         if (await ListAsync(log, leaderId, leaderEpoch, EarliestLocal).WithoutHostPool() is not { } localStart
             || await ListAsync(log, leaderId, leaderEpoch, OffsetListing.Earliest).WithoutHostPool() is not { } logStart)

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
@@ -15,10 +16,10 @@ namespace KafkaCompatBroker.Tiering.Upkeep;
 /// <summary>Copies local segments to the store, within the broker's limits of concurrency and rate. Thread-safe.</summary>
 internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
 {
-    private readonly AsyncGate _copies = new(() => context.Host.Values.Int("remote.log.manager.copier.thread.pool.size"));
+    private readonly AsyncGate _copies = new(() => context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerCopierThreadPoolSize));
     private readonly BytePace _pace = new();
 
-    private long BytesPerSecondMax => context.Host.Values.Long("remote.log.manager.copy.max.bytes.per.second");
+    private long BytesPerSecondMax => context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerCopyMaxBytesPerSecond);
 
     /// <summary>Copies one segment. When it returns, the metadata lists the segment as copied.</summary>
     public async Task CopyAsync(Leadership leader, MetadataFeed feed, LocalSegment local, CancellationToken cancellation)

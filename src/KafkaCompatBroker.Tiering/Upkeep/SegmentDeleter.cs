@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,7 +15,8 @@ internal sealed class SegmentDeleter(TieringContext context, StoreMarker marker)
 
     private const int RecordsPerBatch = 500;
 
-    private readonly AsyncGate _deletions = new(() => context.Host.Values.Int("remote.log.manager.expiration.thread.pool.size"));
+    private readonly AsyncGate _deletions =
+        new(() => context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerExpirationThreadPoolSize));
 
     /// <summary>
     /// All segments are marked before the first object goes, so a later run finishes the work whatever interrupts this one.

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Tools.Formatting;
 
@@ -36,7 +37,7 @@ internal sealed record NodeSettings(
             config.ControllerListener,
             listener is null ? null : EndpointOf(listener),
             config.QuorumVoters.Count > 0,
-            config.Values.Boolean("unstable.feature.versions.enable"));
+            config.Values.Get(ServerDefinitions.UnstableFeatureVersionsEnable));
     }
 
     private static (string Host, int Port) EndpointOf(ListenerConfig listener) =>

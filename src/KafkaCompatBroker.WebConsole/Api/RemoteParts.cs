@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -42,7 +43,7 @@ internal static class RemoteParts
 
     private static async Task<bool> IsTieredAsync(ConsoleCall call, MetadataResponse.MetadataResponseTopic topic)
     {
-        if (!call.Node.Config.Values.Boolean("remote.log.storage.system.enable")
+        if (!call.Node.Config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)
             || !new AuthorizedOperations(topic.TopicAuthorizedOperations).Has(AclOperation.DescribeConfigs))
         {
             return false;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
@@ -29,7 +30,7 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
 
     public PartitionClient Partitions => new(this, RequestTimeout);
 
-    public bool AutoCreatesTopics => nodes[0].Config.Values.Boolean("auto.create.topics.enable");
+    public bool AutoCreatesTopics => nodes[0].Config.Values.Get(ServerDefinitions.AutoCreateTopicsEnable);
 
     /// <summary>The metadata of each running node.</summary>
     public IEnumerable<(int NodeId, MetadataImage Image)> Images =>

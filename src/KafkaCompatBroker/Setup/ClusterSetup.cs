@@ -21,8 +21,8 @@ internal sealed class ClusterSetup
         foreach (Dictionary<string, string> properties in nodes)
         {
             Security.AddTo(properties);
-            if (options.EnableConsole) properties.TryAdd(ObservationConfig.ListenerProperty, "127.0.0.1:0");
-            if (options.EnableSchemaRegistry) properties.TryAdd(RegistryConfig.ListenersProperty, "http://127.0.0.1:0");
+            if (options.EnableConsole) properties.TryAdd(ObservationConfig.ListenerProperty.Name, "127.0.0.1:0");
+            if (options.EnableSchemaRegistry) properties.TryAdd(RegistryConfig.ListenersProperty.Name, "http://127.0.0.1:0");
             if (options.DataDirectory is not null) continue;
             // Creating and deleting Apache Kafka's 50 logs for each of these topics would take longer than the rest of a test.
             foreach (string name in InternalPartitionCounts) properties.TryAdd(name, nodes.Count.ToString(CultureInfo.InvariantCulture));

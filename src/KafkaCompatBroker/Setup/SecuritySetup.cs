@@ -156,8 +156,8 @@ internal sealed class SecuritySetup
     // The console and the registry require a login on a node with a SASL listener, but only nodes have the password of this one.
     private void WaiveLogin(Dictionary<string, string> node)
     {
-        if (_addresses is [var first, ..]) node.TryAdd(ConsoleConfig.ListenerProperty, first.Name);
-        node.TryAdd(RegistryConfig.AuthenticationProperty, "false");
+        if (_addresses is [var first, ..]) node.TryAdd(ConsoleConfig.ListenerProperty.Name, first.Name);
+        node.TryAdd(RegistryConfig.AuthenticationProperty.Name, "false");
     }
 
     private void AddUsers(Dictionary<string, string> node)

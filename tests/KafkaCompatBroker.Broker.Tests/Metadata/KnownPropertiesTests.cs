@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Broker.Tests.Metadata;
 
@@ -86,7 +87,7 @@ public partial class KnownPropertiesTests
                 .SelectMany(project => Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories))
                 .Where(file => !NotReading().IsMatch(Path.GetRelativePath(Root, file).Replace('\\', '/')))
                 .SelectMany(File.ReadLines).Where(line => !line.TrimStart().StartsWith("//", StringComparison.Ordinal))
-                .SelectMany(line => Literal().Matches(line)).Select(match => match.Groups[1].Value),
+                .SelectMany(NamesIn),
         ];
         HashSet<string> read = [];
         foreach ((string kind, ConfigSchema schema, _) in Kinds)
@@ -101,6 +102,15 @@ public partial class KnownPropertiesTests
         return read;
     }
 
+    // Security reads its properties by name, because each listener and mechanism may have its own value.
+    private static IEnumerable<string> NamesIn(string line) =>
+    [
+        .. from Match field in DefinitionField().Matches(line)
+           let type = typeof(ConfigDefinition).Assembly.GetType($"{typeof(TopicDefinitions).Namespace}.{field.Groups[1]}")
+           select (type?.GetField(field.Groups[2].Value)?.GetValue(null) as ConfigDefinition)?.Name ?? "",
+        .. Literal().Matches(line).Select(match => match.Groups[1].Value),
+    ];
+
     private static IEnumerable<string> OnPage(string heading)
     {
         string page = File.ReadAllText(Path.Combine(Root, "docs/properties-without-effect.md"));
@@ -114,6 +124,9 @@ public partial class KnownPropertiesTests
 
     [GeneratedRegex(@"\.class(\.name)?$|\.reporters$|^security\.providers$")]
     private static partial Regex NamesClass();
+
+    [GeneratedRegex(@"\b(\w+Definitions)\.(\w+)")]
+    private static partial Regex DefinitionField();
 
     // Not a key that is being assigned.
     [GeneratedRegex("\"([a-z0-9._-]+)\"(?!\\] = )")]

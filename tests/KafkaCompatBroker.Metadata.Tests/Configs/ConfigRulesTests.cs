@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Metadata.Tests.Configs;
 
@@ -147,9 +148,9 @@ public class ConfigRulesTests
     {
         var resolver = new ConfigResolver(new Dictionary<string, string> { ["log.retention.hours"] = "2", ["log.roll.hours"] = "1" });
         ConfigValues values = resolver.TopicValues(Nothing, DynamicBrokerConfigs.None);
-        Assert.Equal(7_200_000, values.Long("retention.ms"));
-        Assert.Equal(3_600_000, values.Long("segment.ms"));
+        Assert.Equal(7_200_000, values.Get(TopicDefinitions.RetentionMs));
+        Assert.Equal(3_600_000, values.Get(TopicDefinitions.SegmentMs));
         var stronger = new DynamicBrokerConfigs(Nothing, new Dictionary<string, string> { ["log.retention.ms"] = "5" });
-        Assert.Equal(5, resolver.TopicValues(Nothing, stronger).Long("retention.ms"));
+        Assert.Equal(5, resolver.TopicValues(Nothing, stronger).Get(TopicDefinitions.RetentionMs));
     }
 }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Coordinators.Groups.Share;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -35,13 +36,13 @@ public sealed class GroupCoordinator(
             BrokerId = cluster.NodeId,
             Log = CoordinatorLog.Group,
             Topic = TopicName.GroupMetadata,
-            Codec = (CompressionType)values.Int("offsets.topic.compression.codec"),
-            CommitTimeoutMs = () => cluster.BrokerValues().Int("offsets.commit.timeout.ms"),
-            AppendLingerMs = values.Int("group.coordinator.append.linger.ms"),
-            KeptBufferBytesMax = () => cluster.BrokerValues().Int("group.coordinator.cached.buffer.max.bytes"),
-            LoadBufferBytes = values.Int("offsets.load.buffer.size"),
+            Codec = (CompressionType)values.Get(GroupCoordinatorDefinitions.OffsetsTopicCompressionCodec),
+            CommitTimeoutMs = () => cluster.BrokerValues().Get(GroupCoordinatorDefinitions.OffsetsCommitTimeoutMs),
+            AppendLingerMs = values.Get(GroupCoordinatorDefinitions.GroupCoordinatorAppendLingerMs),
+            KeptBufferBytesMax = () => cluster.BrokerValues().Get(GroupCoordinatorDefinitions.GroupCoordinatorCachedBufferMaxBytes),
+            LoadBufferBytes = values.Get(GroupCoordinatorDefinitions.OffsetsLoadBufferSize),
             Effects = (partition, _, effect) => RunEffect(runtime, partition, effect, logger),
-            LoadsAtOnce = Math.Min(values.Int("group.coordinator.threads"), Environment.ProcessorCount),
+            LoadsAtOnce = Math.Min(values.Get(GroupCoordinatorDefinitions.GroupCoordinatorThreads), Environment.ProcessorCount),
         };
         runtime = new CoordinatorRuntime<GroupShard>(
             options, (_, _) => new GroupShard(Settings, RandomId.Next), partitions, timers, time, logger);

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -39,18 +40,18 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
             BrokerId = cluster.NodeId,
             Log = CoordinatorLog.Share,
             Topic = TopicName.ShareGroupState,
-            Codec = (CompressionType)values.Int("share.coordinator.state.topic.compression.codec"),
+            Codec = (CompressionType)values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicCompressionCodec),
             Effects = (partition, _, effect) => Prune(context.Partitions, partition, (PruneShareState)effect),
-            CommitTimeoutMs = () => cluster.BrokerValues().Int("share.coordinator.write.timeout.ms"),
-            AppendLingerMs = values.Int("share.coordinator.append.linger.ms"),
-            KeptBufferBytesMax = () => cluster.BrokerValues().Int("share.coordinator.cached.buffer.max.bytes"),
-            LoadBufferBytes = values.Int("share.coordinator.load.buffer.size"),
-            LoadsAtOnce = Math.Min(values.Int("share.coordinator.threads"), Environment.ProcessorCount),
+            CommitTimeoutMs = () => cluster.BrokerValues().Get(ShareAndStreamsDefinitions.ShareCoordinatorWriteTimeoutMs),
+            AppendLingerMs = values.Get(ShareAndStreamsDefinitions.ShareCoordinatorAppendLingerMs),
+            KeptBufferBytesMax = () => cluster.BrokerValues().Get(ShareAndStreamsDefinitions.ShareCoordinatorCachedBufferMaxBytes),
+            LoadBufferBytes = values.Get(ShareAndStreamsDefinitions.ShareCoordinatorLoadBufferSize),
+            LoadsAtOnce = Math.Min(values.Get(ShareAndStreamsDefinitions.ShareCoordinatorThreads), Environment.ProcessorCount),
         };
         CoordinatorRuntime<ShareStateShard> runtime = Run(options, (_, _) => new ShareStateShard(
-            values.Int("share.coordinator.snapshot.update.records.per.snapshot"),
-            values.Int("share.coordinator.cold.partition.snapshot.interval.ms"),
-            values.Int("share.coordinator.state.topic.prune.interval.ms")));
+            values.Get(ShareAndStreamsDefinitions.ShareCoordinatorSnapshotUpdateRecordsPerSnapshot),
+            values.Get(ShareAndStreamsDefinitions.ShareCoordinatorColdPartitionSnapshotIntervalMs),
+            values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicPruneIntervalMs)));
         _attempts = new RequestRetries(context.Time, RetryTimeout);
         PeerConnections peers = Connect("shares");
         EndOffsets = new EndOffsets(context.Partitions, new(peers, RequestTimeout));

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -22,7 +23,7 @@ public sealed class ShareStates(
     private static readonly ShareStateResult NoCoordinator = ShareStateResult.Refused(ErrorCode.CoordinatorNotAvailable);
 
     // Without a persister, a group's delivery state lasts only while it has members that read.
-    private readonly bool _keepsNothing = cluster.BrokerValues().Text("group.share.persister.class.name")
+    private readonly bool _keepsNothing = cluster.BrokerValues().Get(ShareAndStreamsDefinitions.GroupSharePersisterClassName)
         is "" or "org.apache.kafka.server.share.persister.NoOpStatePersister";
 
     /// <summary>Reads the summary of a share partition's state.</summary>

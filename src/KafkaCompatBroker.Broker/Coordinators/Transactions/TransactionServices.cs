@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -31,7 +32,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             BrokerId = _cluster.NodeId,
             Log = CoordinatorLog.Transaction,
             Topic = TopicName.TransactionState,
-            LoadBufferBytes = values.Int("transaction.state.log.load.buffer.size"),
+            LoadBufferBytes = values.Get(TransactionDefinitions.TransactionStateLogLoadBufferSize),
             LoadsAtOnce = Environment.ProcessorCount,
             Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
@@ -71,11 +72,11 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
         ConfigValues values = _cluster.BrokerValues();
         return new TransactionSettings
         {
-            MaxTimeoutMs = values.Int("transaction.max.timeout.ms"),
-            AbortIntervalMs = values.Int("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
-            IdExpirationMs = values.Int("transactional.id.expiration.ms"),
-            AllowsTwoPhaseCommit = values.Boolean("transaction.two.phase.commit.enable"),
-            IdExpirationCheckMs = values.Int("transaction.remove.expired.transaction.cleanup.interval.ms"),
+            MaxTimeoutMs = values.Get(TransactionDefinitions.TransactionMaxTimeoutMs),
+            AbortIntervalMs = values.Get(TransactionDefinitions.TransactionAbortTimedOutTransactionCleanupIntervalMs),
+            IdExpirationMs = values.Get(TransactionDefinitions.TransactionalIdExpirationMs),
+            AllowsTwoPhaseCommit = values.Get(TransactionDefinitions.TransactionTwoPhaseCommitEnable),
+            IdExpirationCheckMs = values.Get(TransactionDefinitions.TransactionRemoveExpiredTransactionCleanupIntervalMs),
         };
     }
 }

@@ -3,6 +3,7 @@ using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
@@ -31,7 +32,7 @@ internal static class RemoteSecurityCheck
 
         // Deleting is how an operator recovers a node that is down because of a dynamic property.
         bool mayRecover = !image.IsAlive(id) && Array.TrueForAll(changes, static change => change.ConfigOperation == Delete);
-        string listener = cluster.BrokerValues().List("controller.listener.names")[0];
+        string listener = cluster.BrokerValues().Get(ControllerDefinitions.ControllerListenerNames)[0];
         if (image.Controllers.GetValueOrDefault(id)?.Endpoints
             .FirstOrDefault(endpoint => endpoint.Listener.Equals(listener, StringComparison.OrdinalIgnoreCase)) is not { } target)
         {

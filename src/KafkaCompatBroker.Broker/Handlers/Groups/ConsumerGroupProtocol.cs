@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Broker.Handlers.Groups;
@@ -11,5 +12,5 @@ internal static class ConsumerGroupProtocol
     /// <summary>The feature group.version is at least 1 and the broker's properties name the protocol.</summary>
     public static bool IsOn(ClusterView cluster) =>
         cluster.Image.Features.GetValueOrDefault(FeatureNames.Group) >= 1
-        && cluster.BrokerValues().List("group.coordinator.rebalance.protocols").Contains(Name);
+        && cluster.BrokerValues().Get(GroupCoordinatorDefinitions.GroupCoordinatorRebalanceProtocols).Contains(Name);
 }

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -95,7 +96,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
     private ShareFetchLimits Limits(RequestContext context, ShareFetchRequest request)
     {
         int bytesMax = Math.Min(
-            request.MaxBytes, Math.Min(cluster.BrokerValues().Int("fetch.max.bytes"), context.Quota?.FetchBytesMax ?? int.MaxValue));
+            request.MaxBytes,
+            Math.Min(cluster.BrokerValues().Get(ReplicationDefinitions.FetchMaxBytes), context.Quota?.FetchBytesMax ?? int.MaxValue));
         return new(
             Math.Min(request.MinBytes, bytesMax), bytesMax,
             new(request.MemberId!, request.MaxRecords, request.BatchSize, request.ShareAcquireMode == StrictRecordLimit));

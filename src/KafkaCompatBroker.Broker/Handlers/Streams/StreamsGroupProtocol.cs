@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -13,7 +14,7 @@ internal static class StreamsGroupProtocol
     /// <summary>The feature streams.version is at least 1 and the broker's properties name the protocol.</summary>
     public static bool IsOn(ClusterView cluster) =>
         cluster.Image.Features.GetValueOrDefault(FeatureNames.Streams) >= 1
-        && cluster.BrokerValues().List("group.coordinator.rebalance.protocols").Contains(Name);
+        && cluster.BrokerValues().Get(GroupCoordinatorDefinitions.GroupCoordinatorRebalanceProtocols).Contains(Name);
 
     /// <summary>The distinct names of all topics that a topology uses.</summary>
     public static string[] Topics(StreamsGroupHeartbeatRequest request) =>

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
@@ -25,7 +26,7 @@ public sealed class StreamsGroupTopologyDescriptionUpdateHandler(CoordinatorRunt
         RequestContext context, StreamsGroupTopologyDescriptionUpdateRequest request, CancellationToken token)
     {
         if (!StreamsGroupProtocol.IsOn(cluster)) return new() { ErrorCode = ErrorCode.UnsupportedVersion };
-        if (cluster.BrokerValues().Text("group.streams.topology.description.plugin.class") is null)
+        if (cluster.BrokerValues().Get(ShareAndStreamsDefinitions.GroupStreamsTopologyDescriptionPluginClass) is null)
         {
             return new()
             {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -41,7 +42,7 @@ public sealed class DescribeTopicPartitionsHandler(ClusterView cluster)
 
         (names, string[] hidden) = AuthorizationChecks.Split(names, name => context.MayTopic(AclOperation.Describe, name));
         int first = request.Cursor is { } begun && begun.TopicName == names.FirstOrDefault() ? begun.PartitionIndex : 0;
-        int most = cluster.BrokerValues().Int("max.request.partition.size.limit");
+        int most = cluster.BrokerValues().Get(NetworkDefinitions.MaxRequestPartitionSizeLimit);
         DescribeTopicPartitionsResponse response =
             Describe(image, context.ListenerName, names, first, Math.Max(1, Math.Min(request.ResponsePartitionLimit, most)));
         foreach (DescribeTopicPartitionsResponseTopic topic in response.Topics)

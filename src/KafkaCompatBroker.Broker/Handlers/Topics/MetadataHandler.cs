@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
@@ -82,7 +83,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         MetadataRequest.MetadataRequestTopic[] topics = request.Topics!;
         if (HasUnusableIds(topics, version)) return ValueTask.FromResult(Refuse(topics));
         string[] unknown = UnknownNames(topics);
-        return unknown.Length > 0 && request.AllowAutoTopicCreation && cluster.BrokerValues().Boolean("auto.create.topics.enable")
+        return unknown.Length > 0 && request.AllowAutoTopicCreation && cluster.BrokerValues().Get(ServerDefinitions.AutoCreateTopicsEnable)
             ? CreateThenRespondAsync(context, request, unknown, token)
             : ValueTask.FromResult(BuildResponseForNamed(context, request, cluster.Image));
     }
@@ -255,7 +256,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
 
     private bool MayCreate(RequestContext context, MetadataRequest request, MetadataRequest.MetadataRequestTopic topic) =>
         topic.TopicId != default || cluster.Image.Topic(topic.Name!) is not null
-        || !request.AllowAutoTopicCreation || !cluster.BrokerValues().Boolean("auto.create.topics.enable")
+        || !request.AllowAutoTopicCreation || !cluster.BrokerValues().Get(ServerDefinitions.AutoCreateTopicsEnable)
         || context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) || context.MayTopic(AclOperation.Create, topic.Name!);
 
     private static void SetAuthorizedOperations(RequestContext context, MetadataResponse response)

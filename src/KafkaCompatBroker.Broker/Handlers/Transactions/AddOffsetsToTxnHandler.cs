@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Coordinators.Transactions;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -34,7 +35,7 @@ public sealed class AddOffsetsToTxnHandler(TransactionCoordinator coordinator, C
         RequestContext context, AddOffsetsToTxnRequest request, CancellationToken token)
     {
         TopicPartition partition = TransactionRequests.OffsetsPartition(
-            cluster.Image, cluster.BrokerValues().Int("offsets.topic.num.partitions"), request.GroupId);
+            cluster.Image, cluster.BrokerValues().Get(GroupCoordinatorDefinitions.OffsetsTopicNumPartitions), request.GroupId);
         ErrorCode error = await coordinator.AddPartitionsAsync(
             new ProducerClaim(request.TransactionalId, request.ProducerId, request.ProducerEpoch), [partition], clientVersion: 0, token)
             .WithoutHostPool();

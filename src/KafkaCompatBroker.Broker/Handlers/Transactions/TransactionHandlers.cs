@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordinators.Groups;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 
 namespace KafkaCompatBroker.Broker.Handlers.Transactions;
 
@@ -13,7 +14,7 @@ public sealed class TransactionHandlers(
 {
     /// <summary>Registers the transaction APIs for producers, brokers and operators.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table
-        .Add(new InitProducerIdHandler(transactions.Coordinator, cluster.BrokerValues().Boolean("unstable.api.versions.enable")))
+        .Add(new InitProducerIdHandler(transactions.Coordinator, cluster.BrokerValues().Get(ServerDefinitions.UnstableApiVersionsEnable)))
         .Add(new AddPartitionsToTxnHandler(transactions.Coordinator, cluster))
         .Add(new AddOffsetsToTxnHandler(transactions.Coordinator, cluster))
         .Add(new TxnOffsetCommitHandler(groups, partitions, transactions.Verifier))

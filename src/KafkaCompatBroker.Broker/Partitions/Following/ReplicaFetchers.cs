@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
@@ -37,16 +38,17 @@ public sealed class ReplicaFetchers
         _cluster = cluster;
         _listener = listener;
         ConfigValues values = cluster.BrokerValues();
-        _receiveBufferBytes = values.Int("replica.socket.receive.buffer.bytes");
-        _fetchersPerLeader = values.Int("num.replica.fetchers");
+        _receiveBufferBytes = values.Get(ReplicationDefinitions.ReplicaSocketReceiveBufferBytes);
+        _fetchersPerLeader = values.Get(ReplicationDefinitions.NumReplicaFetchers);
         FollowerLimits limits = new(
             cluster.NodeId,
-            values.Int("replica.fetch.min.bytes"),
-            values.Int("replica.fetch.max.bytes"),
-            values.Int("replica.fetch.response.max.bytes"),
-            values.Int("replica.fetch.wait.max.ms"),
-            values.Int("replica.fetch.backoff.ms"));
-        _context = new(limits, TimeSpan.FromMilliseconds(values.Int("replica.socket.timeout.ms")), brokerEpoch, time, logger)
+            values.Get(ReplicationDefinitions.ReplicaFetchMinBytes),
+            values.Get(ReplicationDefinitions.ReplicaFetchMaxBytes),
+            values.Get(ReplicationDefinitions.ReplicaFetchResponseMaxBytes),
+            values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs),
+            values.Get(ReplicationDefinitions.ReplicaFetchBackoffMs));
+        _context =
+            new(limits, TimeSpan.FromMilliseconds(values.Get(ReplicationDefinitions.ReplicaSocketTimeoutMs)), brokerEpoch, time, logger)
         {
             LostTouchWith = cluster.OnLeaderDisconnected,
         };

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Quotas;
 using KafkaCompatBroker.Network;
@@ -18,8 +19,9 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
     private const long ForgottenAfterMs = 3_600_000;
     private const int SweepCountMin = 1024;
 
-    private readonly QuotaWindows _windows = Windows(values, "quota.window.num", "quota.window.size.seconds");
-    private readonly QuotaWindows _mutationWindows = Windows(values, "controller.quota.window.num", "controller.quota.window.size.seconds");
+    private readonly QuotaWindows _windows = Windows(values, ServerDefinitions.QuotaWindowNum, ServerDefinitions.QuotaWindowSizeSeconds);
+    private readonly QuotaWindows _mutationWindows =
+        Windows(values, ControllerDefinitions.ControllerQuotaWindowNum, ControllerDefinitions.ControllerQuotaWindowSizeSeconds);
     private readonly ConcurrentDictionary<(QuotaKind Kind, QuotaShare Share), QuotaUsage> _usages = [];
     private readonly Lock _changing = new();
     private volatile QuotaTerm? _term;
@@ -101,6 +103,6 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         lock (_changing) _term = table.IsEmpty ? null : new QuotaTerm(table);
     }
 
-    private static QuotaWindows Windows(ConfigValues values, string count, string sizeSeconds) =>
-        new(values.Int(count), values.Int(sizeSeconds) * 1000L);
+    private static QuotaWindows Windows(ConfigValues values, ConfigDefinition<int> count, ConfigDefinition<int> sizeSeconds) =>
+        new(values.Get(count), values.Get(sizeSeconds) * 1000L);
 }

@@ -5,47 +5,82 @@ using static KafkaCompatBroker.Metadata.Configs.ConfigValidators;
 namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 
 /// <summary>The controller, the metadata log and the registration of brokers.</summary>
-internal static class ControllerDefinitions
+public static class ControllerDefinitions
 {
-    public static readonly ConfigDefinition[] All =
+    public static readonly ConfigDefinition<bool> AutoLeaderRebalanceEnable =
+        new("auto.leader.rebalance.enable", "true", High, ReadOnly, null);
+    public static readonly ConfigDefinition<int> BrokerHeartbeatIntervalMs =
+        new("broker.heartbeat.interval.ms", "2000", Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<int> BrokerId = new("broker.id", "-1", High, ReadOnly, null);
+    public static readonly ConfigDefinition<int> BrokerSessionTimeoutMs = new("broker.session.timeout.ms", "9000", Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerListenerNames =
+        new("controller.listener.names", null, High, ReadOnly, FilledList) { IsRequired = true };
+    public static readonly ConfigDefinition<bool> ControllerQuorumAutoJoinEnable =
+        new("controller.quorum.auto.join.enable", "false", Low, ReadOnly, null);
+    public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerQuorumBootstrapServers =
+        new("controller.quorum.bootstrap.servers", "", High, ReadOnly, AddressList);
+    public static readonly ConfigDefinition<int> ControllerQuorumElectionBackoffMaxMs =
+        new("controller.quorum.election.backoff.max.ms", "1000", High, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<int> ControllerQuorumElectionTimeoutMs =
+        new("controller.quorum.election.timeout.ms", "1000", High, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<int> ControllerQuorumFetchMaxBytes =
+        new("controller.quorum.fetch.max.bytes", "1048576", Low, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<int> ControllerQuorumFetchSnapshotMaxBytes =
+        new("controller.quorum.fetch.snapshot.max.bytes", "1048576", Low, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<int> ControllerQuorumFetchTimeoutMs =
+        new("controller.quorum.fetch.timeout.ms", "2000", High, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<int> ControllerQuorumRequestTimeoutMs =
+        new("controller.quorum.request.timeout.ms", "2000", Medium, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<int> ControllerQuorumRetryBackoffMs =
+        new("controller.quorum.retry.backoff.ms", "20", Low, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<IReadOnlyList<string>> ControllerQuorumVoters =
+        new("controller.quorum.voters", "", High, ReadOnly, AddressList);
+    public static readonly ConfigDefinition<int> ControllerQuotaWindowNum =
+        new("controller.quota.window.num", "11", Low, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<int> ControllerQuotaWindowSizeSeconds =
+        new("controller.quota.window.size.seconds", "1", Low, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<int> InitialBrokerRegistrationTimeoutMs =
+        new("initial.broker.registration.timeout.ms", "60000", Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<int?> InternalMetadataLogSegmentBytes =
+        new("internal.metadata.log.segment.bytes", null, Low, ReadOnly, null) { IsInternal = true };
+    public static readonly ConfigDefinition<long> LeaderImbalanceCheckIntervalSeconds =
+        new("leader.imbalance.check.interval.seconds", "300", High, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<string?> MetadataLogDir = new("metadata.log.dir", null, High, ReadOnly, null);
+    public static readonly ConfigDefinition<long> MetadataLogMaxRecordBytesBetweenSnapshots =
+        new("metadata.log.max.record.bytes.between.snapshots", "20971520", High, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<long> MetadataLogMaxSnapshotIntervalMs =
+        new("metadata.log.max.snapshot.interval.ms", "3600000", High, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<int> MetadataLogSegmentBytes =
+        new("metadata.log.segment.bytes", "1073741824", High, ReadOnly, AtLeast(8_388_608));
+    public static readonly ConfigDefinition<long> MetadataLogSegmentMs = new("metadata.log.segment.ms", "604800000", High, ReadOnly, null);
+    public static readonly ConfigDefinition<int> MetadataMaxIdleIntervalMs =
+        new("metadata.max.idle.interval.ms", "500", Low, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<long> MetadataMaxRetentionBytes =
+        new("metadata.max.retention.bytes", "104857600", High, ReadOnly, null);
+    public static readonly ConfigDefinition<long> MetadataMaxRetentionMs =
+        new("metadata.max.retention.ms", "604800000", High, ReadOnly, null);
+    public static readonly ConfigDefinition<int> NodeId = new("node.id", null, High, ReadOnly, AtLeast(0)) { IsRequired = true };
+    public static readonly ConfigDefinition<IReadOnlyList<string>> ProcessRoles =
+        new("process.roles", null, High, ReadOnly, SomeOf("broker", "controller")) { IsRequired = true };
+    public static readonly ConfigDefinition<long> UncleanLeaderElectionIntervalMs =
+        new("unclean.leader.election.interval.ms", "300000", Medium, ReadOnly, AtLeast(1)) { IsInternal = true };
+
+    internal static readonly ConfigDefinition[] All =
     [
-        new("auto.leader.rebalance.enable", ConfigType.Boolean, "true", High, ReadOnly, null),
-        new("broker.heartbeat.interval.ms", ConfigType.Int, "2000", Medium, ReadOnly, null),
-        new("broker.id", ConfigType.Int, "-1", High, ReadOnly, null),
-        new("broker.session.timeout.ms", ConfigType.Int, "9000", Medium, ReadOnly, null),
-        new("controller.listener.names", ConfigType.List, null, High, ReadOnly, FilledList) { IsRequired = true },
+        AutoLeaderRebalanceEnable, BrokerHeartbeatIntervalMs, BrokerId, BrokerSessionTimeoutMs, ControllerListenerNames,
+        ControllerQuorumAutoJoinEnable, ControllerQuorumBootstrapServers, ControllerQuorumElectionBackoffMaxMs,
+        ControllerQuorumElectionTimeoutMs, ControllerQuorumFetchMaxBytes, ControllerQuorumFetchSnapshotMaxBytes,
+        ControllerQuorumFetchTimeoutMs, ControllerQuorumRequestTimeoutMs, ControllerQuorumRetryBackoffMs, ControllerQuorumVoters,
+        ControllerQuotaWindowNum, ControllerQuotaWindowSizeSeconds, InitialBrokerRegistrationTimeoutMs, InternalMetadataLogSegmentBytes,
+        LeaderImbalanceCheckIntervalSeconds, MetadataLogDir, MetadataLogMaxRecordBytesBetweenSnapshots, MetadataLogMaxSnapshotIntervalMs,
+        MetadataLogSegmentBytes, MetadataLogSegmentMs, MetadataMaxIdleIntervalMs, MetadataMaxRetentionBytes, MetadataMaxRetentionMs, NodeId,
+        ProcessRoles, UncleanLeaderElectionIntervalMs,
         new("controller.performance.always.log.threshold.ms", ConfigType.Long, "2000", Medium, ReadOnly, AtLeast(0)) { IsInternal = true },
         new("controller.performance.sample.period.ms", ConfigType.Long, "60000", Medium, ReadOnly, AtLeast(100)) { IsInternal = true },
         new("controller.quorum.append.linger.ms", ConfigType.Int, "25", Medium, ReadOnly, AtLeast(0)),
-        new("controller.quorum.auto.join.enable", ConfigType.Boolean, "false", Low, ReadOnly, null),
-        new("controller.quorum.bootstrap.servers", ConfigType.List, "", High, ReadOnly, AddressList),
-        new("controller.quorum.election.backoff.max.ms", ConfigType.Int, "1000", High, ReadOnly, AtLeast(0)),
-        new("controller.quorum.election.timeout.ms", ConfigType.Int, "1000", High, ReadOnly, AtLeast(0)),
-        new("controller.quorum.fetch.max.bytes", ConfigType.Int, "1048576", Low, ReadOnly, AtLeast(1)),
-        new("controller.quorum.fetch.snapshot.max.bytes", ConfigType.Int, "1048576", Low, ReadOnly, AtLeast(1)),
-        new("controller.quorum.fetch.timeout.ms", ConfigType.Int, "2000", High, ReadOnly, AtLeast(0)),
-        new("controller.quorum.request.timeout.ms", ConfigType.Int, "2000", Medium, ReadOnly, AtLeast(0)),
-        new("controller.quorum.retry.backoff.ms", ConfigType.Int, "20", Low, ReadOnly, AtLeast(0)),
-        new("controller.quorum.voters", ConfigType.List, "", High, ReadOnly, AddressList),
-        new("controller.quota.window.num", ConfigType.Int, "11", Low, ReadOnly, AtLeast(1)),
-        new("controller.quota.window.size.seconds", ConfigType.Int, "1", Low, ReadOnly, AtLeast(1)),
         new("controller.socket.timeout.ms", ConfigType.Int, "30000", Medium, ReadOnly, null),
-        new("initial.broker.registration.timeout.ms", ConfigType.Int, "60000", Medium, ReadOnly, null),
         new("internal.metadata.delete.delay.millis", ConfigType.Long, "60000", Low, ReadOnly, null) { IsInternal = true },
-        new("internal.metadata.log.segment.bytes", ConfigType.Int, null, Low, ReadOnly, null) { IsInternal = true },
         new("internal.metadata.max.batch.size.in.bytes", ConfigType.Int, "8388608", Low, ReadOnly, null) { IsInternal = true },
-        new("leader.imbalance.check.interval.seconds", ConfigType.Long, "300", High, ReadOnly, AtLeast(1)),
-        new("metadata.log.dir", ConfigType.String, null, High, ReadOnly, null),
-        new("metadata.log.max.record.bytes.between.snapshots", ConfigType.Long, "20971520", High, ReadOnly, AtLeast(1)),
-        new("metadata.log.max.snapshot.interval.ms", ConfigType.Long, "3600000", High, ReadOnly, AtLeast(0)),
-        new("metadata.log.segment.bytes", ConfigType.Int, "1073741824", High, ReadOnly, AtLeast(8_388_608)),
-        new("metadata.log.segment.ms", ConfigType.Long, "604800000", High, ReadOnly, null),
-        new("metadata.max.idle.interval.ms", ConfigType.Int, "500", Low, ReadOnly, AtLeast(0)),
-        new("metadata.max.retention.bytes", ConfigType.Long, "104857600", High, ReadOnly, null),
-        new("metadata.max.retention.ms", ConfigType.Long, "604800000", High, ReadOnly, null),
-        new("node.id", ConfigType.Int, null, High, ReadOnly, AtLeast(0)) { IsRequired = true },
-        new("process.roles", ConfigType.List, null, High, ReadOnly, SomeOf("broker", "controller")) { IsRequired = true },
         new("server.max.startup.time.ms", ConfigType.Long, "9223372036854775807", Medium, ReadOnly, AtLeast(0)) { IsInternal = true },
-        new("unclean.leader.election.interval.ms", ConfigType.Long, "300000", Medium, ReadOnly, AtLeast(1)) { IsInternal = true },
     ];
 }

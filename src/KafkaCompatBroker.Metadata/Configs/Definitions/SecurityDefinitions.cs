@@ -5,17 +5,32 @@ using static KafkaCompatBroker.Metadata.Configs.ConfigValidators;
 namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 
 /// <summary>SASL, delegation tokens and authorization.</summary>
-internal static class SecurityDefinitions
+public static class SecurityDefinitions
 {
-    public static readonly ConfigDefinition[] All =
+    public static readonly ConfigDefinition<string?> AuthorizerClassName = new("authorizer.class.name", "", Low, ReadOnly, NonNull);
+    public static readonly ConfigDefinition<int> ConnectionFailedAuthenticationDelayMs =
+        new("connection.failed.authentication.delay.ms", "100", Low, ReadOnly, AtLeast(0));
+    public static readonly ConfigDefinition<long> DelegationTokenExpiryCheckIntervalMs =
+        new("delegation.token.expiry.check.interval.ms", "3600000", Low, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<long> DelegationTokenExpiryTimeMs =
+        new("delegation.token.expiry.time.ms", "86400000", Medium, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<long> DelegationTokenMaxLifetimeMs =
+        new("delegation.token.max.lifetime.ms", "604800000", Medium, ReadOnly, AtLeast(1));
+    public static readonly ConfigDefinition<string?> DelegationTokenSecretKey =
+        new("delegation.token.secret.key", null, Medium, ReadOnly, null) { Type = ConfigType.Password };
+    public static readonly ConfigDefinition<string?> SaslMechanismControllerProtocol =
+        new("sasl.mechanism.controller.protocol", "GSSAPI", High, ReadOnly, null);
+    public static readonly ConfigDefinition<string?> SaslMechanismInterBrokerProtocol =
+        new("sasl.mechanism.inter.broker.protocol", "GSSAPI", Medium, PerBroker, null);
+    public static readonly ConfigDefinition<string?> SecurityInterBrokerProtocol =
+        new("security.inter.broker.protocol", "PLAINTEXT", Medium, ReadOnly, OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"));
+
+    internal static readonly ConfigDefinition[] All =
     [
-        new("authorizer.class.name", ConfigType.String, "", Low, ReadOnly, NonNull),
-        new("connection.failed.authentication.delay.ms", ConfigType.Int, "100", Low, ReadOnly, AtLeast(0)),
+        AuthorizerClassName, ConnectionFailedAuthenticationDelayMs, DelegationTokenExpiryCheckIntervalMs, DelegationTokenExpiryTimeMs,
+        DelegationTokenMaxLifetimeMs, DelegationTokenSecretKey, SaslMechanismControllerProtocol, SaslMechanismInterBrokerProtocol,
+        SecurityInterBrokerProtocol,
         new("connections.max.reauth.ms", ConfigType.Long, "0", Medium, ReadOnly, null),
-        new("delegation.token.expiry.check.interval.ms", ConfigType.Long, "3600000", Low, ReadOnly, AtLeast(1)),
-        new("delegation.token.expiry.time.ms", ConfigType.Long, "86400000", Medium, ReadOnly, AtLeast(1)),
-        new("delegation.token.max.lifetime.ms", ConfigType.Long, "604800000", Medium, ReadOnly, AtLeast(1)),
-        new("delegation.token.secret.key", ConfigType.Password, null, Medium, ReadOnly, null),
         new("principal.builder.class", ConfigType.Class, "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder",
             Medium, PerBroker, null),
         new("sasl.client.callback.handler.class", ConfigType.Class, null, Medium, ReadOnly, null),
@@ -37,8 +52,6 @@ internal static class SecurityDefinitions
         new("sasl.login.refresh.window.jitter", ConfigType.Double, "0.05", Medium, PerBroker, null),
         new("sasl.login.retry.backoff.max.ms", ConfigType.Long, "10000", Low, ReadOnly, null),
         new("sasl.login.retry.backoff.ms", ConfigType.Long, "100", Low, ReadOnly, null),
-        new("sasl.mechanism.controller.protocol", ConfigType.String, "GSSAPI", High, ReadOnly, null),
-        new("sasl.mechanism.inter.broker.protocol", ConfigType.String, "GSSAPI", Medium, PerBroker, null),
         new("sasl.oauthbearer.allow.unverified.audience", ConfigType.Boolean, "false", Medium, ReadOnly, null),
         new("sasl.oauthbearer.allow.unverified.issuer", ConfigType.Boolean, "false", Medium, ReadOnly, null),
         new("sasl.oauthbearer.assertion.algorithm", ConfigType.String, "RS256", Medium, ReadOnly, OneOfAnyCase("ES256", "RS256")),
@@ -71,8 +84,6 @@ internal static class SecurityDefinitions
         new("sasl.oauthbearer.token.endpoint.url", ConfigType.String, null, Medium, ReadOnly, null),
         new("sasl.server.callback.handler.class", ConfigType.Class, null, Medium, ReadOnly, null),
         new("sasl.server.max.receive.size", ConfigType.Int, "524288", Medium, ReadOnly, null),
-        new("security.inter.broker.protocol", ConfigType.String, "PLAINTEXT", Medium, ReadOnly,
-            OneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")),
         new("security.providers", ConfigType.String, null, Low, ReadOnly, null),
     ];
 }

@@ -32,7 +32,11 @@ internal sealed record TopicRule(string Name)
 
     /// <summary>The definition of a property of a rule; null for any other property.</summary>
     public static ConfigDefinition? FindDefinition(string property) => property.StartsWith(Prefix, StringComparison.Ordinal)
-        ? new(property, ConfigType.String, null, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide, new Validator()) : null;
+        ? new(property, ConfigType.String, null, ConfigImportance.Medium, ConfigUpdateMode.ClusterWide, new Validator())
+        {
+            Meaning = "A part of a rule for topics: policy.RULE.topics, .name, .require, .refuse or .except.",
+        }
+        : null;
 
     /// <summary>Adds one property. An empty value counts as not set, so that it can override one of the properties file.</summary>
     /// <exception cref="FormatException">The name or the value is invalid.</exception>

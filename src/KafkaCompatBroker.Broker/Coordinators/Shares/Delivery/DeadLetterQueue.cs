@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -19,10 +20,11 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
 /// </summary>
 public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient peers, TopicCreation creation, RequestRetries attempts)
 {
-    private const string TakesDeadLetters = "errors.deadletterqueue.group.enable";
     private const short AllReplicas = -1;
 
     private readonly RepeatedFailures _failures = new(context.Time);
+
+    private static ConfigDefinition<bool> TakesDeadLetters => TopicDefinitions.ErrorsDeadletterqueueGroupEnable;
 
     private static int TimeoutMs => (int)ShareServices.WriteTimeout.TotalMilliseconds;
 
@@ -46,7 +48,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
     private async ValueTask<Outcome> TrySendAsync(string groupId, string name, SharedLog log, IReadOnlyList<DeadLetter> letters)
     {
         MetadataImage image = context.Cluster.Image;
-        string prefix = context.Cluster.BrokerValues().Text("errors.deadletterqueue.topic.name.prefix") ?? "";
+        string prefix = context.Cluster.BrokerValues().Get(GroupCoordinatorDefinitions.ErrorsDeadletterqueueTopicNamePrefix) ?? "";
         if (!name.StartsWith(prefix, StringComparison.Ordinal) || name.StartsWith("__", StringComparison.Ordinal))
         {
             return new(ErrorCode.InvalidConfig, $"its name has to begin with '{prefix}', and not with '__'");
@@ -55,9 +57,9 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
         if (image.Topic(name) is not { } topic) return await CreateAsync(name).WithoutHostPool();
         ConfigValues values = context.Cluster.Configs.TopicValues(
             image.ConfigsOf(new(ConfigResourceType.Topic, name)), image.DynamicConfigsOf(context.Cluster.NodeId));
-        if (!values.Boolean(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters}=true");
+        if (!values.Get(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters.Name}=true");
 
-        DeadLetterBatch builder = new(groupId, log.Replica, values.Int("max.message.bytes"));
+        DeadLetterBatch builder = new(groupId, log.Replica, values.Get(TopicDefinitions.MaxMessageBytes));
         (PartitionLog source, bool copies) = (log.Replica.Log, log.Settings.CopiesDeadLetters);
         using RemoteRead? remote = copies && letters[0].Offset < source.Tier.LocalStartOffset && log.Replica.Tier is { } tier
             ? await tier.Reads.ReadAsync(source, new(letters[0].Offset, long.MaxValue, RemoteReads.BytesMax), isCommitted: false, default)
@@ -75,7 +77,7 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
 
     private async Task<Outcome> CreateAsync(string name)
     {
-        if (!context.Cluster.BrokerValues().Boolean("errors.deadletterqueue.auto.create.topics.enable"))
+        if (!context.Cluster.BrokerValues().Get(GroupCoordinatorDefinitions.ErrorsDeadletterqueueAutoCreateTopicsEnable))
         {
             return new(ErrorCode.InvalidConfig, "it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false");
         }
@@ -85,7 +87,8 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
             Name = name,
             NumPartitions = -1,
             ReplicationFactor = -1,
-            Configs = [new() { Name = TakesDeadLetters, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
+            Configs =
+                [new() { Name = TakesDeadLetters.Name, Value = "true" }, new() { Name = "message.timestamp.type", Value = "CreateTime" }],
         };
         await Task.WhenAll(creation.Begin([topic], client: null)).WithoutHostPool();
         return creation.LastErrorOf(name) is { } refusal ? new(ErrorCode.InvalidConfig, refusal) : new(ErrorCode.LeaderNotAvailable);

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -41,7 +42,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
             ShareSession? before = _groups.GetValueOrDefault(groupId)?.Sessions.GetValueOrDefault(memberId);
             if (before is null)
             {
-                if (_sessionCount >= context.Cluster.BrokerValues().Int("group.share.max.share.sessions"))
+                if (_sessionCount >= context.Cluster.BrokerValues().Get(ShareAndStreamsDefinitions.GroupShareMaxShareSessions))
                 {
                     return ErrorCode.ShareSessionLimitReached;
                 }

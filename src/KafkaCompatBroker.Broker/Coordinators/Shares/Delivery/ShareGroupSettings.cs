@@ -3,6 +3,7 @@ using System.Xml;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Replication;
 
@@ -57,17 +58,20 @@ internal sealed class ShareGroupSettings(ClusterView cluster, string groupId)
     {
         ConfigValues broker = cluster.BrokerValues();
         DeliveryLimits limits = new(
-            Bounded("share.partition.max.record.locks", broker.Int("group.share.partition.max.record.locks"),
-                broker.Int("group.share.min.partition.max.record.locks"), broker.Int("group.share.max.partition.max.record.locks")),
-            Bounded("share.delivery.count.limit", broker.Int("group.share.delivery.count.limit"),
-                broker.Int("group.share.min.delivery.count.limit"), broker.Int("group.share.max.delivery.count.limit")),
-            Bounded("share.record.lock.duration.ms", broker.Int("group.share.record.lock.duration.ms"),
-                broker.Int("group.share.min.record.lock.duration.ms"), broker.Int("group.share.max.record.lock.duration.ms")),
+            Bounded("share.partition.max.record.locks", broker.Get(ShareAndStreamsDefinitions.GroupSharePartitionMaxRecordLocks),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMinPartitionMaxRecordLocks),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMaxPartitionMaxRecordLocks)),
+            Bounded("share.delivery.count.limit", broker.Get(ShareAndStreamsDefinitions.GroupShareDeliveryCountLimit),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMinDeliveryCountLimit),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMaxDeliveryCountLimit)),
+            Bounded("share.record.lock.duration.ms", broker.Get(ShareAndStreamsDefinitions.GroupShareRecordLockDurationMs),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMinRecordLockDurationMs),
+                broker.Get(ShareAndStreamsDefinitions.GroupShareMaxRecordLockDurationMs)),
             !Is("share.renew.acknowledge.enable", "false"))
         {
             HasDeadLetters = DeadLetterTopic.Length > 0
                 && image.Features.GetValueOrDefault(FeatureNames.Share) >= FirstVersionWithDeadLetters
-                && broker.Text("group.share.dlq.manager.class.name")
+                && broker.Get(ShareAndStreamsDefinitions.GroupShareDlqManagerClassName)
                     is not ("" or "org.apache.kafka.server.share.dlq.NoOpShareGroupDLQManager"),
         };
         return new(image, limits, Is("share.isolation.level", "read_committed") ? ReadLimit.LastStableOffset : ReadLimit.HighWatermark);
