@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
@@ -11,10 +12,10 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     private const int LinesPerSecondMax = 10;
     private readonly ConcurrentDictionary<Connection, Connection> _open = new(ReferenceEqualityComparer.Instance);
     private readonly ConcurrentDictionary<string, ListenerCounts> _byListener = new(StringComparer.Ordinal);
-    private readonly LogThrottle _rejections = new(LinesPerSecondMax);
-    private readonly LogThrottle _refusals = new(LinesPerSecondMax);
-    private readonly LogThrottle _acceptFailures = new(1);
-    private readonly LogThrottle _pauses = new(LinesPerSecondMax);
+    private readonly LogBudget _rejections = new(LinesPerSecondMax, LinesPerSecondMax);
+    private readonly LogBudget _refusals = new(LinesPerSecondMax, LinesPerSecondMax);
+    private readonly LogBudget _acceptFailures = new(1, 1);
+    private readonly LogBudget _pauses = new(LinesPerSecondMax, LinesPerSecondMax);
 
     public ConnectionLimits Limits => limits;
 

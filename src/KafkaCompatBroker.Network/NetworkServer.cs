@@ -156,7 +156,7 @@ public sealed class NetworkServer : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync(TimeSpan.Zero).WithoutHostPool();
 
-    private long NowMs() => _time.GetTimestamp() / (_time.TimestampFrequency / 1000);
+    private long NowMs() => _time.MonotonicMs();
 
     private TcpListenerLoop[] ListenersNow()
     {

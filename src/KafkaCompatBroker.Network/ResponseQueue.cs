@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>The callbacks of a <see cref="ResponseQueue"/> to its connection.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
@@ -16,7 +17,7 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
 {
     private const int LinesPerSecondMax = 10;
 
-    private readonly LogThrottle _failures = new(LinesPerSecondMax);
+    private readonly LogBudget _failures = new(LinesPerSecondMax, LinesPerSecondMax);
 
     /// <summary>A client that has not finished its handshake by then is closed.</summary>
     public TimeSpan HandshakeTimeMax { get; init; } = TimeSpan.FromSeconds(10);
@@ -35,7 +36,7 @@ public sealed class TlsTransportFactory(Func<SslServerAuthenticationOptions> opt
     internal void Failed(EndPoint remote, string reason)
     {
         OnFailure?.Invoke(remote, reason);
-        if (_failures.TryPass(time.GetTimestamp() / (time.TimestampFrequency / 1000), out long suppressed))
+        if (_failures.TryPass(time.MonotonicMs(), out long suppressed))
         {
             NetworkLog.HandshakeFailed(logger, remote, reason, suppressed);
         }

@@ -47,7 +47,7 @@ internal sealed class ControllerRole
         ElectionCounts elections = new();
         elections.Follow(publisher);
         new MetadataEvents(() => shell.IsActive, node.Loggers.CreateLogger<ControllerShell>()).Follow(publisher);
-        PeriodicControllerTasks periodicTasks = new(shell, node.Timers, node.Config.Values, node.Logger);
+        PeriodicControllerTasks periodicTasks = new(shell, node.Time, node.Config.Values, node.Logger);
         node.Services.Add(StartPhase.QuorumJoined, NodeService.Of("controller", periodicTasks.Start, periodicTasks.Stop) with
         {
             Metrics = [new ControllerMetrics(cluster, shell, elections), new OfflineMetrics(cluster)],

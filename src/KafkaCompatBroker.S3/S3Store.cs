@@ -5,6 +5,7 @@ using Amazon.S3.Model;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.S3;
 

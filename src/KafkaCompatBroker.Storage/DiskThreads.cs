@@ -7,16 +7,24 @@ namespace KafkaCompatBroker.Storage;
 /// They start when work finds none idle and end when they have been idle for a while, so a disk that hangs costs no thread of anything
 /// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work must not throw.
 /// </summary>
-public sealed class DiskThreads(string name) : IDisposable
+/// <param name="name">The name of the threads.</param>
+/// <param name="threadsMax">By default about as many commands as a device takes at once; a journal commits waiting syncs together.</param>
+/// <param name="idleMsMax">How long a thread waits for more work.</param>
+public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax = 10_000) : IDisposable
 {
-    // A device takes about this many commands at once, and a journal commits the syncs that wait together.
-    private const int ThreadsMax = 64;
-    private const int IdleMsMax = 10_000;
-
     private readonly Queue<Action> _queue = new();
     private int _threads;
     private int _idleThreads;
     private bool _isStopping;
+
+    /// <summary>Whether new work would have to wait for a thread.</summary>
+    public bool AreAllBusy
+    {
+        get
+        {
+            lock (_queue) return _threads == threadsMax && _idleThreads == 0;
+        }
+    }
 
     /// <summary>Runs work on one of the threads; never blocks.</summary>
     public void Start(Action work)
@@ -25,7 +33,7 @@ public sealed class DiskThreads(string name) : IDisposable
         {
             _queue.Enqueue(work);
             if (_idleThreads > 0) Monitor.Pulse(_queue);
-            if (_queue.Count <= _idleThreads || _threads == ThreadsMax) return;
+            if (_queue.Count <= _idleThreads || _threads == threadsMax) return;
             _threads++;
         }
 
@@ -55,7 +63,7 @@ public sealed class DiskThreads(string name) : IDisposable
             for (bool mayWait = !_isStopping; _queue.Count == 0 && mayWait; mayWait &= !_isStopping)
             {
                 _idleThreads++;
-                mayWait = Monitor.Wait(_queue, IdleMsMax);
+                mayWait = Monitor.Wait(_queue, idleMsMax);
                 _idleThreads--;
             }
 

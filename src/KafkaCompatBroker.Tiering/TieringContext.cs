@@ -15,7 +15,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
 
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    internal long MonotonicMs => (long)Time.GetElapsedTime(0).TotalMilliseconds;
+    internal long MonotonicMs => Time.MonotonicMs();
 
     /// <summary>Whether the store has a segment's log to its last byte. The result is noted in the segment.</summary>
     internal async Task<bool> IsStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network.Tests;
 

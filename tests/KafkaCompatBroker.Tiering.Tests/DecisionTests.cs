@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Metadata;
 

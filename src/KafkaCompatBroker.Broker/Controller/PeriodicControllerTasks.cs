@@ -1,9 +1,11 @@
-using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Controller;
+using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Controller;
@@ -14,9 +16,12 @@ internal sealed class PeriodicControllerTasks
     private const int ChecksInSession = 8;
     private const int ElectionsMax = 1000;
 
-    private readonly List<PeriodicControllerTask> _tasks = [];
+    // Work that is still due after so many writes waits for the next run.
+    private const int WritesMax = 1_000;
 
-    public PeriodicControllerTasks(ControllerShell controller, TimerQueue timers, ConfigValues values, ILogger logger)
+    private readonly List<(RepeatedWork Work, TimeSpan Interval)> _tasks = [];
+
+    public PeriodicControllerTasks(ControllerShell controller, TimeProvider time, ConfigValues values, ILogger logger)
     {
         // Brokers whose session has expired are fenced, one at a time.
         Add(Math.Max(1, values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / ChecksInSession),
@@ -30,7 +35,7 @@ internal sealed class PeriodicControllerTasks
                 bool isIdle = active.Image.Offset == lastOffset;
                 lastOffset = active.Image.Offset + (isIdle ? 1 : 0);
                 return isIdle ? [new NoOpRecord()] : [];
-            }, isOnce: true);
+            }, writesMax: 1);
         }
 
         if (values.Get(ControllerDefinitions.AutoLeaderRebalanceEnable))
@@ -44,17 +49,46 @@ internal sealed class PeriodicControllerTasks
         Add(values.Get(ControllerDefinitions.UncleanLeaderElectionIntervalMs), static (active, _) =>
             active.ElectUncleanLeaders(ElectionsMax));
 
-        void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, bool isOnce = false) =>
-            _tasks.Add(new PeriodicControllerTask(controller, timers, intervalMs, due, logger) { IsOnce = isOnce });
+        void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, int writesMax = WritesMax)
+        {
+            TimeSpan interval = TimeSpan.FromMilliseconds(Math.Min(intervalMs, int.MaxValue));
+            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time), interval));
+
+            async Task<TimeSpan> RunAsync(CancellationToken stopping)
+            {
+                try
+                {
+                    for (int writes = 0; writes < writesMax && controller.IsActive && !stopping.IsCancellationRequested; writes++)
+                    {
+                        if (!await WriteAsync(controller, due).WithoutHostPool()) break;
+                    }
+                }
+                catch (Exception cause) when (cause is not OutOfMemoryException)
+                {
+                    // Leadership was lost, or the error is unexpected. The next run retries.
+                    BrokerLog.ControllerTaskFailed(logger, cause.Message);
+                }
+
+                return interval;
+            }
+        }
     }
 
     public void Start()
     {
-        foreach (PeriodicControllerTask task in _tasks) task.Start();
+        foreach ((RepeatedWork work, TimeSpan interval) in _tasks) work.Start(interval);
     }
 
+    // A write may wait for a quorum that is gone, so nothing waits for it.
     public void Stop()
     {
-        foreach (PeriodicControllerTask task in _tasks) task.Stop();
+        foreach ((RepeatedWork work, _) in _tasks) _ = work.StopAsync();
     }
+
+    /// <summary>Writes the records that are due, possibly in several batches. False if there are none.</summary>
+    private static Task<bool> WriteAsync(ControllerShell controller, Func<MetadataController, long, IReadOnlyList<IMessage>> due) =>
+        controller.ExecuteAsync(
+            (active, nowMs) => due(active, nowMs) is { Count: > 0 } records
+                ? new Decision<bool>(records, true) { IsAtomic = false } : Decision<bool>.WithoutRecords(false),
+            CancellationToken.None);
 }

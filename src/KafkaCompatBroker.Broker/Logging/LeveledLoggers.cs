@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Logging;
@@ -12,7 +13,7 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
     private readonly ConcurrentDictionary<string, LeveledLogger> _loggers = new(StringComparer.Ordinal);
 
     public ILogger CreateLogger(string categoryName) => _loggers.GetOrAdd(
-        categoryName, name => new LeveledLogger(inner.CreateLogger(name), KafkaLoggers.NameOf(name), levels, new EventBudget(time)));
+        categoryName, name => new LeveledLogger(inner.CreateLogger(name), KafkaLoggers.NameOf(name), levels, time));
 
     /// <summary>The warning and error counts of each logger, including suppressed lines.</summary>
     public IEnumerable<(string Logger, long Warnings, long Errors)> CountEvents() => _loggers.Values.Select(static logger => logger.Counts);
@@ -23,8 +24,11 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
     {
     }
 
-    private sealed class LeveledLogger(ILogger inner, string name, LoggerLevels levels, EventBudget budget) : ILogger
+    private sealed class LeveledLogger(ILogger inner, string name, LoggerLevels levels, TimeProvider time) : ILogger
     {
+        // For each event: thousands of lines at once, as when many partitions change, and then a few a second.
+        private readonly ConcurrentDictionary<int, LogBudget> _budgets = new();
+
         // The version in the upper 32 bits and the level in the lower, so that both are read atomically.
         private long _known = Pack(-1, LogLevel.None);
         private long _warnings;
@@ -43,10 +47,13 @@ internal sealed class LeveledLoggers(ILoggerFactory inner, LoggerLevels levels, 
             if (logLevel >= LogLevel.Warning) Interlocked.Increment(ref logLevel == LogLevel.Warning ? ref _warnings : ref _errors);
             // Debug and trace events are not rate-limited: an operator who enables them wants all of them.
             long leftOut = 0;
-            if (!IsEnabled(logLevel) || (logLevel >= LogLevel.Information && !budget.TryTake(eventId.Id, out leftOut))) return;
+            if (!IsEnabled(logLevel)) return;
+            if (logLevel >= LogLevel.Information && !BudgetOf(eventId).TryPass(time.MonotonicMs(), out leftOut)) return;
             if (leftOut > 0) BrokerLog.LinesLeftOut(inner, leftOut);
             inner.Log(logLevel, eventId, state, exception, formatter);
         }
+
+        private LogBudget BudgetOf(EventId eventId) => _budgets.GetOrAdd(eventId.Id, static _ => new(10_000, linesPerSecond: 10));
 
         private LogLevel Lowest()
         {

@@ -22,7 +22,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
     private long _wakeMs = long.MaxValue;
     private volatile bool _isStopped;
 
-    public long NowMs => time.GetTimestamp() / (time.TimestampFrequency / 1000);
+    public long NowMs => time.MonotonicMs();
 
     /// <summary>Number of pending deadlines.</summary>
     public int Count

@@ -171,7 +171,8 @@ internal sealed class RegistryStore : IDisposable
 
     private async Task<T> RetryAsync<T>(Func<Task<T>> attempt, CancellationToken cancellation)
     {
-        for (int backoffMs = 2; ; backoffMs = Math.Min(2 * backoffMs, BackoffMsMax))
+        RetryPause backoff = new(TimeSpan.FromMilliseconds(2), TimeSpan.FromMilliseconds(BackoffMsMax));
+        while (true)
         {
             try
             {
@@ -186,7 +187,7 @@ internal sealed class RegistryStore : IDisposable
             }
 
             // Random, so that brokers which conflict do not do so again.
-            TimeSpan pause = TimeSpan.FromMilliseconds(Random.Shared.Next(1, backoffMs));
+            TimeSpan pause = TimeSpan.FromMilliseconds(Random.Shared.Next(1, (int)backoff.Next().TotalMilliseconds));
             await Task.Delay(pause, _node.Time, cancellation).OnWorker().WithoutHostPool();
         }
     }

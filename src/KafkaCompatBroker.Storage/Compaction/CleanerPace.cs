@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Compaction;
 
@@ -20,7 +21,7 @@ internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
         set => Volatile.Write(ref _bytesPerSecondMax, value);
     }
 
-    private long NowMs => (long)time.GetElapsedTime(0).TotalMilliseconds;
+    private long NowMs => time.MonotonicMs();
 
     /// <summary>Counts bytes, and waits when they came too fast.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>

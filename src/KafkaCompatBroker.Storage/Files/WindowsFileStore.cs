@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Files;
 
@@ -158,7 +159,8 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
     private T Retry<T>(Func<T> call)
     {
         long startedTicks = Stopwatch.GetTimestamp();
-        for (int backoffMs = 1; ; backoffMs = Math.Min(2 * backoffMs, BackoffMsMax))
+        RetryPause pause = new(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(BackoffMsMax));
+        while (true)
         {
             try
             {
@@ -166,7 +168,7 @@ public sealed class WindowsFileStore(IFileStore inner, TimeSpan retryTimeout) : 
             }
             catch (StorageException cause) when (FileErrors.IsInUse(cause) && Stopwatch.GetElapsedTime(startedTicks) < retryTimeout)
             {
-                Thread.Sleep(backoffMs);
+                Thread.Sleep(pause.Next());
             }
         }
     }

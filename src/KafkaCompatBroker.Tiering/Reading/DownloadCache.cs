@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;

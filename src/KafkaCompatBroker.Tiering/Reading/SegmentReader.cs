@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;

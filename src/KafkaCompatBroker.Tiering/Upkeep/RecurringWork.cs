@@ -10,11 +10,10 @@ namespace KafkaCompatBroker.Tiering.Upkeep;
 /// <param name="run">Does the work.</param>
 internal sealed class RecurringWork(TieringContext context, string name, TopicPartition partition, Func<CancellationToken, Task> run)
 {
-    private const long FirstRetryMs = 100;
+    private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), IntervalOf(context));
 
     private CancellationTokenSource? _cancellation;
     private long _dueMs;
-    private long _retryMs;
     private int _isRequested = 1;
 
     /// <summary>The current or last run. It never fails.</summary>
@@ -42,7 +41,10 @@ internal sealed class RecurringWork(TieringContext context, string name, TopicPa
         if (cause is not null) context.Failures.Failed(name, partition, cause);
         else if (work.IsCompletedSuccessfully) context.Failures.Succeeded(name, partition);
         LastError = cause is OperationCanceledException or Metadata.MetadataUnavailableException { IsBrief: true } ? null : cause?.Message;
-        _retryMs = work.IsCompletedSuccessfully ? 0 : Math.Min(Math.Max(FirstRetryMs, 2 * _retryMs), context.Options.IntervalMs);
-        _dueMs = context.MonotonicMs + (_retryMs > 0 ? _retryMs : Math.Min(context.Options.IntervalMs, int.MaxValue));
+        if (work.IsCompletedSuccessfully) _pause.Reset();
+        _dueMs = context.MonotonicMs + (long)(work.IsCompletedSuccessfully ? IntervalOf(context) : _pause.Next()).TotalMilliseconds;
     }
+
+    private static TimeSpan IntervalOf(TieringContext context) =>
+        TimeSpan.FromMilliseconds(Math.Min(context.Options.IntervalMs, int.MaxValue));
 }

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;

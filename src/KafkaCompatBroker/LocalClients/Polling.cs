@@ -22,13 +22,14 @@ internal static class Polling
         TimeSpan limit = timeout == Timeout.InfiniteTimeSpan ? TimeSpan.MaxValue : timeout ?? DefaultTimeout;
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(timeout));
         long started = Stopwatch.GetTimestamp();
-        for (int intervalMs = 1; ; intervalMs = Math.Min(2 * intervalMs, IntervalMsMax))
+        RetryPause pause = new(TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(IntervalMsMax));
+        while (true)
         {
             token.ThrowIfCancellationRequested();
             bool isLast = Stopwatch.GetElapsedTime(started) >= limit;
             if (await TryAsync(attempt).WaitAsync(token).WithoutHostPool() is not { } state) return;
             if (isLast) throw new TimeoutException($"Timed out after {limit.TotalSeconds} s {activity}. {state}");
-            await Task.Delay(TimeSpan.FromMilliseconds(intervalMs), Workers.Time, token).OnWorker().WithoutHostPool();
+            await Task.Delay(pause.Next(), Workers.Time, token).OnWorker().WithoutHostPool();
         }
     }
 

@@ -22,8 +22,8 @@ public sealed class MarkerDelivery(
 {
     private const int NoLeader = -1;
     private const int Deleted = -2;
-    private const int InitialBackoffMs = 20;
-    private const int BackoffMsMax = 1_000;
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(ProducerClaim Producer, int CoordinatorEpoch, long DecidedMs), bool> _active = new();
@@ -69,24 +69,26 @@ public sealed class MarkerDelivery(
     private async Task<bool> WriteAllAsync(WriteMarkers markers)
     {
         TopicPartition[] left = [.. markers.Partitions];
-        for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
+        RetryPause pause = new(FirstPause, LongestPause);
+        while (true)
         {
             (TopicPartition Partition, ErrorCode Error)[] outcomes = await WriteOnceAsync(left, markers).WithoutHostPool();
             if (outcomes.Any(static outcome => outcome.Error == ErrorCode.TransactionCoordinatorFenced)) return false;
 
             left = outcomes.Where(static outcome => !IsSettled(outcome.Error)).ToArray(static outcome => outcome.Partition);
             if (left.Length == 0) return true;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).OnWorker().WithoutHostPool();
+            await Task.Delay(pause.Next(), time, _stopped.Token).OnWorker().WithoutHostPool();
         }
     }
 
     private async Task CompleteAsync(int shardPartition, WriteMarkers markers)
     {
-        for (int backoffMs = InitialBackoffMs; ; backoffMs = Math.Min(backoffMs * 2, BackoffMsMax))
+        RetryPause pause = new(FirstPause, LongestPause);
+        while (true)
         {
             ErrorCode error = await coordinator.MarkersWrittenAsync(shardPartition, markers).WithoutHostPool();
             if (error is ErrorCode.None or ErrorCode.NotCoordinator or ErrorCode.CoordinatorLoadInProgress) return;
-            await Task.Delay(TimeSpan.FromMilliseconds(backoffMs), time, _stopped.Token).OnWorker().WithoutHostPool();
+            await Task.Delay(pause.Next(), time, _stopped.Token).OnWorker().WithoutHostPool();
         }
     }
 

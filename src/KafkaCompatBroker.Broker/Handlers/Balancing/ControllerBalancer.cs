@@ -55,7 +55,7 @@ public sealed class ControllerBalancer
     /// <summary>The result of the latest round; null unless this controller is active and the balancer is in use.</summary>
     public BalanceProgress? Progress => _controller.IsActive && BalanceView.IsInUse(_cluster.Image, _cluster.Configs) ? _progress : null;
 
-    private long NowMs => (long)_time.GetElapsedTime(0).TotalMilliseconds;
+    private long NowMs => _time.MonotonicMs();
 
     public void Start() => _loop.Start();
 

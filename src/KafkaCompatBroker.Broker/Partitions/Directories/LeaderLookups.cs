@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
@@ -21,46 +21,27 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Lock _lock = new();
-    private readonly CancellationTokenSource _stopping = new();
-    private bool _isRunning;
+    private RepeatedWork? _rounds;
     private int _turn;
 
+    private RepeatedWork Rounds => LazyInitializer.EnsureInitialized(
+        ref _rounds, () => new(() => host.Withdrawals.MayBeOutdated(host.Image), RunRoundAsync, time));
+
     /// <summary>Starts the lookups unless they are running. They end when the metadata shows every handover.</summary>
-    public void Start()
-    {
-        lock (_lock)
-        {
-            if (_isRunning || _stopping.IsCancellationRequested) return;
-            _isRunning = true;
-            _ = RunAsync(_stopping.Token);
-        }
-    }
+    public void Start() => Rounds.Start(PauseMin);
 
     public void Dispose()
     {
-        lock (_lock) _stopping.Cancel();
-        _stopping.Dispose();
+        _ = Rounds.StopAsync();
         peers.Dispose();
     }
 
-    private async Task RunAsync(CancellationToken token)
+    private async Task<TimeSpan> RunRoundAsync(CancellationToken token)
     {
-        for (TimeSpan pause = PauseMin; ;)
-        {
-            await Task.Delay(pause, time, token).OnWorker().SuppressThrowing();
-            await Workers.Switch();
-            lock (_lock)
-            {
-                _isRunning = !token.IsCancellationRequested && host.Withdrawals.MayBeOutdated(host.Image);
-                if (!_isRunning) return;
-            }
-
-            long startedTicks = time.GetTimestamp();
-            bool hasResponse = await TryLookUpAsync().WithoutHostPool();
-            TimeSpan fair = time.GetElapsedTime(startedTicks) * PausePerRequestTime;
-            pause = hasResponse && fair > PauseMin ? fair : PauseMin;
-        }
+        long startedTicks = time.GetTimestamp();
+        bool hasResponse = await TryLookUpAsync().WithoutHostPool();
+        TimeSpan fair = time.GetElapsedTime(startedTicks) * PausePerRequestTime;
+        return hasResponse && fair > PauseMin ? fair : PauseMin;
     }
 
     private async Task<bool> TryLookUpAsync()
@@ -75,7 +56,7 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
             cluster.Correct(image => response.Topics.Aggregate(image, WithNewerLeaders));
             return true;
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException or ObjectDisposedException)
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
             // The next lookup tries the next broker.
             return false;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
@@ -53,7 +54,7 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs, TimeProv
         }
 
         List<ReportReplicasRequest.DirectoryData> unhealthy = [];
-        long nowMs = time.GetTimestamp() / (time.TimestampFrequency / 1000);
+        long nowMs = time.MonotonicMs();
         foreach (LogDirectory directory in logs.Directories)
         {
             if (directory.IsOffline || !host.DataDirectories.Contains(directory.Path)) continue;

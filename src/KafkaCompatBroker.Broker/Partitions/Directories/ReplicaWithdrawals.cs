@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
@@ -30,7 +31,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         }
     }
 
-    private long NowMs => time.GetTimestamp() / (time.TimestampFrequency / 1000);
+    private long NowMs => time.MonotonicMs();
 
     /// <summary>Reports a fault. The replica withdraws at once if the partition can do without it, otherwise as soon as it can.</summary>
     public void Report(TopicIdPartition id, ReplicaFaults fault) => Report([id], fault);

@@ -19,43 +19,25 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections pee
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(5));
-    private readonly Lock _lock = new();
-    private bool _isRunning;
-    private bool _isStopped;
+    private RepeatedWork? _rounds;
+
+    private RepeatedWork Rounds => LazyInitializer.EnsureInitialized(ref _rounds, () => new(() => Full.Length > 0, RunRoundAsync, time));
+
+    private TopicIdPartition[] Full => host.Withdrawals.WithFault(ReplicaFaults.DiskFull);
 
     /// <summary>Starts the requests unless they are running. They end when no replica lacks space.</summary>
-    public void Start()
-    {
-        lock (_lock)
-        {
-            if (_isRunning) return;
-            _isRunning = true;
-        }
-
-        _ = RunAsync();
-    }
+    public void Start() => Rounds.Start(Interval);
 
     public void Dispose()
     {
-        lock (_lock) _isStopped = true;
+        _ = Rounds.StopAsync();
         peers.Dispose();
     }
 
-    private async Task RunAsync()
+    private async Task<TimeSpan> RunRoundAsync(CancellationToken token)
     {
-        while (true)
-        {
-            await Task.Delay(Interval, time).WithoutHostPool();
-            TopicIdPartition[] full;
-            lock (_lock)
-            {
-                full = _isStopped ? [] : host.Withdrawals.WithFault(ReplicaFaults.DiskFull);
-                _isRunning = full.Length > 0;
-                if (!_isRunning) return;
-            }
-
-            await DeleteRemovedRecordsAsync([.. full.Select(Find).OfType<Withdrawn>()]).WithoutHostPool();
-        }
+        await DeleteRemovedRecordsAsync([.. Full.Select(Find).OfType<Withdrawn>()]).WithoutHostPool();
+        return Interval;
     }
 
     private Withdrawn? Find(TopicIdPartition id)

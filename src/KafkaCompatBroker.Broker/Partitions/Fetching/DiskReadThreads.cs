@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -25,55 +26,24 @@ internal sealed class DiskReadThreads(TimerQueue clock) : IDiskReads
         // As many concurrent reads as Apache Kafka's request threads make by default.
         private const int ThreadsMax = 8;
         private const int StalledMs = 1_000;
-        private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(5);
+        private const int IdleMsMax = 5_000;
 
-        private readonly Queue<Task> _reads = new();
-        private int _threads;
-        private int _idleThreads;
-        private long _lastStartMs;
+        private readonly DiskThreads _threads = new("disk-reads", ThreadsMax, IdleMsMax);
+        private long _lastProgressMs;
 
-        public bool IsStalled
-        {
-            get
-            {
-                lock (_reads) return _threads == ThreadsMax && _idleThreads == 0 && clock.NowMs - _lastStartMs >= StalledMs;
-            }
-        }
+        public bool IsStalled => _threads.AreAllBusy && clock.NowMs - Volatile.Read(ref _lastProgressMs) >= StalledMs;
 
         public void Add(Task read)
         {
-            lock (_reads)
+            if (!_threads.AreAllBusy) NoteProgress();
+            _threads.Start(() =>
             {
-                _reads.Enqueue(read);
-                Monitor.Pulse(_reads);
-                if (_reads.Count > _idleThreads && _threads < ThreadsMax)
-                {
-                    new Thread(Work) { IsBackground = true, Name = "disk-reads" }.StartDetached();
-                    _threads++;
-                    _lastStartMs = clock.NowMs;
-                }
-            }
+                NoteProgress();
+                read.RunSynchronously(TaskScheduler.Default);
+                NoteProgress();
+            });
         }
 
-        private void Work()
-        {
-            while (Next() is { } read) read.RunSynchronously(TaskScheduler.Default);
-        }
-
-        private Task? Next()
-        {
-            lock (_reads)
-            {
-                _idleThreads++;
-                while (_reads.Count == 0 && Monitor.Wait(_reads, IdleTime))
-                {
-                }
-
-                _idleThreads--;
-                if (!_reads.TryDequeue(out Task? read)) _threads--;
-                _lastStartMs = clock.NowMs;
-                return read;
-            }
-        }
+        private void NoteProgress() => Volatile.Write(ref _lastProgressMs, clock.NowMs);
     }
 }

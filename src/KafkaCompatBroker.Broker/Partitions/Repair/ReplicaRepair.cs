@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
@@ -14,7 +15,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 internal sealed class ReplicaRepair(
     Partition partition, ReplicaWithdrawals withdrawals, int brokerId, long timeoutMs, TimeProvider time, ILogger logger)
 {
-    private readonly RepairSchedule _schedule = new(MonotonicMs(time), timeoutMs);
+    private readonly RepairSchedule _schedule = new(time.MonotonicMs(), timeoutMs);
     private readonly HashSet<(long Offset, string Brokers)> _loggedWaits = [];
     private string? _lastWarning;
 
@@ -32,7 +33,7 @@ internal sealed class ReplicaRepair(
         ReplicaReport replica = partition.Report();
         int othersInSync = replica.Assignment.Isr.Count(member => member != brokerId);
         RepairAction action = IsDone
-            ? RepairAction.Wait : _schedule.Decide(replica.IsLeader, othersInSync, replica.InSyncMin, MonotonicMs(time));
+            ? RepairAction.Wait : _schedule.Decide(replica.IsLeader, othersInSync, replica.InSyncMin, time.MonotonicMs());
         if (action == RepairAction.HandOver)
         {
             withdrawals.Report(partition.Id, ReplicaFaults.Damaged);
@@ -54,20 +55,18 @@ internal sealed class ReplicaRepair(
             }
         }
 
-        if (!IsDone) _schedule.BackOff(MonotonicMs(time));
+        if (!IsDone) _schedule.BackOff(time.MonotonicMs());
     }
 
     /// <summary>Logs the exception of an attempt and backs off.</summary>
     public void Failed(Exception cause)
     {
         if (IsNewWarning(cause.Message)) RepairLog.Failed(logger, partition.Name, cause.Message);
-        _schedule.BackOff(MonotonicMs(time));
+        _schedule.BackOff(time.MonotonicMs());
     }
 
     /// <summary>The repair is done, or the replica is gone.</summary>
     public void End() => withdrawals.Clear(partition.Id, ReplicaFaults.Damaged);
-
-    private static long MonotonicMs(TimeProvider time) => time.GetTimestamp() / (time.TimestampFrequency / 1000);
 
     private IEnumerable<RepairFetch> Repair(SegmentRepair segment, ReplicaReport replica)
     {
@@ -178,8 +177,8 @@ internal sealed class ReplicaRepair(
 
     private bool MayGiveUp(SegmentRepair segment, long offset, List<(int BrokerId, ErrorCode Error)> unavailable, int otherReplicas)
     {
-        bool isLacking = _schedule.MayGiveUp(otherReplicas, unavailable.Count, MonotonicMs(time));
-        if (segment.HasBadSectors && !_schedule.IsUnreadableForGood(MonotonicMs(time)))
+        bool isLacking = _schedule.MayGiveUp(otherReplicas, unavailable.Count, time.MonotonicMs());
+        if (segment.HasBadSectors && !_schedule.IsUnreadableForGood(time.MonotonicMs()))
         {
             string reason = $"the device cannot read offset {offset}, and no replica has delivered a copy";
             if (IsNewWarning(reason)) RepairLog.Failed(logger, partition.Name, reason);

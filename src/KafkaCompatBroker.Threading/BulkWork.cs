@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace KafkaCompatBroker.Network;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Makes work that copies or checks megabytes yield the processor to requests. When no processor is idle, the system makes a woken network

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Storage.Policies;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Spaces transfers so that together they stay within a rate. It counts bytes rather than time, so a changed rate also applies to the

@@ -1,10 +1,10 @@
-namespace KafkaCompatBroker.Network;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Limits the time that a thread spends in yields to one half. Another thread that never waits keeps the processor for a whole time slice
 /// after each yield, and without the limit it would starve the one that yields.
 /// </summary>
-internal sealed class YieldPace(int pieceBytes)
+public sealed class YieldPace(int pieceBytes)
 {
     private const double ShareMax = 0.5;
 
