@@ -95,7 +95,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     // False when the source may have the next batch although it cannot be used now.
     private bool Collect(ReadOnlyMemory<byte> records, FetchResponse.PartitionData response, List<ReadOnlyMemory<byte>> batches)
     {
-        AbortedBatches aborted = new(response.AbortedTransactions ?? []);
+        AbortedRecords aborted = new(response.AbortedTransactions ?? []);
         bool isBehindDamage = false;
         while (!IsDone && RecordBatchView.TryRead(records.Span, out RecordBatchView batch) == RecordBatchStatus.Ok)
         {
@@ -125,7 +125,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
             if (!IsSameHistory(batch, response.HighWatermark)) return response.HighWatermark >= batch.NextOffset;
 
             // The cleaner may have removed an aborted transaction here, with its entry in the index: its records would look committed.
-            if (!aborted.Contains(batch)) batches.Add(bytes);
+            if (aborted.Admit(batch) || batch.IsControl) batches.Add(bytes);
             SizeBytes += bytes.Length;
             _copiedTo = batch.NextOffset;
         }
@@ -137,19 +137,4 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     private bool IsSameHistory(in RecordBatchView batch, long sourceHighWatermark)
         => (batch.PartitionLeaderEpoch >= 0 && batch.PartitionLeaderEpoch == replica.EpochOf(batch.LastOffset))
             || batch.NextOffset <= Math.Min(sourceHighWatermark, replica.HighWatermark);
-
-    // Follows the aborted transactions of a response through its batches, as a read_committed consumer does.
-    private sealed class AbortedBatches(IEnumerable<FetchResponse.AbortedTransaction> transactions)
-    {
-        private readonly List<FetchResponse.AbortedTransaction> _open = [.. transactions];
-
-        public bool Contains(in RecordBatchView batch)
-        {
-            (long producerId, long lastOffset) = (batch.ProducerId, batch.LastOffset);
-            bool HasBegun(FetchResponse.AbortedTransaction aborted)
-                => aborted.ProducerId == producerId && aborted.FirstOffset <= lastOffset;
-            if (batch.IsControl) _open.RemoveAll(HasBegun);
-            return batch.IsTransactional && !batch.IsControl && _open.Exists(HasBegun);
-        }
-    }
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Telemetry;

@@ -89,7 +89,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         var references =
             from path in ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             let name = Path.GetFileNameWithoutExtension(path)
-            where name.Split('.')[0] is "System" or "Microsoft" || needed.Contains(name)
+            where name.Split('.')[0] is "System" or "Microsoft" or "netstandard" || needed.Contains(name)
             select MetadataReference.CreateFromFile(path);
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release, allowUnsafe: true,

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
-using KafkaCompatBroker.Metadata.Telemetry;
+using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;

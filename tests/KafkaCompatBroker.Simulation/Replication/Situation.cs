@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Records;
+
 namespace KafkaCompatBroker.Simulation.Replication;
 
 /// <summary>What histories of clusters must get into; one that is never reached means that the faults miss something.</summary>

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 
-namespace KafkaCompatBroker.Client;
+namespace KafkaCompatBroker.Protocol.Records;
 
 /// <summary>Filters out the records of aborted transactions while the batches of one fetch response are read.</summary>
 public sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transactions)
@@ -22,7 +21,9 @@ public sealed class AbortedRecords(FetchResponse.AbortedTransaction[] transactio
         }
 
         if (!batch.IsControl) return !batch.IsTransactional || !_producers.Contains(batch.ProducerId);
-        if (_producers.Count > 0 && IsAbort(batch)) _producers.Remove(batch.ProducerId);
+
+        // The next marker of such a producer is its abort, even if compaction has emptied it.
+        _producers.Remove(batch.ProducerId);
         return false;
     }
 
