@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;
 
@@ -33,18 +32,21 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
     private async Task<HttpResponse> StoppableAsync(HttpRequest request)
     {
         bool acceptsUnavoidable = request.Query.Contains(("accept", "unavoidable"));
-        IReadOnlyList<TopicPartition> atRisk = stop.FindPartitionsAtRisk(acceptsUnavoidable);
-        string? reason = atRisk.Count > 0
-            ? $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas"
-            : await stop.WhyQuorumNeedsItAsync(acceptsUnavoidable).WithoutHostPool();
-        if (reason is null) return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
+        if (await stop.FindHarmAsync(acceptsUnavoidable).WithoutHostPool() is not var (atRisk, reason))
+        {
+            return HttpResponse.Of(200, """{"status":"stoppable"}""", Json);
+        }
+
+        if (atRisk.Count > 0)
+        {
+            reason = $"{atRisk.Count} partitions would lose their leader or have fewer replicas in sync than min.insync.replicas";
+        }
 
         // Scripts poll this route without a log-in, so it keeps the names to itself where metrics need one.
         if (config.MetricsRequireAuthentication == true) atRisk = [];
 
         // Topic names contain nothing that JSON would escape.
-        IEnumerable<string> named = atRisk.OrderBy(static partition => partition.Topic, StringComparer.Ordinal)
-            .ThenBy(static partition => partition.Partition).Take(PartitionsNamedMax).Select(static partition => $"\"{partition}\"");
+        IEnumerable<string> named = atRisk.Take(PartitionsNamedMax).Select(static partition => $"\"{partition}\"");
         return HttpResponse.Of(
             503, $$"""{"status":"not stoppable","reason":"{{reason}}","partitions":[{{string.Join(',', named)}}]}""", Json);
     }

@@ -1,8 +1,11 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Broker.Tests.Observability;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
@@ -212,6 +215,22 @@ public sealed class SeriesTests
         static IEnumerable<string> OfExporter(IEnumerable<KeyValuePair<string, double>> series) => series
             .Where(static entry => entry.Key.Split('_') is ["kafka", "topic" or "consumergroup" or "broker", ..] or ["kafka", "brokers"])
             .Select(static entry => $"{entry}").Order(StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_in_maintenance_counts_as_stopped()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, WatchedNode.Properties());
+        AlterBalanceRequest maintenance =
+            new() { Operation = (sbyte)BalanceOperation.Maintenance, BrokerId = quorum.Nodes[0].Server.NodeId };
+        using NodeConnection connection = new(new("127.0.0.1", quorum.Nodes[0].Port), "test", NodeSecurity.None);
+        await UntilAsync(
+            () => connection.CallAsync<AlterBalanceRequest, AlterBalanceResponse>(maintenance, TimeSpan.FromMinutes(1)),
+            static response => response.ErrorCode == ErrorCode.None);
+
+        await UntilAsync(
+            () => quorum.Nodes[1].HttpRequestAsync("/health/stoppable"),
+            static said => said.Contains("1 others have all metadata and are not in maintenance", StringComparison.Ordinal));
     }
 
     [Fact]

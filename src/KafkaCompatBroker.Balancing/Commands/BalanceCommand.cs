@@ -124,13 +124,14 @@ public sealed class BalanceCommand(
         }
 
         if (!view.Image.IsAlive(_id)) return null;
-        if (!request.AcceptsUnavoidable && StopSafety.FindUnavoidable(view, quorum, _id) is { } harm)
+        StopSafety safety = new(view.Image, view.MinInSync, quorum, _id);
+        if (!request.AcceptsUnavoidable && safety.FindUnavoidable()?.Reason is { } harm)
         {
             return Refuse(
                 ErrorCode.InvalidRequest, $"Broker {_id} cannot stop without failing requests: {harm}. --accept-unavoidable allows it.");
         }
 
-        return StopSafety.FindAvoidable(view, quorum, _id) is { } reason
+        return safety.FindAvoidable()?.Reason is { } reason
             ? Refuse(ErrorCode.NotEnoughReplicas, $"Maintenance of broker {_id} cannot begin yet: {reason}.") : null;
     }
 

@@ -114,7 +114,8 @@ public static class BalanceReport
             IsVoter = quorum.Voters.Contains(id),
             Replicas = counts.Replicas,
             Leaders = counts.Leaders,
-            StopObstacle = view.Image.IsInMaintenance(id) && view.Image.IsAlive(id) ? StopSafety.FindObstacle(view, quorum, id) : null,
+            StopObstacle = view.Image.IsInMaintenance(id) && view.Image.IsAlive(id)
+                ? new StopSafety(view.Image, view.MinInSync, quorum, id).FindObstacle()?.Reason : null,
         };
     }
 }

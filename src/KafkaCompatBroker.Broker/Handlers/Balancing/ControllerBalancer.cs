@@ -25,7 +25,6 @@ namespace KafkaCompatBroker.Broker.Handlers.Balancing;
 public sealed class ControllerBalancer
 {
     private const long ReportLifeMs = 100_000;
-    private const long VoterLagMsMax = 2_000;
     private const int PartitionsPerPauseSecond = 20_000;
 
     private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(1);
@@ -157,13 +156,6 @@ public sealed class ControllerBalancer
         return _disks.Value.Disks;
     }
 
-    private QuorumState StateOf(QuorumDescription quorum)
-    {
-        // The leader is always caught up, so the latest time is the present on its clock.
-        long nowMs = quorum.Voters.Max(static voter => voter.LastCaughtUpMs);
-        return new QuorumState(
-            quorum.Voters.ToArray(static voter => voter.Key.Id),
-            quorum.Voters.Where(voter => nowMs - voter.LastCaughtUpMs <= VoterLagMsMax).ToArray(static voter => voter.Key.Id),
-            _log.KRaftVersion > 0);
-    }
+    private QuorumState StateOf(QuorumDescription quorum) =>
+        QuorumState.Of(quorum.Voters.ToArray(static voter => (voter.Key.Id, voter.LastCaughtUpMs)), _log.KRaftVersion > 0);
 }
