@@ -56,7 +56,7 @@ public sealed class PlannerTests(ITestOutputHelper output)
             80);
 
         Stopwatch watch = Stopwatch.StartNew();
-        BalancePlan plan = BalancePlanner.Plan(load, BalanceGoal.EvenLeaders, isEvening: false);
+        BalancePlan plan = BalancePlanner.Plan(load, BalanceGoal.EvenLeaders, isEveningOut: false);
         output.WriteLine($"{topics * partitions} partitions, {plan.Moves.Count} steps, planned in {watch.ElapsedMilliseconds} ms");
         foreach (Move move in plan.Moves) Apply(load, move);
 

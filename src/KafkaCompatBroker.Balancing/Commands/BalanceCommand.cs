@@ -49,7 +49,7 @@ public sealed class BalanceCommand(
             isOnce || _operation is BalanceOperation.Drain or BalanceOperation.Decommission or BalanceOperation.ChangeReplicationFactor;
 
         // A new command also applies to the partitions whose earlier moves an operator has cancelled.
-        foreach ((string key, _) in moves ? view.NotesOf(BalanceNotes.Taken) : []) _edits[BalanceNotes.Taken + key] = null;
+        if (moves) _edits.ForgetTaken(view.Notes);
         IMessage[] records = [.. _edits.Records];
         (ClusterLoad load, BalancePlan plan) = moves
             ? engine.Preview(view.After(records), disks, isOnce ? BalanceGoal.EvenLeaders : BalanceGoal.ReplicationFactor)
@@ -81,8 +81,16 @@ public sealed class BalanceCommand(
 
     private AlterBalanceResponse? ChangeCluster()
     {
-        if (_operation == BalanceOperation.BalanceOnce) (_edits[BalanceNotes.Once], _edits[BalanceNotes.Reassigned]) = ("true", null);
-        else _edits[BalanceNotes.Paused] = _operation == BalanceOperation.Pause ? "true" : null;
+        if (_operation == BalanceOperation.BalanceOnce)
+        {
+            _edits[BalanceNotes.Once] = "true";
+            _edits[BalanceNotes.Reassigned] = null;
+        }
+        else
+        {
+            _edits[BalanceNotes.Paused] = _operation == BalanceOperation.Pause ? "true" : null;
+        }
+
         return null;
     }
 
@@ -119,7 +127,7 @@ public sealed class BalanceCommand(
         if (view.Image.IsDraining(_id))
         {
             // A shutdown hook runs this command on every stop, and that must not end a drain.
-            _edits[BalanceNotes.Of(BalanceNotes.Node, _id)] = view.Notes[BalanceNotes.Of(BalanceNotes.Node, _id)];
+            _edits[BalanceNotes.Of(BalanceNotes.Node, _id)] = view.Notes.Source[BalanceNotes.Of(BalanceNotes.Node, _id)];
             if (_operation == BalanceOperation.Maintenance) return Refuse(ErrorCode.InvalidRequest, $"Broker {_id} is being drained.");
         }
 

@@ -22,8 +22,8 @@ public static class BalanceReport
             Mode = view.Mode,
             IsPaused = view.IsPaused,
             IsBalancingOnce = view.IsOnce,
-            ChangingTopics = TopicsWithNote(view, BalanceNotes.Factor),
-            PinnedTopics = TopicsWithNote(view, BalanceNotes.Pin),
+            ChangingTopics = NamesOf(view, view.Notes.RequestedFactors.Keys),
+            PinnedTopics = NamesOf(view, view.Notes.PinnedTopics),
             MovesLeft = left.Length,
             BytesLeft = left.Sum(static move => move.Bytes),
 
@@ -75,8 +75,8 @@ public static class BalanceReport
 
     internal static string[] Sentences(IEnumerable<Obstacle> obstacles) => [.. Obstacle.Describe(obstacles).Take(SentencesMax)];
 
-    private static string[] TopicsWithNote(BalanceView view, string kind) =>
-        [.. view.NotesOf(kind).Select(note => view.TopicOf(note.Key)?.Name).OfType<string>().Order(StringComparer.Ordinal)];
+    private static string[] NamesOf(BalanceView view, IEnumerable<Uuid> topicIds) =>
+        [.. topicIds.Select(id => view.Image.Topic(id)!.Name).Order(StringComparer.Ordinal)];
 
     private static IEnumerable<string> Hints(BalanceView view, string? waiting)
     {

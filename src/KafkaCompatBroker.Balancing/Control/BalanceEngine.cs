@@ -20,10 +20,11 @@ public sealed class BalanceEngine
 
     private readonly LoadReader _reader;
     private BalanceView? _plannedFor;
-    private (BalanceGoal LastGoal, string Brokers) _plannedWith;
+    private BalanceGoal _plannedLastGoal;
+    private (int Id, bool IsActive, bool IsLost)[] _plannedBrokers = [];
     private long _plannedAtMs;
     private bool _isPlanUsed;
-    private bool _isEvening;
+    private bool _isEveningOut;
     private long? _reportsMissingSinceMs;
     private (string? Note, long AtMs) _reassigned;
 
@@ -47,25 +48,30 @@ public sealed class BalanceEngine
         ClusterSurvey survey = new(view);
         Brokers.Observe(view, survey, nowMs);
         bool hasWaveEnded = Moves.Observe(view, disks, nowMs);
-        string? note = view.Notes.GetValueOrDefault(BalanceNotes.Reassigned);
+        string? note = view.Notes.Reassigned;
         if (note != _reassigned.Note || survey.ReassignedByOthers.Count > 0) _reassigned = (note, nowMs);
         bool hasAllReports = view.Image.Brokers.Values.All(broker => !broker.IsActive || !broker.IsOwn() || disks.Has(broker.Id));
         _reportsMissingSinceMs = hasAllReports ? null : _reportsMissingSinceMs ?? nowMs;
         BalanceGoal lastGoal = ChooseGoals(view, note is not null || survey.ReassignedByOthers.Count > 0, hasAllReports);
 
-        string brokers = string.Join(',', survey.Nodes.Keys.Select(id => $"{id}{view.Image.IsActive(id)}{Brokers.Lost.Contains(id)}"));
-        bool isDue = _plannedFor is null || hasWaveEnded || nowMs - _plannedAtMs >= PlanIntervalMs || _plannedWith != (lastGoal, brokers)
+        (int, bool, bool)[] brokers = survey.Nodes.Keys.ToArray(id => (id, view.Image.IsActive(id), Brokers.Lost.Contains(id)));
+        bool isDue = _plannedFor is null || hasWaveEnded || nowMs - _plannedAtMs >= PlanIntervalMs
+            || _plannedLastGoal != lastGoal || !_plannedBrokers.SequenceEqual(brokers)
             || (_isPlanUsed && !view.Running.Any())
             || !ReferenceEquals(_plannedFor.Context.Dynamic.OfCluster, view.Context.Dynamic.OfCluster);
         bool plans = isDue && !(nowMs - _reportsMissingSinceMs < ReportWaitMs);
         List<Move> wave = [];
         if (plans)
         {
-            Plan = BalancePlanner.Plan(_reader.Read(view, survey, disks), lastGoal, _isEvening || view.IsOnce);
+            Plan = BalancePlanner.Plan(_reader.Read(view, survey, disks), lastGoal, _isEveningOut || view.IsOnce);
             Move[] running = view.Running.ToArray(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) });
-            if (lastGoal >= BalanceGoal.EvenReplicas) _isEvening = Plan.Moves.Concat(running).Any(IsEvening);
+            if (lastGoal >= BalanceGoal.EvenReplicas) _isEveningOut = Plan.Moves.Concat(running).Any(IsEveningOut);
             if (!view.IsPaused) wave = Wave.Next(Plan, running);
-            (_plannedFor, _plannedWith, _plannedAtMs, _isPlanUsed) = (view, (lastGoal, brokers), nowMs, wave.Count > 0);
+            _plannedFor = view;
+            _plannedLastGoal = lastGoal;
+            _plannedBrokers = brokers;
+            _plannedAtMs = nowMs;
+            _isPlanUsed = wave.Count > 0;
         }
 
         return new BalanceRound(view, survey, disks, wave, voters, nowMs)
@@ -74,7 +80,7 @@ public sealed class BalanceEngine
             HasOperatorPauseEnded = nowMs - _reassigned.AtMs >= OperatorPauseMs,
         };
 
-        static bool IsEvening(Move move) => move.Goal == BalanceGoal.EvenReplicas;
+        static bool IsEveningOut(Move move) => move.Goal == BalanceGoal.EvenReplicas;
     }
 
     /// <summary>The records of a round, to be written atomically, and one log line for each thing that they do.</summary>
@@ -83,7 +89,7 @@ public sealed class BalanceEngine
     public Decision<IReadOnlyList<string>> Decide(BalanceView view, BalanceRound round)
     {
         // An operator has reassigned partitions since the round was prepared.
-        if (!ReferenceEquals(view.Notes, round.View.Notes))
+        if (!ReferenceEquals(view.Notes.Source, round.View.Notes.Source))
         {
             _plannedFor = null;
             return Decision<IReadOnlyList<string>>.WithoutRecords([]);
@@ -100,7 +106,7 @@ public sealed class BalanceEngine
     internal (ClusterLoad Load, BalancePlan Plan) Preview(BalanceView view, DiskReports disks, BalanceGoal lastGoal)
     {
         ClusterLoad load = new LoadReader(Brokers, new MoveHistory()).Read(view, new ClusterSurvey(view), disks);
-        return (load, BalancePlanner.Plan(load, lastGoal, isEvening: true));
+        return (load, BalancePlanner.Plan(load, lastGoal, isEveningOut: true));
     }
 
     /// <summary>Makes the next round plan, because a command has changed the notes.</summary>

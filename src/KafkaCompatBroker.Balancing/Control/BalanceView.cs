@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Balancing.Control;
@@ -16,8 +14,7 @@ public sealed class BalanceView
     private BalanceView(ControllerContext context)
     {
         Context = context;
-        Notes = OwnNotes.Of(context.Image);
-        OwnMoves = NotesOf(BalanceNotes.Move).ToArray(note => OwnMove.Read(this, note.Key, note.Value));
+        Notes = new ParsedNotes(context.Image);
     }
 
     public MetadataImage Image => Context.Image;
@@ -26,16 +23,13 @@ public sealed class BalanceView
 
     internal ControllerContext Context { get; }
 
-    internal ImmutableSortedDictionary<string, string> Notes { get; }
+    internal ParsedNotes Notes { get; }
 
-    /// <summary>Every move that has a note, whether or not it is still running.</summary>
-    internal OwnMove[] OwnMoves { get; }
+    internal IEnumerable<OwnMove> Running => Notes.Moves.Where(static move => move.IsRunning);
 
-    internal IEnumerable<OwnMove> Running => OwnMoves.Where(static move => move.IsRunning);
+    internal bool IsOnce => Notes.IsOnce;
 
-    internal bool IsOnce => Notes.ContainsKey(BalanceNotes.Once);
-
-    internal bool IsPaused => Notes.ContainsKey(BalanceNotes.Paused);
+    internal bool IsPaused => Notes.IsPaused;
 
     internal bool Repairs => IsOnce || Mode != "manual";
 
@@ -52,17 +46,7 @@ public sealed class BalanceView
 
     internal T Setting<T>(ConfigDefinition<T> setting) => OwnSettings.ValueOf(setting, Context.Resolver, Context.Dynamic.OfCluster);
 
-    /// <summary>The notes of one kind, each under the rest of its name.</summary>
-    internal IEnumerable<KeyValuePair<string, string>> NotesOf(string kind) =>
-        Notes.Where(note => note.Key.StartsWith(kind, StringComparison.Ordinal))
-            .Select(note => KeyValuePair.Create(note.Key[kind.Length..], note.Value));
-
-    internal TopicImage? TopicOf(string id) => Uuid.TryParse(id, out Uuid parsed) ? Image.Topic(parsed) : null;
-
-    internal int? WishedFactor(TopicImage topic) =>
-        !Notes.IsEmpty && int.TryParse(Notes.GetValueOrDefault(BalanceNotes.Of(BalanceNotes.Factor, topic.Id)), out int factor)
-            && factor > 0
-            ? factor : null;
+    internal int? RequestedFactor(TopicImage topic) => Notes.RequestedFactors.TryGetValue(topic.Id, out int factor) ? factor : null;
 
     /// <summary>min.insync.replicas as it is configured, not limited by the replication factor.</summary>
     internal int MinInSync(TopicImage topic) => Context.MinInSyncReplicas(topic.Name, int.MaxValue);

@@ -15,7 +15,8 @@ internal sealed class ClusterSurvey
             {
                 PartitionImage partition = topic.Partitions[index];
                 if (partition.IsReassigning && !own.Contains(partition)) ReassignedByOthers.Add(topic.Name);
-                if (partition.Leader != partition.Replicas[0] || (!view.Notes.IsEmpty && view.Image.IsInMaintenance(partition.Leader)))
+                if (partition.Leader != partition.Replicas[0]
+                    || (view.Notes.Nodes.Count > 0 && view.Image.IsInMaintenance(partition.Leader)))
                 {
                     MisplacedLeaders.Add((topic, index));
                 }

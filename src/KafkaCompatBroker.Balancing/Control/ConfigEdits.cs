@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Control;
 
@@ -21,6 +22,12 @@ internal sealed class ConfigEdits(MetadataImage image)
         set => this[OwnNotes.Resource, name] = value;
     }
 
+    /// <summary>Lets the balancer move the partitions again whose moves an operator has changed or cancelled.</summary>
+    public void ForgetTaken(ParsedNotes notes)
+    {
+        foreach ((Uuid topicId, int index) in notes.TakenByOperator) this[BalanceNotes.Of(BalanceNotes.Taken, topicId, index)] = null;
+    }
+
     public IEnumerable<ConfigRecord> Records =>
         from edit in _values
         let resource = edit.Key.Resource
@@ -30,7 +37,6 @@ internal sealed class ConfigEdits(MetadataImage image)
             ResourceType = (sbyte)resource.Type,
             ResourceName = resource.Name,
             Name = edit.Key.Name,
-            Value =
-            edit.Value
+            Value = edit.Value,
         };
 }

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Balancing.Control;
@@ -17,10 +18,12 @@ internal static class HeldMinimum
     {
         (string name, ConfigResource resource) = (BalanceNotes.Of(BalanceNotes.Minimum, topic.Id), ConfigResource.Topic(topic.Name));
         if (!MayChange(topic)) return;
-        string? original = edits[name]?.Split(';') is [var held, var before] && held == edits[resource, Property]
-            ? before : edits[resource, Property];
-        edits[resource, Property] = $"{topic.Partitions.Min(static partition => partition.Replicas.Length)}";
-        edits[name] = $"{edits[resource, Property]};{original}";
+        string? current = edits[resource, Property];
+        string? original = view.Notes.Minimums.GetValueOrDefault(topic.Id) is { } earlier && earlier.Held == current
+            ? earlier.Before : current;
+        MinimumNote note = new($"{topic.Partitions.Min(static partition => partition.Replicas.Length)}", original);
+        edits[resource, Property] = note.Held;
+        edits[name] = note.ToString();
         ClearElr(view, topic, records);
     }
 
@@ -29,16 +32,14 @@ internal static class HeldMinimum
     /// </summary>
     public static void Release(BalanceView view, ConfigEdits edits, IReadOnlySet<string> movingTopics, List<IMessage> records)
     {
-        foreach ((string id, string note) in view.NotesOf(BalanceNotes.Minimum))
+        foreach ((Uuid id, MinimumNote note) in view.Notes.Minimums)
         {
-            TopicImage? topic = view.TopicOf(id);
-            if (topic is not null && (movingTopics.Contains(topic.Name) || !MayChange(topic))) continue;
-            edits[BalanceNotes.Minimum + id] = null;
-            if (topic is not null && note.Split(';') is [var held, var before] && held == edits[ConfigResource.Topic(topic.Name), Property])
-            {
-                edits[ConfigResource.Topic(topic.Name), Property] = before.Length == 0 ? null : before;
-                ClearElr(view, topic, records);
-            }
+            TopicImage topic = view.Image.Topic(id)!;
+            if (movingTopics.Contains(topic.Name) || !MayChange(topic)) continue;
+            edits[BalanceNotes.Of(BalanceNotes.Minimum, id)] = null;
+            if (note.Held != edits[ConfigResource.Topic(topic.Name), Property]) continue;
+            edits[ConfigResource.Topic(topic.Name), Property] = note.Before;
+            ClearElr(view, topic, records);
         }
     }
 

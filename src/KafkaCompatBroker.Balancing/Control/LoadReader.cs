@@ -26,7 +26,6 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
         if (excluded != _excluded.Text) _excluded = (excluded, excluded.Length == 0 ? null : new NamePattern(excluded));
         NodeLoad[] nodes = survey.Nodes.Keys.ToArray(id => ReadNode(view.Image, id, disks));
         int staying = view.Repairs ? nodes.Count(static node => node.Condition is NodeCondition.Up or NodeCondition.Unavailable) : 0;
-        HashSet<string> taken = [.. view.NotesOf(BalanceNotes.Taken).Select(static note => note.Key)];
         HashSet<PartitionImage> own = new(view.Running.Select(static move => move.Partition!), ReferenceEqualityComparer.Instance);
         TopicLoad[] topics =
             view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).ToArray(ReadTopic);
@@ -35,10 +34,9 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
         TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, topic.Partitions.ToArray((_, index) => ReadPartition(topic, index)))
         {
             MinInSyncReplicas = view.MinInSync(topic),
-            ReplicasMin = view.WishedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),
-            ReplicasMax = view.WishedFactor(topic) ?? int.MaxValue,
-            IsPinned = (!view.Notes.IsEmpty && view.Notes.ContainsKey(BalanceNotes.Of(BalanceNotes.Pin, topic.Id)))
-                || _excluded.Pattern?.Matches(topic.Name) == true,
+            ReplicasMin = view.RequestedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),
+            ReplicasMax = view.RequestedFactor(topic) ?? int.MaxValue,
+            IsPinned = view.Notes.PinnedTopics.Contains(topic.Id) || _excluded.Pattern?.Matches(topic.Name) == true,
         };
 
         PartitionLoad ReadPartition(TopicImage topic, int index)
@@ -47,7 +45,7 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
             int[] replicas =
                 partition.RemovingReplicas is [] ? partition.Replicas : [.. partition.Replicas.Except(partition.RemovingReplicas)];
             bool isOperators = (partition.IsReassigning && !own.Contains(partition))
-                || (taken.Count > 0 && taken.Contains(BalanceNotes.Of("", topic.Id, index)));
+                || view.Notes.TakenByOperator.Contains(new(topic.Id, index));
             return new PartitionLoad(replicas, partition.Isr, disks.SizeOf(topic.Name, index, partition.Replicas))
             {
                 Removing = partition.RemovingReplicas,

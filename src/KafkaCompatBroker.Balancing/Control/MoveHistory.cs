@@ -44,7 +44,7 @@ internal sealed class MoveHistory
     /// <returns>Whether the last running move has just ended.</returns>
     public bool Observe(BalanceView view, DiskReports disks, long nowMs)
     {
-        Dictionary<string, Move> running = view.Running.ToDictionary(static own => own.Key, own => own.Move with
+        Dictionary<string, Move> running = view.Running.ToDictionary(static own => own.NoteName, own => own.Move with
         {
             Bytes = disks.SizeOf(own.Move.Topic, own.Move.Partition, own.Partition!.Replicas),
         });

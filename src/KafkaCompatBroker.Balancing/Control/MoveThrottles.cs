@@ -28,14 +28,14 @@ internal static class MoveThrottles
             added[side] = [.. added[side].Union(missing)];
         }
 
-        edits[BalanceNotes.Move + own.Key] = (own with { Throttled = added }).Note;
+        edits[own.NoteName] = (own with { Throttled = added }).Note;
     }
 
     /// <summary>Removes the entries of a move, and its note.</summary>
     public static void Remove(ConfigEdits edits, OwnMove own)
     {
-        edits[BalanceNotes.Move + own.Key] = null;
-        for (int side = 0; own.Topic is not null && side < Lists.Length; side++)
+        edits[own.NoteName] = null;
+        for (int side = 0; side < Lists.Length; side++)
         {
             ConfigResource topic = ConfigResource.Topic(own.Topic.Name);
             string[] listed = ConfigText.SplitList(edits[topic, Lists[side]] ?? "");

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Balancing.Control;
@@ -28,7 +29,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     /// <returns>The steps that start.</returns>
     public List<Move> Decide()
     {
-        foreach (OwnMove own in view.OwnMoves) Follow(own);
+        foreach (OwnMove own in view.Notes.Moves) Track(own);
         List<Move> started = round.Wave.FindAll(TryStart);
         MoveThrottles.SetRate(_edits, _movingTopics.Count > 0 ? engine.BytesPerSecond(view) : null);
         if (!view.IsPaused) _movingTopics.UnionWith(engine.Plan.Moves.Where(NeedsHeldMinimum).Select(static move => move.Topic));
@@ -36,6 +37,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         ElectLeaders();
         UpdateNodeNotes();
         UpdateTopicNotes();
+        foreach (string name in view.Notes.Useless.Take(NoteChangesMax)) _edits[name] = null;
         if (view.IsOnce && round.IsBalanced && _awaitedLeaders.Count == 0) _edits[BalanceNotes.Once] = null;
         if (started.Count > 0)
         {
@@ -49,9 +51,9 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     private static string NameOf(Move move) => $"{move.Topic}-{move.Partition}";
 
     private bool NeedsHeldMinimum(Move move) => move is { To: not Move.NoBroker, Goal: not BalanceGoal.EvenLeaders }
-        && _image.Topic(move.Topic) is { } topic && view.Notes.ContainsKey(BalanceNotes.Of(BalanceNotes.Minimum, topic.Id));
+        && _image.Topic(move.Topic) is { } topic && view.Notes.Minimums.ContainsKey(topic.Id);
 
-    private void Follow(OwnMove own)
+    private void Track(OwnMove own)
     {
         if (own.IsRunning && !TryCancel(own))
         {
@@ -69,20 +71,25 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     private bool TryCancel(OwnMove own)
     {
         (Move move, PartitionImage partition) = (own.Move, own.Partition!);
-        int limit = view.Setting(BalanceDefinitions.DiskPercent);
-        string? reason = move.To == Move.NoBroker ? null
-            : move.Goal == BalanceGoal.Evacuation && _image.IsActive(move.From) && !_image.IsDraining(move.From)
-            ? $"broker {move.From} stays"
-            : _image.IsDraining(move.To) ? $"broker {move.To} is being drained"
-            : engine.Brokers.Lost.Contains(move.To) || engine.Brokers.FencedMs(move.To) >= DeadTargetMs ? $"broker {move.To} is down"
-            : round.Disks.UsedPercent(move.To) > Math.Min(limit, 97) ? $"the disk of broker {move.To} has filled up" : null;
+        string? reason = WhyCancel(move);
         if (reason is null || partition.Leader == PartitionImage.NoLeader || partition.Leader == move.To) return false;
-        PartitionTransition transition = view.Transition(own.Topic!, move.Partition);
+        PartitionTransition transition = view.Transition(own.Topic, move.Partition);
         transition.TargetReplicas = [.. partition.Replicas.Except(partition.AddingReplicas)];
         transition.TargetIsr = [.. partition.Isr.Except(partition.AddingReplicas)];
         transition.TargetAdding = transition.TargetRemoving = [];
         Lines.Add($"Cancelled the move of {NameOf(move)} to broker {move.To}: {reason}.");
-        return Write(own.Topic!, move.Partition, transition);
+        return Write(own.Topic, move.Partition, transition);
+    }
+
+    private string? WhyCancel(Move move)
+    {
+        if (move.To == Move.NoBroker) return null;
+        bool sourceStays = _image.IsActive(move.From) && !_image.IsDraining(move.From);
+        if (move.Goal == BalanceGoal.Evacuation && sourceStays) return $"broker {move.From} stays";
+        if (_image.IsDraining(move.To)) return $"broker {move.To} is being drained";
+        if (engine.Brokers.Lost.Contains(move.To) || engine.Brokers.FencedMs(move.To) >= DeadTargetMs) return $"broker {move.To} is down";
+        int limit = Math.Min(view.Setting(BalanceDefinitions.DiskPercent), 97);
+        return round.Disks.UsedPercent(move.To) > limit ? $"the disk of broker {move.To} has filled up" : null;
     }
 
     private bool TryStart(Move move)
@@ -113,7 +120,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         transition.TargetAdding = move.To == Move.NoBroker ? [] : [move.To];
         transition.TargetRemoving = move.From == Move.NoBroker ? [] : [move.From];
         transition.TargetReplicas = [.. transition.TargetReplicas, .. transition.TargetRemoving];
-        MoveThrottles.Add(_edits, new OwnMove(BalanceNotes.Of("", topic.Id, move.Partition), topic, move, [[], []]));
+        MoveThrottles.Add(_edits, new OwnMove(topic, move, [[], []]));
         _movingTopics.Add(topic.Name);
         return Write(topic, move.Partition, transition);
     }
@@ -143,16 +150,13 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     private void UpdateNodeNotes()
     {
         int limit = view.Setting(BalanceDefinitions.DiskPercent);
-        foreach ((string id, _) in view.NotesOf(BalanceNotes.Full)) _edits[BalanceNotes.Full + id] = null;
+        foreach (int id in view.Notes.FullBrokers) _edits[BalanceNotes.Of(BalanceNotes.Full, id)] = null;
         foreach (int id in _image.Brokers.Keys.Where(id => view.Mode != "manual" && round.Disks.UsedPercent(id) > limit))
         {
             _edits[BalanceNotes.Of(BalanceNotes.Full, id)] = "true";
         }
 
-        foreach ((string name, _) in view.NotesOf(BalanceNotes.Node))
-        {
-            if (!int.TryParse(name, out int id) || IsDone(id)) _edits[BalanceNotes.Node + name] = null;
-        }
+        foreach (int id in view.Notes.Nodes.Where(IsDone)) _edits[BalanceNotes.Of(BalanceNotes.Node, id)] = null;
     }
 
     private bool IsDone(int id)
@@ -171,15 +175,9 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
 
     private void UpdateTopicNotes()
     {
-        foreach (
-            (string id, _) in view.NotesOf(BalanceNotes.Factor).Where(note => HasItsFactor(view.TopicOf(note.Key))).Take(NoteChangesMax))
+        foreach ((Uuid id, _) in view.Notes.RequestedFactors.Where(note => HasFactor(note.Key, note.Value)).Take(NoteChangesMax))
         {
-            _edits[BalanceNotes.Factor + id] = null;
-        }
-
-        foreach ((string id, _) in view.NotesOf(BalanceNotes.Pin).Where(note => view.TopicOf(note.Key) is null).Take(NoteChangesMax))
-        {
-            _edits[BalanceNotes.Pin + id] = null;
+            _edits[BalanceNotes.Of(BalanceNotes.Factor, id)] = null;
         }
 
         // These reassignments began without a note: under a controller of Apache Kafka, or before the balancer was switched on.
@@ -194,13 +192,13 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         else if (round.HasOperatorPauseEnded)
         {
             _edits[BalanceNotes.Reassigned] = null;
-            foreach ((string key, _) in view.NotesOf(BalanceNotes.Taken)) _edits[BalanceNotes.Taken + key] = null;
+            _edits.ForgetTaken(view.Notes);
         }
     }
 
-    private bool HasItsFactor(TopicImage? topic) => topic is null || view.WishedFactor(topic) is not { } factor
-        || (topic.Partitions.All(partition => !partition.IsReassigning && partition.Replicas.Length == factor)
-            && _edits[BalanceNotes.Of(BalanceNotes.Minimum, topic.Id)] is null);
+    private bool HasFactor(Uuid topicId, int factor) =>
+        _image.Topic(topicId)!.Partitions.All(partition => !partition.IsReassigning && partition.Replicas.Length == factor)
+        && _edits[BalanceNotes.Of(BalanceNotes.Minimum, topicId)] is null;
 
     /// <summary>
     /// A second record for a partition would be based on a state that the first one replaces, so it waits for the next round.

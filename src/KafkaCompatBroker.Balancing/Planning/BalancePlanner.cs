@@ -5,8 +5,8 @@ public static class BalancePlanner
 {
     /// <param name="load">The cluster.</param>
     /// <param name="lastGoal">Goals after this one are left as they are.</param>
-    /// <param name="isEvening">True once evening out has begun: it then goes on to 5 % from the mean. It begins only at 15 %.</param>
-    public static BalancePlan Plan(ClusterLoad load, BalanceGoal lastGoal, bool isEvening)
+    /// <param name="isEveningOut">True once evening out has begun: it then goes on to 5 % from the mean. It begins only at 15 %.</param>
+    public static BalancePlan Plan(ClusterLoad load, BalanceGoal lastGoal, bool isEveningOut)
     {
         Layout layout = new(load);
         RequiredMoves required = new(layout);
@@ -15,7 +15,7 @@ public static class BalancePlanner
         required.RaiseReplicationFactors();
         if (lastGoal >= BalanceGoal.Racks) required.SpreadOverRacks();
         if (lastGoal >= BalanceGoal.DiskLimit) required.RelieveDisks();
-        if (lastGoal >= BalanceGoal.EvenReplicas) new EvenReplicas(layout).Plan(isEvening);
+        if (lastGoal >= BalanceGoal.EvenReplicas) new EvenReplicas(layout).Plan(isEveningOut);
         if (lastGoal >= BalanceGoal.EvenLeaders) EvenLeaders.Plan(layout);
         return new BalancePlan(layout.Moves, layout.Obstacles);
     }

@@ -29,7 +29,7 @@ internal sealed class EvenReplicas
         _bytesOfTopic = new long[layout.Nodes.Length];
     }
 
-    public void Plan(bool isEvening)
+    public void Plan(bool isEveningOut)
     {
         if (_leveling.Nodes.Length < 2) return;
         int before = _layout.Moves.Count;
@@ -39,7 +39,7 @@ internal sealed class EvenReplicas
         }
 
         _leveling.Offer(_layout.Partitions, byLeader: false);
-        bool HasBegun() => isEvening || _layout.Moves.Count > before;
+        bool HasBegun() => isEveningOut || _layout.Moves.Count > before;
         if (!HasBegun()) LevelBytes(ToBegin);
         if (!HasBegun()) LevelCounts(ToBegin);
         if (!HasBegun()) return;

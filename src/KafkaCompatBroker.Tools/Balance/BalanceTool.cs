@@ -124,7 +124,7 @@ internal static class BalanceTool
         if (down.Length > 0) throw new ToolFailure($"A plan needs all brokers, and these are down: {string.Join(", ", down)}");
         ClusterLoad load = new(up, topics, DefaultDiskPercent);
         BalanceGoal lastGoal = request.Topics.Length > 0 ? BalanceGoal.ReplicationFactor : BalanceGoal.EvenLeaders;
-        return BalanceReport.Preview(load, BalancePlanner.Plan(load, lastGoal, isEvening: true));
+        return BalanceReport.Preview(load, BalancePlanner.Plan(load, lastGoal, isEveningOut: true));
     }
 
     // Standard output has only the JSON, so that it can be redirected into a file.
