@@ -17,6 +17,20 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     private bool _isSatisfied;
     private bool _hasNewHighWatermark;
 
+    /// <summary>What a fetch does after a read. Each state but the last ends with another read.</summary>
+    private enum State
+    {
+        /// <summary>Some records are not in the page cache, and other threads get them.</summary>
+        Loading,
+
+        /// <summary>There are too few bytes, and there is time to wait for more.</summary>
+        Parked,
+
+        /// <summary>A follower's response would be empty, but partitions that its session left out may have changed.</summary>
+        CheckingSession,
+        Complete,
+    }
+
     /// <summary>The partitions to read. They may be replaced while the fetch is not waiting.</summary>
     public FetchRead[] Reads { get; internal set; } = reads;
 
@@ -44,34 +58,38 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         waiting.Add(this, waitMsMax);
         try
         {
-            for (bool usesDisk = true; ; Read())
+            bool isDiskResponsive = true;
+            bool mayCheckSession = findChanged is not null;
+            bool hasEarlyDeadline = waitMsMax <= parameters.HighWatermarkDelayMs;
+            State state = NextState(mayLoad: !closed.IsCancellationRequested, mayCheckSession);
+            while (state != State.Complete)
             {
-                if (_isCold && usesDisk && !closed.IsCancellationRequested)
+                if (state == State.Loading)
                 {
                     using ColdFetch cold = new(Reads, parameters, waiting, wakeup);
                     while (!cold.IsDone && !closed.IsCancellationRequested) await wakeup.WaitAsync().WithoutHostPool();
-                    usesDisk = !cold.HasTimedOut;
+                    isDiskResponsive = !cold.HasTimedOut;
                     Read(cold);
                 }
-
-                if (!_isSatisfied && !_isDue)
+                else if (state == State.Parked)
                 {
-                    if (_hasNewHighWatermark && waitMsMax > parameters.HighWatermarkDelayMs)
-                    {
-                        waiting.Reschedule(this, waitMsMax = parameters.HighWatermarkDelayMs);
-                    }
-
-                    (parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup)).Park();
+                    if (_hasNewHighWatermark && !hasEarlyDeadline) waiting.Reschedule(this, parameters.HighWatermarkDelayMs);
+                    hasEarlyDeadline |= _hasNewHighWatermark;
+                    parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup);
+                    parked.Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().WithoutHostPool();
-                }
-                else if (SizeBytes == 0 && findChanged?.Invoke() is { } changed)
-                {
-                    (Reads, findChanged, _isDue) = (changed, null, true);
+                    Read();
                 }
                 else
                 {
-                    return;
+                    if (findChanged!() is not { } changed) return;
+                    Reads = changed;
+                    mayCheckSession = false;
+                    _isDue = true;
+                    Read();
                 }
+
+                state = NextState(mayLoad: state != State.Loading && isDiskResponsive && !closed.IsCancellationRequested, mayCheckSession);
             }
         }
         finally
@@ -111,6 +129,13 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
 
         // A full fence: either this call sees the wakeup, or the wait that is just starting sees that it is due.
         Interlocked.CompareExchange(ref _wakeup, null, null)?.Signal();
+    }
+
+    private State NextState(bool mayLoad, bool mayCheckSession)
+    {
+        if (_isCold && mayLoad) return State.Loading;
+        if (!_isSatisfied && !_isDue) return State.Parked;
+        return SizeBytes == 0 && mayCheckSession ? State.CheckingSession : State.Complete;
     }
 
     private void Read(ColdFetch? loaded)
