@@ -331,7 +331,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();
 
-        ConsoleNode node = new(context, cluster, network, () => Endpoints, tables.Brokers.Authorizer, _warnings);
+        NodeFacade node = new(context, cluster, network, () => Endpoints, tables.Brokers.Authorizer, _warnings);
         NodeHttp http = _http = new(node, network);
         NodeListeners listeners = new(_config, network, Serve, _logger);
         _services.Stops.Add("listeners", _ => listeners.Stop());

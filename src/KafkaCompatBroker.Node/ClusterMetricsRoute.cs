@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Node;
 /// Serves kafka_exporter's series for the whole cluster on one page, for jobs and dashboards that scrape a single instance. This broker
 /// queries all brokers as a client, with its own credentials, so Apache Kafka brokers respond too.
 /// </summary>
-internal sealed class ClusterMetricsRoute(ConsoleNode node)
+internal sealed class ClusterMetricsRoute(NodeFacade node)
 {
     private const int GroupsAtOnce = 100;
 

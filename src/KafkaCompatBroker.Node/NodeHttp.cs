@@ -10,7 +10,7 @@ using KafkaCompatBroker.Security.Listeners;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>Serves the routes of a node's services: on a dedicated port and, if configured, on its PLAINTEXT listeners.</summary>
-internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
+internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
 {
     private const string Index = "/metrics\n/metrics/confluent\n/metrics/cluster\n/metrics/clients\n"
         + "/health/live\n/health/ready\n/health/stoppable\n/v1/broker-state\n";
@@ -63,7 +63,7 @@ internal sealed class NodeHttp(ConsoleNode node, NetworkServer network)
     private void Listen(int port, HttpServer server)
     {
         TlsListener? tls = node.Https?.Tls;
-        ListenerOptions listener = HttpServer.ListenerOf(ConsoleNode.HttpListenerName, Config.Host, port) with
+        ListenerOptions listener = HttpServer.ListenerOf(NodeFacade.HttpListenerName, Config.Host, port) with
         {
             Transports = tls is null ? null : new TlsTransportFactory(tls.Options, node.Time, node.Logger),
         };

@@ -14,7 +14,6 @@ using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
-using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Subjects;
 using Microsoft.Extensions.Logging;
 
@@ -23,7 +22,7 @@ namespace KafkaCompatBroker.Node;
 /// <summary>
 /// Composes the Schema Registry of a broker, and serves it on listeners of its own. Until the first request it is only those.
 /// </summary>
-internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer network, NodeProtection protection) : IOwnRegistry
+internal sealed partial class NodeRegistry(NodeFacade node, NetworkServer network, NodeProtection protection) : IOwnRegistry
 {
     // Requests mostly wait for the topic, and many producers may start at once. The registry limits its own work.
     private const int RequestsAtOnce = 256;
@@ -123,7 +122,7 @@ internal sealed partial class NodeRegistry(ConsoleNode node, NetworkServer netwo
     }
 
     private PeerConnections Connect(string clientId) =>
-        ClusterLink.Connect(node, node.InterBroker with { Link = node.Config.Link }, clientId);
+        ((IConsoleNode)node).Connect(node.InterBroker with { Link = node.Config.Link }, clientId);
 
     private void Stop()
     {

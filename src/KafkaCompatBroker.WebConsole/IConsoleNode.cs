@@ -84,6 +84,16 @@ internal interface IConsoleNode
 
     /// <summary>The latest values that clients have pushed to this node (KIP-714), of the metrics whose names have a prefix.</summary>
     Task<List<PushedMetric>> ReadPushedMetricsAsync(string prefix);
+
+    /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
+    PeerConnections Connect(PeerListener listener, string clientId) =>
+        new(listener, clientId, () => Image)
+        {
+            Shortcut = id => id == Config.NodeId && Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
+        };
+
+    private static DnsEndPoint Reach(IPEndPoint bound) => new(
+        bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any) ? "localhost" : $"{bound.Address}", bound.Port);
 }
 
 /// <summary>Offsets of a replica that are damaged; both ends are inclusive.</summary>

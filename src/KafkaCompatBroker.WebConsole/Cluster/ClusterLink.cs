@@ -23,20 +23,13 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     // A page that lacks one broker is better than one that waits for it.
     private static readonly TimeSpan PartTimeout = TimeSpan.FromSeconds(4);
 
-    private readonly PeerConnections _brokers = Connect(node, listener, ClientId);
+    private readonly PeerConnections _brokers = node.Connect(listener, ClientId);
 
     /// <summary>For requests that a page cannot do without.</summary>
     public PartitionClient Brokers => new(_brokers, Timeout);
 
     /// <summary>For one broker's part of a page.</summary>
     public PartitionClient OptionalBrokers => new(_brokers, PartTimeout);
-
-    /// <summary>Connections that reach this node at its bound address: the advertised one may work only from outside a container.</summary>
-    public static PeerConnections Connect(IConsoleNode node, PeerListener listener, string clientId) =>
-        new(listener, clientId, () => node.Image)
-        {
-            Shortcut = id => id == node.Config.NodeId && node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? own) ? Reach(own) : null,
-        };
 
     /// <summary>Sends a request to a broker; to this one when none is named.</summary>
     public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? broker = null)
@@ -111,7 +104,4 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     }
 
     public void Dispose() => _brokers.Dispose();
-
-    private static DnsEndPoint Reach(IPEndPoint bound) => new(
-        bound.Address.Equals(IPAddress.Any) || bound.Address.Equals(IPAddress.IPv6Any) ? "localhost" : $"{bound.Address}", bound.Port);
 }

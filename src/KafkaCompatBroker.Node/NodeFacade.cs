@@ -24,8 +24,8 @@ using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
-/// <summary>Exposes the parts of a node to the console, which does not reference the broker.</summary>
-internal sealed class ConsoleNode(
+/// <summary>What the console, the Schema Registry and the other services over HTTP know of their node.</summary>
+internal sealed class NodeFacade(
     NodeContext node, ClusterView cluster, NetworkServer network, Func<IReadOnlyDictionary<string, IPEndPoint>> endpoints,
     Authorizer authorizer, RecentWarnings warnings) : IConsoleNode
 {
