@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tidy.Tests;
 public sealed partial class DocumentTests
 {
     private static readonly string[] Pages =
-        ["README.md", .. Repository.FindFiles("*.md", "docs", ".github", "src", "tests", "benchmarks", "protocol-specs")];
+        ["README.md", "CHANGELOG.md", .. Repository.FindFiles("*.md", "docs", ".github", "src", "tests", "benchmarks", "protocol-specs")];
 
     [Fact]
     public void The_architecture_page_names_files_that_exist()
