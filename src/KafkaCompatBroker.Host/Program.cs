@@ -19,9 +19,6 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
-        // The runtime reads this once, when the first socket is used. Completions then run on the thread that polls the sockets, with no
-        // hand-off.
-        Environment.SetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
         try
         {
