@@ -25,9 +25,11 @@ IS_WINDOWS = (HOME / "kafka-broker.exe").exists()
 WINE = ["wine"] if IS_WINDOWS and os.name != "nt" else []
 PORT, SECURE_PORT, KDC_PORT = 28940, 28942, 28943
 SERVER = f"127.0.0.1:{PORT}"
+# Without this id, kafka-server-stop.sh would stop every node on the machine. The .bat file takes no options.
+NODE_ID = 1_000_000 + os.getpid()
 PROPERTIES = f"""process.roles=broker,controller
-node.id=1
-controller.quorum.voters=1@127.0.0.1:{PORT + 1}
+node.id={NODE_ID}
+controller.quorum.voters={NODE_ID}@127.0.0.1:{PORT + 1}
 listeners=PLAINTEXT://{SERVER},CONTROLLER://127.0.0.1:{PORT + 1}
 controller.listener.names=CONTROLLER
 http.listener=
@@ -203,7 +205,7 @@ def restarts(node):
     produce("kept", 1000)
     node.interrupt()
     node.start(by_script=True)
-    run(script("server-stop"))
+    run(script("server-stop") + ([] if IS_WINDOWS else ["--node-id", str(NODE_ID)]))
     node.wait_for_clean_exit()
     node.start()
     assert len(consume("kept")) == 2000
