@@ -14,7 +14,6 @@ WARMUP_SECONDS_MAX = 90
 # Our folder is compiled ahead of time, so it only has to open its files and fill its pools.
 NATIVE_WARMUP_SECONDS = 2
 LIMIT_SECONDS = 2
-LIMIT_GOAL = 1.25
 BUCKET = "bucketNs"
 
 

@@ -2,7 +2,6 @@
 from collections.abc import Sequence
 from html import escape
 
-from ..method import LIMIT_GOAL
 from ..results import RowResult
 from . import charts, text
 
@@ -23,8 +22,7 @@ li { overflow-wrap: anywhere; }
 """
 EXPLANATION = (
     "A figure is the median of its slices. The ratio is ours divided by the other side's, as the median of the pairs; its spread is the "
-    "lowest and the highest pair. The limit is the CPU of a bare loop that moves the same bytes at the same rate, and our goal is "
-    f"{LIMIT_GOAL} times that.")
+    "lowest and the highest pair. The limit is the CPU of a bare loop that moves the same bytes at the same rate.")
 
 
 def render(rows: Sequence[RowResult]) -> str:
