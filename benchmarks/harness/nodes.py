@@ -1,4 +1,5 @@
-"""Nodes of either product on fresh directories, formatted and started by the folder's own scripts."""
+"""Nodes of either product for benchmarks and proofs, formatted and started by the folder's own scripts."""
+import atexit
 import base64
 import concurrent.futures
 import contextlib
@@ -11,11 +12,15 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
+from typing import TypeVar
 
 from .model import BenchmarkError, Sample, Setup
 from .programs import TIMEOUT_SECONDS, generate
 from .wire import Client
 
+T = TypeVar("T")
+
+CLUSTER_ID = "C" + base64.urlsafe_b64encode(os.urandom(16)).decode()[1:22]
 PORTS_PER_NODE = 4
 SCRAM_USER = "ann:secret"
 SINGLE_REPLICA_INTERNAL_TOPICS = (
@@ -24,13 +29,14 @@ SINGLE_REPLICA_INTERNAL_TOPICS = (
     "group.initial.rebalance.delay.ms=0")
 
 
-def wait_until(what: str, is_done: Callable[[], object], seconds: float = 120, interval: float = 0.01) -> None:
+def wait_until(what: str, is_done: Callable[[], T], seconds: float = 120, interval: float = 0.01) -> T:
     """The interval grows to a hundredth of the time waited, so that polling does not slow down what it waits for."""
     began = time.monotonic()
-    while not is_done():
+    while not (result := is_done()):
         if (waited := time.monotonic() - began) > seconds:
             raise BenchmarkError(f"timed out after {seconds:g} s waiting until {what}")
         time.sleep(max(interval, waited / 100))
+    return result
 
 
 @dataclass(frozen=True)
@@ -43,53 +49,72 @@ class Site:
 
 
 class Node:
-    """A broker that is also a controller. Its listeners follow its port: PLAINTEXT, CONTROLLER, SSL, SASL_PLAINTEXT."""
+    """A broker that is also a controller, unless its properties say otherwise. It is killed when this program ends."""
 
-    def __init__(self, home: pathlib.Path, node_id: int, port: int, work: pathlib.Path) -> None:
-        self.home, self.id, self.port, self.work = home, node_id, port, work
-        self.address, self.data = f"127.0.0.1:{port}", work / "data"
+    def __init__(self, home: str | pathlib.Path, node_id: int, port: int, work: pathlib.Path) -> None:
+        self.home, self.id, self.port, self.work = pathlib.Path(home).resolve(), node_id, port, work
+        self.address, self.data, self.file = f"127.0.0.1:{port}", work / "data", work / "server.properties"
         self.spawned_at = 0.0
-        self._process: subprocess.Popen[bytes] | None = None
-        work.mkdir()
+        self.process: subprocess.Popen[bytes] | None = None
+        self._earlier_log_length = 0
+        work.mkdir(exist_ok=True)
+        self.file.write_text("")
+        self.set("process.roles=broker,controller", f"node.id={node_id}", "controller.listener.names=CONTROLLER", f"log.dirs={self.data}")
+        self.listen("PLAINTEXT", "CONTROLLER")
+        atexit.register(self.kill)
 
     @property
     def is_running(self) -> bool:
-        return self._process is not None and self._process.poll() is None
+        return self.process is not None and self.process.poll() is None
 
     @property
     def pid(self) -> int:
         """The scripts replace themselves with the broker; if one does not, its only child is the broker."""
-        if self._process is None or not self.is_running:
+        if self.process is None or not self.is_running:
             raise BenchmarkError(f"node {self.id} of {self.home} is not running: {self.log_tail()}")
-        pid = self._process.pid
+        pid = self.process.pid
         while children := pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split():
             pid = int(children[0])
         return pid
 
-    def format(self, cluster_id: str, properties: Sequence[str], options: Sequence[str], listeners: Sequence[str]) -> None:
-        addresses = ",".join(f"{name}://127.0.0.1:{self.port + place}" for place, name in enumerate(listeners))
-        protocols = ",".join(f"{name}:{'PLAINTEXT' if name == 'CONTROLLER' else name}" for name in listeners)
-        (self.work / "server.properties").write_text("\n".join([
-            "process.roles=broker,controller", f"node.id={self.id}", f"listeners={addresses}", f"advertised.listeners={addresses}",
-            f"listener.security.protocol.map={protocols}", "controller.listener.names=CONTROLLER", f"log.dirs={self.data}",
-            *properties, ""]))
-        if self._script("kafka-storage.sh", "format", "-t", cluster_id, "-c", self.work / "server.properties", *options).wait() != 0:
+    def set(self, *properties: str) -> None:
+        """The last value of a property counts."""
+        with open(self.file, "a") as file:
+            file.writelines(f"{line}\n" for line in properties)
+
+    def listen(self, *names: str) -> None:
+        """Listeners on consecutive ports. Each has the protocol of its name, and CONTROLLER has PLAINTEXT."""
+        addresses = ",".join(f"{name}://127.0.0.1:{self.port + place}" for place, name in enumerate(names))
+        protocols = ",".join(f"{name}:{'PLAINTEXT' if name == 'CONTROLLER' else name}" for name in names)
+        self.set(f"listeners={addresses}", f"listener.security.protocol.map={protocols}")
+
+    def format(self, *options: str) -> None:
+        if self._script(self.home, "kafka-storage.sh", ["format", "-t", CLUSTER_ID, "-c", self.file, *options]).wait() != 0:
             raise BenchmarkError(f"{self.home} could not format a node: {self.log_tail()}")
 
-    def spawn(self) -> None:
+    def spawn(self, home: str | pathlib.Path | None = None, **variables: str) -> None:
+        """Another folder may run on the node's data."""
+        self._earlier_log_length = len(self.log())
         self.spawned_at = time.monotonic()
-        self._process = self._script("kafka-server-start.sh", self.work / "server.properties")
+        self.process = self._script(pathlib.Path(home or self.home), "kafka-server-start.sh", [self.file], **variables)
+
+    def start(self, home: str | pathlib.Path | None = None, **variables: str) -> float:
+        """Returns the milliseconds until it lists a broker."""
+        self.spawn(home, **variables)
+        return self.wait_for_brokers(1)
+
+    def wait_for_start(self) -> None:
+        """By its log, for a node without a PLAINTEXT listener."""
+        self._wait_until("has started", lambda: "Kafka Server started" in self.log()[self._earlier_log_length:], interval=0.1)
 
     def wait_for_brokers(self, count: int) -> float:
         """Returns the milliseconds from the spawn to the first Metadata response that lists so many brokers."""
         def lists_all() -> bool:
-            if not self.is_running:
-                raise BenchmarkError(f"node {self.id} of {self.home} ended: {self.log_tail()}")
             with contextlib.suppress(OSError), Client(self.port) as client:
                 return client.broker_count() >= count
             return False
 
-        wait_until(f"node {self.id} of {self.home} lists {count} broker(s)", lists_all, seconds=180, interval=0.002)
+        self._wait_until(f"lists {count} broker(s)", lists_all, interval=0.002)
         return (time.monotonic() - self.spawned_at) * 1000
 
     def cpu_ms(self) -> float:
@@ -101,8 +126,8 @@ class Node:
         return next(int(line.split()[1]) for line in lines if line.startswith(f"{field}:"))
 
     def send_signal(self, number: signal.Signals) -> None:
-        if self._process is not None and self.is_running:
-            os.killpg(self._process.pid, number)
+        if self.process is not None and self.is_running:
+            os.killpg(self.process.pid, number)
 
     def wait_for_exit(self, seconds: float = 600) -> None:
         wait_until(f"node {self.id} of {self.home} has ended", lambda: not self.is_running, seconds, interval=0.001)
@@ -115,14 +140,22 @@ class Node:
         self.send_signal(signal.SIGKILL)
         self.wait_for_exit()
 
-    def log_tail(self) -> str:
-        return (self.work / "output.log").read_text(errors="replace")[-2000:]
+    def log(self) -> str:
+        return (self.work / "output.log").read_text(errors="replace")
 
-    def _script(self, name: str, *arguments: object) -> "subprocess.Popen[bytes]":
-        # Without LOG_DIR, Apache's scripts write into their own folder.
-        environment = dict(os.environ, LOG_DIR=str(self.work / "logs"))
+    def log_tail(self) -> str:
+        return self.log()[-2000:]
+
+    def _wait_until(self, what: str, is_done: Callable[[], bool], interval: float) -> None:
+        wait_until(f"node {self.id} of {self.home} {what}", lambda: not self.is_running or is_done(), seconds=180, interval=interval)
+        if not self.is_running:
+            raise BenchmarkError(f"node {self.id} of {self.home} ended: {self.log_tail()}")
+
+    def _script(self, home: pathlib.Path, name: str, arguments: Sequence[object], **variables: str) -> "subprocess.Popen[bytes]":
+        # Without LOG_DIR, Apache's scripts write into their own folder. No node may look for credentials at the machine's metadata address.
+        environment = dict(os.environ, LOG_DIR=str(self.work / "logs"), AWS_EC2_METADATA_DISABLED="true", **variables)
         with open(self.work / "output.log", "ab") as log:
-            return subprocess.Popen([str(self.home / "bin" / name), *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+            return subprocess.Popen([str(home / "bin" / name), *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                     env=environment, process_group=0)
 
 
@@ -136,7 +169,6 @@ class Cluster:
         self._names = 0
 
     def format(self, setup: Setup) -> None:
-        cluster_id = "C" + base64.urlsafe_b64encode(os.urandom(16)).decode()[1:22]
         properties, options, listeners = list(setup.properties), [], ["PLAINTEXT", "CONTROLLER"]
         if len(self.nodes) == 1:
             properties.append(f"controller.quorum.bootstrap.servers=127.0.0.1:{self.first.port + 1}")
@@ -147,8 +179,11 @@ class Cluster:
             properties += self._security_properties()
             options += ["--add-scram", "SCRAM-SHA-256=[name={},password={}]".format(*SCRAM_USER.split(":"))]
             listeners += ["SSL", "SASL_PLAINTEXT"]
+        for node in self.nodes:
+            node.listen(*listeners)
+            node.set(*properties)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            list(pool.map(lambda node: node.format(cluster_id, properties, options, listeners), self.nodes))
+            list(pool.map(lambda node: node.format(*options), self.nodes))
 
     def start(self) -> float:
         """Returns the milliseconds until every node lists all brokers."""

@@ -6,8 +6,8 @@ import re
 import shutil
 
 from containers import run
-from tiered_nodes import TieredNode, kafkas_store, lines, seaweed_program, until
-from watched_node import FIRST_PORT, WORK, get, start
+from tiered_nodes import TieredNode, kafkas_store, lines, seaweed_program
+from watched_node import FIRST_PORT, WORK, get, start, until
 
 HOST = pathlib.Path(__file__).resolve().parents[2] / "src/KafkaCompatBroker.Host"
 

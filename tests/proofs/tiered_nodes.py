@@ -4,11 +4,10 @@ import os
 import pathlib
 import shutil
 import subprocess
-import time
 
-from watched_node import FIRST_PORT, WORK, Node, start
+from watched_node import FIRST_PORT, WORK, WatchedNode, start, until
 
-# No node may look for credentials at the machine's metadata address.
+# No command may look for credentials at the machine's metadata address.
 os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
 KEY_ID, SECRET = "proof-key-id", "proof-secret-key"
 RECORD_BYTES = 1000
@@ -18,14 +17,6 @@ QUICK = [
     "rlmm.config.remote.log.metadata.topic.num.partitions=3", "rlmm.config.remote.log.metadata.topic.min.isr=1",
     "auto.create.topics.enable=false", "offsets.topic.num.partitions=1",
 ]
-
-
-def until(what, condition, seconds=120):
-    deadline = time.monotonic() + seconds
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out: {what}"
-        time.sleep(0.2)
-    return result
 
 
 def lines(first, end):
@@ -45,29 +36,18 @@ def bucket_store(port, secret=SECRET):
             *(keys if secret else [])]
 
 
-class TieredNode(Node):
+class TieredNode(WatchedNode):
     def __init__(self, node_id, *properties, voters=None):
         voters = voters or [node_id]
         super().__init__(node_id, voters, *QUICK, f"rlmm.config.remote.log.metadata.topic.replication.factor={len(voters)}", *properties)
-        self.data = WORK / str(node_id)
-
-    def set(self, *properties):
-        self.file.write_text("\n".join([self.file.read_text(), *properties]))
 
     def launch(self, is_kafka=False):
-        if not is_kafka:
-            return self.start()
-        self.process = start(f"{os.environ['KAFKA_HOME']}/bin/kafka-server-start.sh", self.file, log=self.id,
-                             env={**os.environ, "KAFKA_RELEASE": "4.4", "LOG_DIR": f"{WORK}/kafka-logs"})
+        self.spawn(os.environ["KAFKA_HOME"] if is_kafka else None, KAFKA_RELEASE="4.4")
 
     def up(self, is_kafka=False):
         self.launch(is_kafka)
-        self.await_answer()
+        self.wait_for_brokers(1)
         return self
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
 
     def command(self, arguments, **options):
         """Runs a command of our executable, which may fail."""

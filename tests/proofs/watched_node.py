@@ -1,21 +1,31 @@
-"""A node of the folder BROKER_HOME on loopback, with its HTTP endpoint. Ports begin at FIRST_PORT (26000)."""
+"""What proofs add to the launcher of the benchmarks: a directory, other programs, a node's HTTP endpoint. Ports begin at FIRST_PORT."""
 import atexit
 import gzip
 import http.client
 import os
 import pathlib
 import shutil
-import socket
+import signal
 import struct
 import subprocess
+import sys
 import tempfile
-import time
 
-from containers import run, wait_for
+from containers import run
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "benchmarks"))
+
+from harness.nodes import Node, wait_until  # noqa: E402
+from harness.wire import Client, string  # noqa: E402
 
 FIRST_PORT = int(os.environ.get("FIRST_PORT", 26000))
-WORK = pathlib.Path(tempfile.mkdtemp(prefix="watched-"))
-atexit.register(shutil.rmtree, WORK)
+WORK = pathlib.Path(tempfile.mkdtemp(prefix="proof-"))
+atexit.register(lambda: os.environ.get("KEEP") or shutil.rmtree(WORK))
+signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+
+def until(what, condition):
+    return wait_until(what, condition, seconds=180, interval=0.2)
 
 
 def start(*command, log="others", **options):
@@ -40,42 +50,17 @@ def get(port, path):
         connection.close()
 
 
-def text(value):
-    return struct.pack(">h", len(value.encode())) + value.encode()
+class WatchedNode(Node):
+    """A formatted node of the folder BROKER_HOME. Its ports are PLAINTEXT, CONTROLLER, any further listener, and HTTP."""
 
-
-class Node:
     def __init__(self, node_id, voters, *properties, home=None, more_listeners=()):
-        self.id, self.process = node_id, None
-        self.program = pathlib.Path(home or os.environ["BROKER_HOME"]) / "kafka-broker"
-        self.port, self.http = FIRST_PORT + 10 * node_id, FIRST_PORT + 10 * node_id + 2
-        self.address, self.file = f"127.0.0.1:{self.port}", WORK / f"{node_id}.properties"
-        self.file.write_text("\n".join([
-            "process.roles=broker,controller", f"node.id={node_id}", f"log.dirs={WORK}/{node_id}", "controller.listener.names=CONTROLLER",
-            "listeners=" + ",".join([f"PLAINTEXT://{self.address}", f"CONTROLLER://127.0.0.1:{self.port + 1}", *more_listeners]),
-            f"http.listener=127.0.0.1:{self.http}",
-            "controller.quorum.voters=" + ",".join(f"{one}@127.0.0.1:{FIRST_PORT + 10 * one + 1}" for one in voters),
-            f"default.replication.factor={len(voters)}", f"offsets.topic.replication.factor={len(voters)}", *properties]))
-        run(self.program, "storage", "format", "-t", "MkU3OEVBNTcwNTJENDM2Qg", "-c", self.file)
-
-    def start(self):
-        self.process = start(self.program, "start", self.file, log=self.id)
-
-    def await_answer(self):
-        """Waits, closely, for the first answer to ApiVersions."""
-        while True:
-            try:
-                return self.call(18, 0, [b""])
-            except ConnectionError:
-                assert self.process.poll() is None, self.log()
-                time.sleep(0.001)
-
-    def stop(self):
-        self.process.terminate()
-        self.process.wait()
-
-    def log(self):
-        return (WORK / f"{self.id}.log").read_text()
+        super().__init__(home or os.environ["BROKER_HOME"], node_id, FIRST_PORT + 10 * node_id, WORK / str(node_id))
+        self.program, self.http = self.home / "kafka-broker", self.port + 3
+        self.listen("PLAINTEXT", "CONTROLLER", *more_listeners)
+        self.set(f"http.listener=127.0.0.1:{self.http}",
+                 "controller.quorum.voters=" + ",".join(f"{voter}@127.0.0.1:{FIRST_PORT + 10 * voter + 1}" for voter in voters),
+                 f"default.replication.factor={len(voters)}", f"offsets.topic.replication.factor={len(voters)}", *properties)
+        self.format()
 
     def tool(self, name, arguments):
         return run(self.program, name, "--bootstrap-server", self.address, *arguments.split())
@@ -86,19 +71,22 @@ class Node:
         assert len(values) == len(samples), f"a series of {path} comes twice"
         return values
 
-    def call(self, api, version, bodies):
-        """Sends requests on one connection and gives their answers."""
-        with socket.create_connection(("127.0.0.1", self.port)) as connection, connection.makefile("rb") as stream:
-            answers = []
-            for body in bodies:
-                connection.sendall(struct.pack(">ihhih", 10 + len(body), api, version, 0, -1) + body)
-                answers.append(stream.read(*struct.unpack(">i", stream.read(4))))
-            return answers
+
+def tls_properties():
+    """For the listener SSL. Clients trust WORK/certificate.pem."""
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=127.0.0.1", "-addext", "subjectAltName=IP:127.0.0.1",
+        "-keyout", WORK / "key.pem", "-out", WORK / "certificate.pem")
+    (WORK / "store.pem").write_text((WORK / "key.pem").read_text() + (WORK / "certificate.pem").read_text())
+    return "ssl.keystore.type=PEM", f"ssl.keystore.location={WORK}/store.pem"
 
 
 def commit(nodes, groups, topic, partitions, offset):
     """Commits an offset for the first partitions of a topic, for groups that one of the nodes coordinates."""
-    offsets = text(topic) + struct.pack(">i", partitions) + b"".join(struct.pack(">iqh", one, offset, 0) for one in range(partitions))
-    requests = [text(group) + struct.pack(">ihqi", -1, 0, -1, 1) + offsets for group in groups]
-    nodes[0].call(10, 0, [text(groups[0])])
-    wait_for("commits", lambda: any(all(answer.endswith(b"\0\0") for answer in node.call(8, 2, requests)) for node in nodes))
+    offsets = string(topic) + struct.pack(">i", partitions) + b"".join(struct.pack(">iqh", one, offset, 0) for one in range(partitions))
+
+    def commits_all(node):
+        with Client(node.port) as client:
+            client.coordinator(0, groups[0])
+            return all(client.call(8, 2, string(group) + struct.pack(">ihqi", -1, 0, -1, 1) + offsets)[-2:] == bytes(2) for group in groups)
+
+    until("commits", lambda: any(map(commits_all, nodes)))

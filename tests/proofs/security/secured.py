@@ -1,21 +1,21 @@
 """What the proofs of security share: keys by keytool and openssl, a KDC, and nodes, all on loopback and in one directory."""
-import atexit
 import os
 import pathlib
-import shutil
 import subprocess
-import tempfile
-import time
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+
+import watched_node  # noqa: E402
+from watched_node import WORK, Node, start  # noqa: E402
 
 PORT = int(os.environ.get("PORT", "21400"))
-WORK = pathlib.Path(tempfile.mkdtemp(prefix="secured-"))
 MODULES = "org.apache.kafka.common.security."
 MECHANISMS = ["PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI"]
 JAVA = ["-XX:TieredStopAtLevel=1", f"-Djava.security.krb5.conf={WORK}/krb5.conf"]
 # For programs in C. Nodes and tools learn of the realm from KAFKA_OPTS, as Kafka's do.
 REALM = {"KRB5_CONFIG": f"{WORK}/krb5.conf", "KRB5_KDC_PROFILE": f"{WORK}/krb5.conf"}
 os.environ.update(KAFKA_OPTS=" ".join(JAVA), KAFKA_HEAP_OPTS="-Xmx300M", LOG_DIR=str(WORK))
-atexit.register(lambda: os.environ.get("KEEP") or shutil.rmtree(WORK))
 
 
 def run(*command, check=True, env=None, input=""):
@@ -25,22 +25,17 @@ def run(*command, check=True, env=None, input=""):
     return done.stdout
 
 
-def spawn(log, *command, env=None):
-    process = subprocess.Popen(command, cwd=WORK, env=os.environ | (env or {}), stdout=open(WORK / log, "w"), stderr=subprocess.STDOUT)
-    atexit.register(lambda: (process.kill(), process.wait()))
-    return process
-
-
 def until(what, holds):
-    deadline = time.monotonic() + 180
-    while not holds():
-        assert time.monotonic() < deadline, f"waited in vain: {what}"
-        time.sleep(1)
+    watched_node.until(what, holds)
     print("ok", what, flush=True)
 
 
+def property_lines(properties):
+    return [f"{key}={value}" for key, value in properties.items()]
+
+
 def write(name, properties):
-    (WORK / name).write_text("".join(f"{key}={value}\n" for key, value in properties.items()))
+    (WORK / name).write_text("\n".join(property_lines(properties)) + "\n")
     return WORK / name
 
 
@@ -77,7 +72,7 @@ def prepare():
         }}
         """)
     run("kdb5_util", "create", "-s", "-P", "master", env=REALM)
-    spawn("kdc.log", "krb5kdc", "-n", env=REALM)
+    start("krb5kdc", "-n", log="kdc", env=os.environ | REALM)
     until("the KDC listens", lambda: "starting" in (WORK / "kdc.log").read_text())
     for name in ("kafka", "ann", "eve"):
         run("kadmin.local", input=f"addprinc -randkey {principal(name)}\nktadd -k keytab {principal(name)}\n", env=REALM)
@@ -125,40 +120,27 @@ def kcat(server, mechanism, user, *arguments, **options):
                env=REALM | {"KRB5CCNAME": f"{user}.tickets"}, **options)
 
 
-class Node:
+class SecuredNode(Node):
     """Broker and controller, with every mechanism on SASL_SSL and certificates on SSL."""
 
     def __init__(self, home, number, properties, *format_options):
-        self.bin, self.number, self.log = pathlib.Path(home).resolve() / "bin", number, WORK / f"{number}.log"
+        super().__init__(home, number, PORT + number, WORK / str(number))
         self.sasl, self.ssl, self.controller = (f"localhost:{PORT + 10 * kind + number}" for kind in range(3))
-        self.file = write(f"{number}.properties", COMMON | {
-            "process.roles": "broker,controller", "node.id": number, "log.dirs": WORK / str(number), "http.listener": "",
+        self.set(*property_lines(COMMON | {
             "listeners": f"SASL_SSL://{self.sasl},SSL://{self.ssl},CONTROLLER://{self.controller}",
             "listener.security.protocol.map": "SASL_SSL:SASL_SSL,SSL:SSL,CONTROLLER:SASL_SSL",
-            "controller.listener.names": "CONTROLLER", "inter.broker.listener.name": "SASL_SSL",
+            "http.listener": "", "inter.broker.listener.name": "SASL_SSL",
             "ssl.keystore.location": WORK / "kafka.jks", "ssl.keystore.password": "secret", "ssl.client.auth": "required",
             "ssl.principal.mapping.rules": "RULE:CN=(.*),O=Example/$1/",
             "sasl.kerberos.principal.to.local.rules": "RULE:[1:$1],RULE:[2:$1](kafka)", "sasl.enabled.mechanisms": ",".join(MECHANISMS),
             "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users": "User:kafka",
             "delegation.token.secret.key": "of-the-cluster", "offsets.topic.num.partitions": 1, "transaction.state.log.num.partitions": 1,
             **{f"listener.name.{listener}.{one.lower()}.sasl.jaas.config": module(one, "kafka")
-               for listener in ("sasl_ssl", "controller") for one in MECHANISMS}} | properties)
+               for listener in ("sasl_ssl", "controller") for one in MECHANISMS}} | properties))
         users = [f"--add-scram=SCRAM-SHA-{bits}=[name={user},password=secret]" for bits in (256, 512) for user in ("kafka", "ann")]
-        run(self.bin / "kafka-storage.sh", "format", "-t", "c2VjdXJlZC1jbHVzdGVyIQ", "-c", self.file, *users, *format_options)
-        self.start()
-
-    def start(self):
-        self.process = spawn(self.log, self.bin / "kafka-server-start.sh", self.file,
-                             env={"KAFKA_OPTS": os.environ["KAFKA_OPTS"] + " -Dkafka.log.level=info"})
-
-    def serve(self):
-        until(f"node {self.number} serves", lambda: "Kafka Server started" in self.log.read_text() or self.process.poll() is not None)
-        assert self.process.poll() is None, self.log.read_text()[-3000:]
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
+        self.format(*users, *format_options)
+        self.spawn(KAFKA_OPTS=os.environ["KAFKA_OPTS"] + " -Dkafka.log.level=info")
 
     def tool(self, name, *arguments, mechanism="PLAIN", user="kafka", **options):
-        return run(self.bin / f"kafka-{name}.sh", "--bootstrap-server", self.ssl if mechanism == "SSL" else self.sasl,
+        return run(self.home / f"bin/kafka-{name}.sh", "--bootstrap-server", self.ssl if mechanism == "SSL" else self.sasl,
                    "--command-config", client(mechanism, user), *arguments, **options)
