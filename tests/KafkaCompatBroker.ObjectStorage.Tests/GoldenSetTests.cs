@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
@@ -13,21 +12,13 @@ public sealed class GoldenSetTests : IDisposable
 {
     private const int MetadataPartitions = 5;
 
-    private static readonly string Archive = Path.Join(Folders.Golden, "tiered", "set.tar.gz");
-
     private readonly string _root = Directory.CreateTempSubdirectory("golden-").FullName;
 
-    public GoldenSetTests()
-    {
-        // The runtime's reader does not take the sparse files in it.
-        using Process tar = Process.Start("tar", ["-xzf", Archive, "-C", _root]);
-        tar.WaitForExit();
-        Assert.Equal(0, tar.ExitCode);
-    }
+    public GoldenSetTests() => new RecordedData("tiered").UnpackInto(_root);
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    [GoldenFact]
+    [Fact]
     public void Records_are_written_as_Kafka_wrote_them_and_to_the_same_partition()
     {
         Assert.Contains(Values(), value => RemoteLogRecords.Read(value.Bytes) is RemoteLogSegmentMetadataUpdateRecord);
@@ -40,7 +31,7 @@ public sealed class GoldenSetTests : IDisposable
         }
     }
 
-    [GoldenFact]
+    [Fact]
     public async Task Kafkas_objects_give_its_records_back_and_are_copied_under_the_same_names()
     {
         var records = Values().Select(value => RemoteLogRecords.Read(value.Bytes)).OfType<RemoteLogSegmentMetadataRecord>()
@@ -88,10 +79,5 @@ public sealed class GoldenSetTests : IDisposable
             while (reader.MoveNext()) values.Add((partition, reader.Current.Value.ToArray()));
             return batch.SizeInBytes;
         }
-    }
-
-    private sealed class GoldenFactAttribute : FactAttribute
-    {
-        public GoldenFactAttribute() => Skip = Folders.NoGolden;
     }
 }

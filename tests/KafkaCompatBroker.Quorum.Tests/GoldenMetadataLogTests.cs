@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
@@ -12,14 +11,14 @@ public sealed class GoldenMetadataLogTests : IDisposable
 
     public void Dispose() => _root.Dispose();
 
-    [GoldenTheory]
+    [Theory]
     [InlineData("clean")]
     [InlineData("killed")]
     public async Task Topics_and_features_are_those_of_the_manifest(string variant)
     {
-        var properties = Unpack(variant);
-        using var manifest = JsonDocument.Parse(
-            File.ReadAllText(Path.Combine(Folders.Golden!, "data-dir", variant, "manifest.json")));
+        RecordedData recorded = new(variant);
+        var properties = Unpack(recorded);
+        using JsonDocument manifest = recorded.ReadManifest();
         for (var start = 0; start < 2; start++)
         {
             using var node = await MetadataNode.LeadAsync(properties);
@@ -32,23 +31,12 @@ public sealed class GoldenMetadataLogTests : IDisposable
         }
     }
 
-    private Dictionary<string, string> Unpack(string variant)
+    private Dictionary<string, string> Unpack(RecordedData recorded)
     {
-        var source = Path.Combine(Folders.Golden!, "data-dir", variant);
-        using (var tar = Process.Start("tar", ["-xzf", Path.Combine(source, "data.tar.gz"), "-C", _root.Path]))
-        {
-            tar.WaitForExit();
-            Assert.Equal(0, tar.ExitCode);
-        }
-        return File.ReadLines(Path.Combine(source, "config", "node-1.properties"))
+        recorded.UnpackInto(_root.Path);
+        return recorded.ReadProperties(1).Split('\n')
             .Where(line => line.Contains('=', StringComparison.Ordinal))
             .ToDictionary(line => line[..line.IndexOf('=', StringComparison.Ordinal)], line =>
                 line[(line.IndexOf('=', StringComparison.Ordinal) + 1)..].Replace("DATA_DIR", _root.Path, StringComparison.Ordinal));
     }
-}
-
-/// <summary>Needs the data directories that a real Apache Kafka left behind; skipped without them.</summary>
-internal sealed class GoldenTheoryAttribute : TheoryAttribute
-{
-    public GoldenTheoryAttribute() => Skip = Folders.NoGolden;
 }

@@ -14,20 +14,11 @@ public static class Folders
     public static string Broker { get; } = Variable("BROKER_HOME") ?? BuiltHost;
 
     /// <summary>Apache Kafka with its tools, or null.</summary>
-    public static string? Kafka { get; } = Find("KAFKA_HOME", "libs", [Shared("kafka"), .. Downloads()]);
-
-    /// <summary>Data that Apache Kafka has written, or null.</summary>
-    public static string? Golden { get; } = Find("GOLDEN_HOME", "data-dir", [Shared("golden")]);
-
-    /// <summary>Apache Kafka's definitions of its messages, or null.</summary>
-    public static string? ProtocolReference { get; } = Find("KAFKA_PROTOCOL_REFERENCE", "", [Shared("protocol-reference")]);
+    public static string? Kafka { get; } = FindKafka();
 
     /// <summary>Why tests of Apache Kafka's tools are skipped; null if they can run.</summary>
     public static string? NoKafka { get; } = Kafka is null ? "Apache Kafka is not here: set KAFKA_HOME, or run tests/download-kafka"
         : IsOnPath("java") ? null : "java is not installed";
-
-    public static string? NoGolden { get; } =
-        Golden is null ? "the data recorded from Apache Kafka is not part of the repository: GOLDEN_HOME names it" : null;
 
     public static bool IsOnPath(string command) => (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
@@ -41,13 +32,14 @@ public static class Folders
     }
 
     // A variable that names a wrong folder does not fall back: the tests would silently use something else than the user meant.
-    private static string? Find(string variable, string marker, string[] defaults) =>
-        Array.Find(Variable(variable) is { } named ? [named] : defaults, folder => Directory.Exists(Path.Combine(folder, marker)));
+    private static string? FindKafka()
+    {
+        string[] places = Variable("KAFKA_HOME") is { } named ? [named] : [Path.GetFullPath("../shared/kafka", Repository), .. Downloads()];
+        return Array.Find(places, static folder => Directory.Exists(Path.Combine(folder, "libs")));
+    }
 
     private static string? Variable(string name) =>
         Environment.GetEnvironmentVariable(name) is { Length: > 0 } path ? Path.GetFullPath(path, Repository) : null;
-
-    private static string Shared(string name) => Path.GetFullPath(Path.Combine(Repository, "..", "shared", name));
 
     private static IEnumerable<string> Downloads()
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using KafkaCompatBroker.Testing;
@@ -8,16 +7,12 @@ namespace KafkaCompatBroker.Tiering.Tests;
 /// <summary>On a node and a remote directory that Apache Kafka 4.4 has written.</summary>
 public sealed class GoldenSetTests
 {
-    private static readonly string SetDirectory = Path.Join(Folders.Golden, "tiered");
-
-    [GoldenSetFact]
+    [Fact]
     public async Task Every_offset_and_record_is_as_Kafka_reported_it()
     {
         using TestStore store = new();
-
-        // .NET cannot extract the sparse files of the archive.
-        using Process tar = Process.Start("tar", ["-xzf", Path.Combine(SetDirectory, "set.tar.gz"), "-C", store.Path]);
-        await tar.WaitForExitAsync();
+        RecordedData recorded = new("tiered");
+        recorded.UnpackInto(store.Path);
         int port = Ports.Next();
         await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>(store.Properties)
         {
@@ -29,7 +24,7 @@ public sealed class GoldenSetTests
             ["controller.quorum.bootstrap.servers"] = $"127.0.0.1:{port}",
         });
 
-        using JsonDocument manifest = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(SetDirectory, "manifest.json")));
+        using JsonDocument manifest = recorded.ReadManifest();
         foreach (JsonElement expected in manifest.RootElement.GetProperty("partitions").EnumerateArray())
         {
             await CompareAsync(
@@ -62,10 +57,5 @@ public sealed class GoldenSetTests
                     Convert.ToHexStringLower(SHA256.HashData([.. values.SelectMany(value => value)])));
             }
         }
-    }
-
-    private sealed class GoldenSetFactAttribute : FactAttribute
-    {
-        public GoldenSetFactAttribute() => Skip = Folders.NoGolden;
     }
 }

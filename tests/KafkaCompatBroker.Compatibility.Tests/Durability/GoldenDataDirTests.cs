@@ -1,26 +1,25 @@
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;
 
 /// <summary>Data directories that a real Apache Kafka left behind are served in place.</summary>
 public sealed class GoldenDataDirTests
 {
-    [GoldenDataDirTheory]
+    [ToolSessionTheory]
     [InlineData("clean")]
     [InlineData("killed")]
     public async Task A_directory_of_the_real_Kafka_is_served_as_its_manifest_says(string variant)
     {
         using var scratch = new ScratchDirectory();
-        var golden = Path.Combine(Requirements.GoldenHome!, "data-dir");
-        var unpack = await CommandResult.RunAsync("tar", ["-xzf", Path.Combine(golden, variant, "data.tar.gz"), "-C", scratch.Path]);
-        unpack.Succeeded();
-        var properties = await File.ReadAllTextAsync(Path.Combine(golden, variant, "config", "node-1.properties"));
+        RecordedData recorded = new(variant);
+        recorded.UnpackInto(scratch.Path);
         using var node = new BrokerNode(
-            [.. OwnProperties(properties), "log.cleaner.enable=false"], scratch["1"], staticVoters: true);
+            [.. OwnProperties(recorded.ReadProperties(1)), "log.cleaner.enable=false"], scratch["1"], staticVoters: true);
 
         var started = DateTime.UtcNow;
         await using var broker = await node.StartAsync();
-        var verdict = await VerifyAsync(golden, Path.Combine(golden, variant, "manifest.json"), node.Bootstrap, "--write");
+        var verdict = await VerifyAsync(recorded, node.Bootstrap, "--write");
         Assert.True(verdict.ExitCode == 0, verdict.Output + verdict.Errors);
         await ShareGroupIsDeletedAsync(node.Bootstrap);
         await broker.StopAsync();
@@ -42,16 +41,16 @@ public sealed class GoldenDataDirTests
         Assert.DoesNotContain("share-group", list.Output, StringComparison.Ordinal);
     }
 
-    [GoldenDataDirFact]
+    [ToolSessionFact]
     public async Task Three_directories_of_the_real_Kafka_are_one_cluster_as_their_manifest_says()
     {
         using var scratch = new ScratchDirectory();
-        var golden = Path.Combine(Requirements.GoldenHome!, "data-dir");
-        (await CommandResult.RunAsync("tar", ["-xzf", Path.Combine(golden, "three-nodes", "data.tar.gz"), "-C", scratch.Path])).Succeeded();
+        RecordedData recorded = new("three-nodes");
+        recorded.UnpackInto(scratch.Path);
         int[] ports = [.. Enumerable.Range(0, 6).Select(static _ => Ports.Next())];
         for (int id = 1; id <= 3; id++)
         {
-            var properties = await File.ReadAllTextAsync(Path.Combine(golden, "three-nodes", "config", $"node-{id}.properties"));
+            var properties = recorded.ReadProperties(id);
             for (int node = 0; node < 3; node++)
             {
                 properties = properties.Replace($":2830{node}", $":{ports[node]}", StringComparison.Ordinal)
@@ -70,7 +69,7 @@ public sealed class GoldenDataDirTests
         {
             await MetadataSpread.UntilEverywhereAsync(ports[..3]);
             // What is written would have to be replicated.
-            var verdict = await VerifyAsync(golden, Path.Combine(golden, "three-nodes", "manifest.json"), $"localhost:{ports[1]}");
+            var verdict = await VerifyAsync(recorded, $"localhost:{ports[1]}");
             Assert.True(verdict.ExitCode == 0, verdict.Output + verdict.Errors);
         }
         finally
@@ -84,20 +83,17 @@ public sealed class GoldenDataDirTests
         !line.StartsWith("controller.quorum", StringComparison.Ordinal) && !line.Contains("listeners=", StringComparison.Ordinal)
         && !line.StartsWith("log.dirs", StringComparison.Ordinal));
 
-    private static async Task<CommandResult> VerifyAsync(string golden, string manifest, string bootstrap, params string[] options)
+    private static async Task<CommandResult> VerifyAsync(RecordedData recorded, string bootstrap, params string[] options)
     {
         using var classes = new ScratchDirectory();
-        var verifier = Path.Combine(golden, "verifier");
         var libraries = Path.Combine(Requirements.KafkaHome!, "libs", "*");
-        string[] sources =
-            [.. Directory.GetFiles(verifier, "*.java")
-                .Where(file => Path.GetFileName(file) is "Json.java" or "Raw.java" or "DataDir.java")];
+        string[] sources = Directory.GetFiles(Path.Combine(RecordedData.Root, "verifier"), "*.java");
         var compile = await CommandResult.RunAsync(
             "javac",
             ["-J-XX:TieredStopAtLevel=1", "-proc:none", "-nowarn", "-Xlint:none", "-cp", libraries, "-d", classes.Path, .. sources]);
         compile.Succeeded();
         return await CommandResult.RunAsync("java",
-            ["-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", $"{classes.Path}:{libraries}", "DataDir", "verify",
-                bootstrap, manifest, .. options]);
+            ["-Xmx256M", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", $"{classes.Path}:{libraries}", "DataDir",
+                bootstrap, recorded.ManifestFile, .. options]);
     }
 }

@@ -11,16 +11,12 @@ internal static class Requirements
 
     public static string? KafkaHome => Folders.Kafka;
 
-    public static string? GoldenHome => Folders.Golden;
-
     public static string? NoKafkaTools => Folders.NoKafka;
 
     public static string? NoKcat { get; } = OnPath("kcat") ? null : "kcat is not installed";
 
     /// <summary>Needed to run many tools in one JVM, and for checkers that come as Java source.</summary>
     public static string? NoJavaCompiler { get; } = OnPath("javac") ? NoKafkaTools : "javac is not installed";
-
-    public static string? NoGoldenDataDir { get; } = Folders.NoGolden ?? NoJavaCompiler;
 
     /// <summary>Tests of the command line itself need our executable; the folder of another implementation does not hold it.</summary>
     public static string? NoBrokerExecutable { get; } =
@@ -56,21 +52,15 @@ internal sealed class ToolSessionFactAttribute : FactAttribute
     public ToolSessionFactAttribute() => Skip = Requirements.NoJavaCompiler;
 }
 
+/// <summary>Needs Apache Kafka's own classes in one JVM.</summary>
+internal sealed class ToolSessionTheoryAttribute : TheoryAttribute
+{
+    public ToolSessionTheoryAttribute() => Skip = Requirements.NoJavaCompiler;
+}
+
 internal sealed class KcatFactAttribute : FactAttribute
 {
     public KcatFactAttribute() => Skip = Requirements.NoKcat;
-}
-
-/// <summary>Needs the data directories that a real Apache Kafka left behind.</summary>
-internal sealed class GoldenDataDirTheoryAttribute : TheoryAttribute
-{
-    public GoldenDataDirTheoryAttribute() => Skip = Requirements.NoGoldenDataDir;
-}
-
-/// <summary>Needs the data directories that a real Apache Kafka left behind.</summary>
-internal sealed class GoldenDataDirFactAttribute : FactAttribute
-{
-    public GoldenDataDirFactAttribute() => Skip = Requirements.NoGoldenDataDir;
 }
 
 /// <summary>Needs our executable in BROKER_HOME.</summary>

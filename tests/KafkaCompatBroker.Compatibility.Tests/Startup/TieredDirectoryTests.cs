@@ -1,17 +1,18 @@
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 
 /// <summary>On a directory in which Apache Kafka has moved segments to remote storage.</summary>
 public sealed class TieredDirectoryTests
 {
-    [GoldenDataDirTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Without_tiered_storage_the_start_is_refused_and_no_log_start_offset_is_recorded(bool hasCheckpoint)
     {
         using var scratch = new ScratchDirectory();
-        (await CommandResult.RunAsync("tar", ["-xzf", $"{Requirements.GoldenHome}/tiered/set.tar.gz", "-C", scratch.Path])).Succeeded();
+        new RecordedData("tiered").UnpackInto(scratch.Path);
         string checkpoint = scratch["data/log-start-offset-checkpoint"];
         if (!hasCheckpoint) File.Delete(checkpoint);
         string? before = hasCheckpoint ? File.ReadAllText(checkpoint) : null;

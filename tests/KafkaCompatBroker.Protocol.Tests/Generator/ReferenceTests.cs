@@ -1,11 +1,15 @@
 using System.Text.Json;
 using KafkaCompatBroker.Protocol.Generator.Spec;
+using KafkaCompatBroker.Protocol.Tests.Wire;
 
 namespace KafkaCompatBroker.Protocol.Tests.Generator;
 
+/// <summary>The reference lists the names, types, versions, tags and defaults of Apache Kafka 4.4's messages, and its errors.</summary>
 public sealed class ReferenceTests
 {
-    [ReferenceFact]
+    private static readonly JsonElement Reference = GoldenVector.ReadJson("protocol.json.gz");
+
+    [Fact]
     public void Our_specs_say_what_the_reference_says_field_by_field()
     {
         Dictionary<string, MessageSpec> ours = SpecFolder.ParseAll()
@@ -15,7 +19,7 @@ public sealed class ReferenceTests
             [.. SpecFolder.ParseAll().Where(file => file.Api is { Versions.IsEmpty: true }).Select(file => file.Api!.Name)];
         var differences = new List<string>();
         int compared = 0;
-        foreach (JsonElement reference in Messages())
+        foreach (JsonElement reference in Reference.GetProperty("messages").EnumerateArray())
         {
             string name = reference.GetProperty("name").GetString()!;
             if (reference.GetProperty("validVersions").GetString() == "none")
@@ -45,12 +49,10 @@ public sealed class ReferenceTests
         Assert.True(compared > 250, $"only {compared} messages compared");
     }
 
-    [ReferenceFact]
+    [Fact]
     public void Our_error_codes_are_those_of_the_reference()
     {
-        string path = Path.Combine(ReferenceFactAttribute.Folder!, "errors.json");
-        IEnumerable<(int Code, string Name, bool Retriable)> expected = JsonDocument.Parse(
-            File.ReadAllText(path)).RootElement.EnumerateArray()
+        IEnumerable<(int Code, string Name, bool Retriable)> expected = Reference.GetProperty("errors").EnumerateArray()
             .Select(error =>
                 (error.GetProperty("code").GetInt32(), error.GetProperty("name").GetString()!,
                     error.GetProperty("retriable").GetBoolean()));
@@ -61,9 +63,4 @@ public sealed class ReferenceTests
 
         Assert.Equal(expected.OrderBy(error => error.Code), actual.OrderBy(error => error.Code));
     }
-
-    private static IEnumerable<JsonElement> Messages() => Directory
-        .EnumerateFiles(ReferenceFactAttribute.Folder!, "*.json", SearchOption.AllDirectories)
-        .Where(path => Path.GetFileName(path) != "errors.json")
-        .Select(path => JsonDocument.Parse(File.ReadAllText(path)).RootElement);
 }
