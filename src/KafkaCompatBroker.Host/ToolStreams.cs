@@ -1,5 +1,6 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.S3.Msk;
 using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Host;
@@ -27,6 +28,7 @@ internal static class ToolStreams
             ShowsProgress = (isTerminal || output is { IsFile: true }) && !Console.IsErrorRedirected,
             HasLostReader = output is null ? null : output.HasLostReader,
             SystemProperties = JavaOptions.ForSecurity(environment, isServer: false),
+            CreateMskLogin = static (mechanism, module) => new MskLogin(mechanism, module, TimeProvider.System).Begin,
         };
     }
 }

@@ -15,20 +15,25 @@ internal sealed class AssumedRole : RefreshingAWSCredentials
     private readonly AssumeRoleAWSCredentials _role;
     private readonly AWSCredentials _source;
     private readonly RegionEndpoint? _region;
+    private readonly string? _signingRegion;
 
-    private AssumedRole(AssumeRoleAWSCredentials role, RegionEndpoint? region)
+    private AssumedRole(AssumeRoleAWSCredentials role, RegionEndpoint? region, string? signingRegion)
     {
         _role = role;
-        _source = Replace(role.SourceCredentials, region);
+        _source = Replace(role.SourceCredentials, region, signingRegion);
         _region = region;
+        _signingRegion = signingRegion;
 
         // The shortest session lasts 15 minutes.
         PreemptExpiryTime = TimeSpan.FromMinutes(5);
     }
 
     /// <summary>Returns any other kind of credentials as it is.</summary>
-    public static AWSCredentials Replace(AWSCredentials credentials, RegionEndpoint? region) =>
-        credentials is AssumeRoleAWSCredentials role ? new AssumedRole(role, region) : credentials;
+    /// <param name="credentials">As the SDK has found them.</param>
+    /// <param name="region">Whose STS is asked, unless the environment has a URL for it.</param>
+    /// <param name="signingRegion">Applies with such a URL too. Without it the SDK then chooses the region.</param>
+    public static AWSCredentials Replace(AWSCredentials credentials, RegionEndpoint? region, string? signingRegion = null) =>
+        credentials is AssumeRoleAWSCredentials role ? new AssumedRole(role, region, signingRegion) : credentials;
 
     protected override CredentialsRefreshState GenerateNewCredentials() => GenerateNewCredentialsAsync().GetAwaiter().GetResult();
 
@@ -36,7 +41,7 @@ internal sealed class AssumedRole : RefreshingAWSCredentials
     {
         if (!string.IsNullOrEmpty(_role.Options.MfaSerialNumber))
         {
-            throw new ObjectStoreException(ObjectStoreError.Refused, "The AWS profile has mfa_serial, and a broker cannot enter a code.");
+            throw new ObjectStoreException(ObjectStoreError.Refused, "The AWS profile has mfa_serial, and nobody is asked for a code.");
         }
 
         AssumeRoleRequest request = new()
@@ -46,8 +51,8 @@ internal sealed class AssumedRole : RefreshingAWSCredentials
             ExternalId = _role.Options.ExternalId,
             DurationSeconds = _role.Options.DurationSeconds,
         };
-        using AmazonSecurityTokenServiceClient sts =
-            CredentialServices.Sts(_source, _region ?? FallbackRegionFactory.GetRegionEndpoint(false) ?? RegionEndpoint.USEast1);
+        using AmazonSecurityTokenServiceClient sts = CredentialServices.Sts(
+            _source, _region ?? FallbackRegionFactory.GetRegionEndpoint(false) ?? RegionEndpoint.USEast1, _signingRegion);
         Credentials issued = (await sts.AssumeRoleAsync(request).ConfigureAwait(false)).Credentials;
         ImmutableCredentials keys = new(issued.AccessKeyId, issued.SecretAccessKey, issued.SessionToken);
         return new CredentialsRefreshState(keys, issued.Expiration.GetValueOrDefault().ToUniversalTime());

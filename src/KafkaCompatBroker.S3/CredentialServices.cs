@@ -27,8 +27,8 @@ internal static class CredentialServices
             new AmazonSSOOIDCClient(none, Configure(new AmazonSSOOIDCConfig(), context.SSOOIDCClientContextData.Region)));
     }
 
-    public static AmazonSecurityTokenServiceClient Sts(AWSCredentials credentials, RegionEndpoint? region) =>
-        new(credentials, Configure(new AmazonSecurityTokenServiceConfig(), region));
+    public static AmazonSecurityTokenServiceClient Sts(AWSCredentials credentials, RegionEndpoint? region, string? signingRegion = null) =>
+        new(credentials, Configure(new AmazonSecurityTokenServiceConfig { AuthenticationRegion = signingRegion }, region));
 
     private static T Configure<T>(T config, RegionEndpoint? region)
         where T : ClientConfig

@@ -48,7 +48,7 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
     }
 
     // The text of a store's error may repeat parts of the request, such as the key's id or a token, so only its code is shown.
-    private static (ObjectStoreError Error, string Reason) Classify(Exception failure) => failure switch
+    public static (ObjectStoreError Error, string Reason) Classify(Exception failure) => failure switch
     {
         AmazonServiceException { ErrorCode: "NoSuchKey" or "NoSuchUpload" } => (ObjectStoreError.NotFound, "it does not exist"),
         AmazonServiceException { StatusCode: not 0 } response => (

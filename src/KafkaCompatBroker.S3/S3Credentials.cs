@@ -11,6 +11,9 @@ namespace KafkaCompatBroker.S3;
 /// <summary>Chooses the source of credentials. The SDK renews those that expire.</summary>
 internal static class S3Credentials
 {
+    private static string ProfileOfEnvironment =>
+        Environment.GetEnvironmentVariable("AWS_PROFILE") ?? SharedCredentialsFile.DefaultProfileName;
+
     public static AWSCredentials Of(S3Settings settings)
     {
         if (settings.AccessKeyId is { } id)
@@ -28,20 +31,17 @@ internal static class S3Credentials
             S3CredentialSource.WebIdentity => AssumeRoleWithWebIdentityCredentials.FromEnvironmentVariables(),
             S3CredentialSource.Container => new GenericContainerCredentials(),
             S3CredentialSource.InstanceRole => new InstanceProfileAWSCredentials(),
-            S3CredentialSource.Profile => AssumedRole.Replace(ReadProfile(), region),
+            S3CredentialSource.Profile => AssumedRole.Replace(ReadProfile(ProfileOfEnvironment), region),
             _ => new DefaultChain(region),
         };
     }
 
-    private static AWSCredentials ReadProfile()
-    {
-        string name = Environment.GetEnvironmentVariable("AWS_PROFILE") ?? SharedCredentialsFile.DefaultProfileName;
-        return new CredentialProfileStoreChain().TryGetAWSCredentials(name, out AWSCredentials? found)
+    public static AWSCredentials ReadProfile(string name) =>
+        new CredentialProfileStoreChain().TryGetAWSCredentials(name, out AWSCredentials? found)
             ? found : throw new ObjectStoreException(ObjectStoreError.Refused, $"~/.aws has no credentials for the profile {name}.");
-    }
 
     /// <summary>Asks the SDK for each request. It returns the same object until a file in ~/.aws changes.</summary>
-    private sealed class DefaultChain(RegionEndpoint? region) : AWSCredentials
+    public sealed class DefaultChain(RegionEndpoint? region) : AWSCredentials
     {
         private volatile Tuple<AWSCredentials, AWSCredentials>? _last;
 

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Tools;
 
@@ -66,6 +67,12 @@ public sealed class ToolContext : IDisposable
 
     /// <summary>The system properties of Java that concern security, such as the JAAS file and the default trust store.</summary>
     public IReadOnlyDictionary<string, string> SystemProperties { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// From a SASL mechanism and its login module, makes the function that begins a log-in to a host of Amazon MSK. Null outside the
+    /// executable, which alone has the AWS SDK.
+    /// </summary>
+    public Func<string, JaasModule, Func<string, ISaslClient>>? CreateMskLogin { get; init; }
 
     public string LocalTime(long ms, string format = "yyyy-MM-dd HH:mm:ss,fff")
     {

@@ -20,7 +20,7 @@ public sealed class ReferenceGraphTests
         ["Balancing"] = ["Controller"],
         ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
-        ["S3"] = ["ObjectStorage"],
+        ["S3"] = ["ObjectStorage", "Security"],
         ["Security"] = ["Configuration", "Metadata"],
         ["Client"] = ["Protocol", "Network", "Security"],
         ["Schemas"] = ["Protocol"],

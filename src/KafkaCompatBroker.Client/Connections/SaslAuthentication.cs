@@ -34,7 +34,11 @@ internal sealed class SaslAuthentication(ISaslClient mechanism)
     /// <exception cref="ServerErrorException">The server refused the credentials, or failed to prove its own.</exception>
     public SaslAuthenticateRequest? Next(SaslAuthenticateResponse response)
     {
-        if (response.ErrorCode != ErrorCode.None) throw new ServerErrorException(response.ErrorCode, response.ErrorMessage);
+        if (response.ErrorCode != ErrorCode.None)
+        {
+            throw new ServerErrorException(response.ErrorCode, mechanism.DescribeRefusal(response.ErrorMessage));
+        }
+
         _sessionLifetimeMs = response.SessionLifetimeMs;
         try
         {

@@ -16,6 +16,9 @@ public interface ISaslClient
     /// <summary>The client's next message; null when the server's response completes the exchange.</summary>
     /// <exception cref="FormatException">The server failed to prove that it knows the password, or its response is malformed.</exception>
     byte[]? Next(ReadOnlySpan<byte> response);
+
+    /// <summary>The message for the user when the server has refused the credentials for this reason.</summary>
+    string? DescribeRefusal(string? reason) => reason;
 }
 
 /// <summary>PLAIN: sends the password in clear text.</summary>

@@ -7,6 +7,9 @@ public static class SaslMechanisms
     public const string OAuth = "OAUTHBEARER";
     public const string Kerberos = "GSSAPI";
 
+    /// <summary>Amazon MSK's own mechanism. Only the tools use it, as clients.</summary>
+    public const string MskIam = "AWS_MSK_IAM";
+
     /// <summary>All supported mechanisms, for error messages.</summary>
     public const string Listed = $"{Plain}, SCRAM-SHA-256, SCRAM-SHA-512, {OAuth} or {Kerberos}";
 
@@ -16,6 +19,7 @@ public static class SaslMechanisms
         Plain => ".PlainLoginModule",
         OAuth => ".OAuthBearerLoginModule",
         Kerberos => ".Krb5LoginModule",
+        MskIam => ".IAMLoginModule",
         _ => ".ScramLoginModule",
     };
 }
