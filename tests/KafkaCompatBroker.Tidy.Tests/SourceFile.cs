@@ -11,6 +11,8 @@ internal sealed class SourceFile(string path)
     private readonly Lazy<CompilationUnitSyntax> _syntax = new(
         () => CSharpSyntaxTree.ParseText(Repository.Read(path), new CSharpParseOptions(LanguageVersion.Preview)).GetCompilationUnitRoot());
 
+    private SyntaxNode[]? _nodes;
+
     public string Path => path;
 
     public string Text => _text.Value;
@@ -20,7 +22,7 @@ internal sealed class SourceFile(string path)
     public int Lines => Text.AsSpan().Count('\n');
 
     public IEnumerable<T> Nodes<T>()
-        where T : SyntaxNode => Syntax.DescendantNodes().OfType<T>();
+        where T : SyntaxNode => (_nodes ??= [.. Syntax.DescendantNodes()]).OfType<T>();
 
     public string At(SyntaxNode node) => $"{path}:{node.GetLocation().GetLineSpan().StartLinePosition.Line + 1}";
 }

@@ -89,8 +89,7 @@ public sealed partial class StyleTests
 
     [Fact]
     public void Regions_are_not_used() => Assert.Empty(
-        Repository.Sources.Where(file => file.Syntax.DescendantTrivia().Any(trivia => trivia.IsKind(SyntaxKind.RegionDirectiveTrivia)))
-            .Select(file => file.Path));
+        Repository.Sources.Where(file => file.Syntax.ContainsDirective(SyntaxKind.RegionDirectiveTrivia)).Select(file => file.Path));
 
     [Fact]
     public void Partial_types_are_only_for_generated_code()
