@@ -32,7 +32,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: bash .ci/run
+      - run: bash .ci/run --download-kafka
       - uses: actions/upload-artifact@v4
         if: ${{ failure() }}
         with:

@@ -41,6 +41,8 @@ log.initial.task.delay.ms=100
 log.retention.check.interval.ms=200
 log.cleaner.backoff.ms=200
 """
+# The default of two seconds is too short for a busy machine.
+PATIENCE = {"api_version_auto_timeout_ms": 30_000}
 DATA = pathlib.Path("data")
 SMALL_SEGMENTS = "segment.bytes=1048576"
 
@@ -80,7 +82,7 @@ def create(topic, *configs, code=0):
 
 
 def produce(topic, count, size=10, keys=None, retries=0):
-    producer = KafkaProducer(bootstrap_servers=SERVER, acks="all", batch_size=100_000, retries=retries)
+    producer = KafkaProducer(bootstrap_servers=SERVER, acks="all", batch_size=100_000, retries=retries, **PATIENCE)
     sent = [producer.send(topic, b"%0*d" % (size, at), key=keys and b"%d" % (at % keys)) for at in range(count)]
     for future in sent:
         future.get(timeout=60)
@@ -88,7 +90,7 @@ def produce(topic, count, size=10, keys=None, retries=0):
 
 
 def consume(topic, server=SERVER, **options):
-    consumer, partition, records = KafkaConsumer(bootstrap_servers=server, **options), TopicPartition(topic, 0), []
+    consumer, partition, records = KafkaConsumer(bootstrap_servers=server, **PATIENCE, **options), TopicPartition(topic, 0), []
     consumer.assign([partition])
     consumer.seek_to_beginning()
     end = consumer.end_offsets([partition])[partition]
