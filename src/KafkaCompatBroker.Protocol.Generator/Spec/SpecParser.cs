@@ -35,7 +35,7 @@ internal static class SpecParser
 
     private static SpecFile ParseRpc(string path, JsonNode root)
     {
-        Allow(root, "kind", "name", "key", "versions", "unstable", "flexible", "listeners", "request", "response");
+        Allow(root, "kind", "name", "key", "versions", "unstable", "flexible", "listeners", "about", "request", "response");
         string name = Text(root, "name");
         int key = Number(root, "key");
         VersionRange versions = Range(root, "versions");
@@ -166,7 +166,7 @@ internal static class SpecParser
 
     private static FieldSpec ParseField(JsonNode node, VersionRange enclosing, List<StructSpec> structs)
     {
-        Allow(node, "name", "type", "versions", "nullable", "tag", "default", "ignorable", "flexible", "fields");
+        Allow(node, "name", "type", "versions", "nullable", "tag", "default", "ignorable", "flexible", "about", "fields");
         string typeText = Text(node, "type");
         bool isArray = typeText.EndsWith("[]", StringComparison.Ordinal);
         string element = isArray ? typeText.Substring(0, typeText.Length - 2) : typeText;

@@ -95,9 +95,12 @@ public sealed class GoldenWireTests
     {
         var covered = GoldenVector.All().Select(vector => (vector.ClassName, vector.Version)).ToHashSet();
 
-        // Apache Kafka does not have the balancer's APIs, and ObjectStorage.Tests compares the remote log records with its files.
+        // Apache Kafka does not have our own APIs, and ObjectStorage.Tests compares the remote log records with its files.
         string[] withoutVectors =
-            ["DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "RemoteLogSegment", "RemotePartition"];
+        [
+            "DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "AlterMirrors", "DescribeMirrors", "AppendMirrored",
+            "DescribeDeleted", "FetchDeleted", "RemoteLogSegment", "RemotePartition",
+        ];
         IEnumerable<string> missing =
             from codec in MessageCodec.All
             where !withoutVectors.Any(prefix => codec.Type.Name.StartsWith(prefix, StringComparison.Ordinal))
