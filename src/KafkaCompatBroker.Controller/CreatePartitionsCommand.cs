@@ -23,7 +23,8 @@ internal static class CreatePartitionsCommand
         {
             CommandError? error = group.Count() > 1
                 ? new CommandError(ErrorCode.InvalidRequest, "Duplicate topic name.")
-                : DecideOne(context, group.First(), quota, ref budget, records);
+                : CommandError.OfRule(context.Image.CopyRefusal(group.Key))
+                    ?? DecideOne(context, group.First(), quota, ref budget, records);
             results.Add(new CreatePartitionsTopicResult
             {
                 Name = group.Key,
@@ -39,7 +40,7 @@ internal static class CreatePartitionsCommand
         };
     }
 
-    private static CommandError? DecideOne(
+    public static CommandError? DecideOne(
         ControllerContext context, CreatePartitionsTopic request, MutationQuota? quota, ref int budget, List<IMessage> records)
     {
         if (context.Image.Topic(request.Name) is not { } topic) return new CommandError(ErrorCode.UnknownTopicOrPartition, null);

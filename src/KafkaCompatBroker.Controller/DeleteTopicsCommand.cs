@@ -45,10 +45,11 @@ internal static class DeleteTopicsCommand
             result.ErrorMessage = CommandError.QuotaExceeded.Message;
         }
 
+        Uuid[] ids = results.Where(static result => result.ErrorCode == ErrorCode.None).ToArray(static result => result.TopicId);
         IMessage[] records =
         [
-            .. results.Where(static result => result.ErrorCode == ErrorCode.None)
-                .Select(static result => new RemoveTopicRecord { TopicId = result.TopicId }),
+            .. ids.Select(static id => new RemoveTopicRecord { TopicId = id }),
+            .. ids.Where(id => context.Image.MirrorNoteOf(id) is not null).Select(static id => MirrorNotes.Record(id, null)),
         ];
         return new Decision<DeleteTopicsResponse>(records, new DeleteTopicsResponse { Responses = [.. results] });
     }

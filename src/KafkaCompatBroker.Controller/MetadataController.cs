@@ -131,6 +131,10 @@ public sealed class MetadataController
     public Decision<CreatePartitionsResponse> CreatePartitions(CreatePartitionsRequest request, MutationQuota? quota = null) =>
         CreatePartitionsCommand.Decide(Context, request, quota);
 
+    /// <summary>Changes copied topics and their notes. The time is Unix time.</summary>
+    public Decision<AlterMirrorsResponse> AlterMirrors(AlterMirrorsRequest request, long nowMs, MutationQuota? quota = null) =>
+        new MirrorsCommand(Context, request, quota, nowMs).Decide();
+
     /// <summary>Changes dynamic properties one by one.</summary>
     public Decision<IncrementalAlterConfigsResponse> IncrementalAlterConfigs(IncrementalAlterConfigsRequest request) =>
         AlterConfigsCommand.Decide(Context, request);

@@ -60,6 +60,15 @@ public sealed class LogProducers
         }
     }
 
+    /// <inheritdoc cref="ProducerStates.FindOngoingTransaction"/>
+    public ProducerRecord? FindOngoingTransaction(long producerIdMin)
+    {
+        lock (_log.MemoryLock)
+        {
+            return _log.Producers.States.FindOngoingTransaction(producerIdMin);
+        }
+    }
+
     /// <summary>
     /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when none is
     /// needed.

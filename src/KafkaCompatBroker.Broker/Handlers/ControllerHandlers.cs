@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Handlers.Configs;
+using KafkaCompatBroker.Broker.Handlers.Mirrors;
 using KafkaCompatBroker.Broker.Handlers.Security;
 using KafkaCompatBroker.Broker.Handlers.Topics;
 using KafkaCompatBroker.Broker.Image;
@@ -20,6 +21,7 @@ public sealed class ControllerHandlers(ControllerShell controller, ClusterView c
         .AddActive(new CreateTopicsHandler(controller), WholeRequestErrors.To)
         .AddActive(new DeleteTopicsHandler(controller, cluster), WholeRequestErrors.To)
         .AddActive(new CreatePartitionsHandler(controller), WholeRequestErrors.To)
+        .AddActive(new AlterMirrorsHandler(controller), AlterMirrorsHandler.Refuse)
         .AddActive(new ElectLeadersHandler(controller), WholeRequestErrors.To)
         .AddActive(new AlterPartitionReassignmentsHandler(controller), WholeRequestErrors.To)
         .AddActive(new UnregisterBrokerHandler(controller), WholeRequestErrors.To)
@@ -40,11 +42,15 @@ public sealed class ControllerHandlers(ControllerShell controller, ClusterView c
     /// <param name="controller">The connection to a remote controller.</param>
     /// <param name="here">The handlers of this node's own controller, null when it has none.</param>
     /// <param name="timeout">Longest wait for a response.</param>
-    public static HandlerTable Forward(HandlerTable table, ControllerChannel controller, HandlerTable? here, TimeSpan timeout) =>
+    /// <param name="cluster">Tells what the active controller understands.</param>
+    public static HandlerTable Forward(
+        HandlerTable table, ControllerChannel controller, HandlerTable? here, TimeSpan timeout, ClusterView cluster) =>
         table
             .Forward<CreateTopicsRequest, CreateTopicsResponse>(controller, here, timeout)
             .Forward<DeleteTopicsRequest, DeleteTopicsResponse>(controller, here, timeout)
             .Forward<CreatePartitionsRequest, CreatePartitionsResponse>(controller, here, timeout)
+            .Forward<AlterMirrorsRequest, AlterMirrorsResponse>(
+                controller, here, timeout, _ => AlterMirrorsHandler.RefuseForwarding(cluster.Image, cluster.ActiveControllerId))
             .Forward<DescribeQuorumRequest, DescribeQuorumResponse>(controller, here, timeout)
             .Forward<AddRaftVoterRequest, AddRaftVoterResponse>(controller, here, timeout)
             .Forward<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(controller, here, timeout)

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers.Data;
+using KafkaCompatBroker.Broker.Handlers.Mirrors;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -25,6 +26,8 @@ public sealed class DataHandlers(
         .Add(new ListOffsetsHandler(host, WaitingFetches.Disk))
         .Add(new OffsetForLeaderEpochHandler(host))
         .Add(new DeleteRecordsHandler(host, cluster, timers))
+        .Add(new AppendMirroredHandler(host, timers))
+        .Add(new DescribeMirrorsHandler(cluster))
         .Add(new DescribeProducersHandler(host))
         .Add(new DescribeLogDirsHandler(
             logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))

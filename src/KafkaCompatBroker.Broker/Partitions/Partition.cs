@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Broker.Partitions.Fetching;
+using KafkaCompatBroker.Broker.Partitions.Mirroring;
 using KafkaCompatBroker.Broker.Partitions.Remote;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
@@ -25,13 +27,15 @@ public sealed class Partition
     private readonly LeaderContext _context;
     private readonly DeletionWaits _deletions = new();
 
-    public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null)
+    public Partition(
+        TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null,
+        MirrorSource? copiedFrom = null)
     {
         _context = leaderContext ?? LeaderContext.Standalone;
         Name = name;
         TopicId = topicId;
         _replica = new LocalReplica(localId) { LagTimeMaxMs = _context.LagTimeMaxMs };
-        _state = new PartitionState(log, _replica);
+        _state = new PartitionState(log, _replica, copiedFrom);
         _writer = new PartitionWriter(_state, Id, _context);
         _lock = _state.Lock;
         _replica.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
@@ -62,6 +66,8 @@ public sealed class Partition
     public TieredStorage? Tier { get; init; }
 
     internal RemoteEndWait RemoteEnd => new(_state, _writer);
+
+    internal PartitionMirror Mirror => new(_state, _writer);
 
     /// <summary>In which roles a throttle applies to this replica.</summary>
     public ThrottledRoles Throttled { get; set; }
@@ -174,6 +180,7 @@ public sealed class Partition
         }
 
         ended.Complete();
+        Mirror.AbortSoon(nowMs);
     }
 
     /// <summary>
@@ -215,6 +222,13 @@ public sealed class Partition
     /// <summary>Appends a client's records if the log ends at the given offset.</summary>
     public AppendOutcome AppendAt(long endOffset, ReadOnlyMemory<byte> records, short acks, long nowMs, out PartitionView after) =>
         Append(records, acks, new AppendContext(AnyEpoch, AppendOrigin.Client, nowMs) { RequiredEndOffset = endOffset }, out after);
+
+    /// <summary>Appends checked batches to a copy, at their own offsets. With a conflict the outcome has the log's last offset.</summary>
+    internal AppendOutcome AppendMirrored(long? endOffset, ReadOnlyMemory<byte> batches, long nowMs, out PartitionView after)
+    {
+        AppendContext context = new(AnyEpoch, AppendOrigin.Replication, nowMs) { RequiredEndOffset = endOffset };
+        return Append(batches, acks: -1, context, out after, MirrorPhase.Copying);
+    }
 
     /// <summary>Appends the records of a local coordinator, if this broker still leads in the epoch in which they were generated.</summary>
     /// <returns>NOT_LEADER_OR_FOLLOWER, NOT_ENOUGH_REPLICAS, or the errors of any append.</returns>
@@ -277,10 +291,11 @@ public sealed class Partition
         return error;
     }
 
-    /// <summary>Proposes to shrink the ISR if followers lag, and retries a failed sync.</summary>
+    /// <summary>Proposes to shrink the ISR if followers lag, and retries a failed sync or abort.</summary>
     public void MaybeShrinkIsr(long nowMs)
     {
         _writer.SyncIfDue();
+        Mirror.AbortSoon(nowMs);
         ReadyWaits ready;
         IsrProposal? proposal;
         lock (_lock)
@@ -473,7 +488,12 @@ public sealed class Partition
     {
         bool isNewEpoch = _replica.Assign(assignment, nowMs);
         _replica.RequireInSync(minInSyncReplicas);
-        if (isNewEpoch && _replica.IsLeader) Log.BeginEpoch(assignment.LeaderEpoch);
+        if (isNewEpoch && _replica.IsLeader)
+        {
+            Log.BeginEpoch(assignment.LeaderEpoch);
+            Mirror.BeginEpoch();
+        }
+
         _state.PublishLeaderOffsets();
         return new EndedWaits(
             isNewEpoch ? _replica.TakeAll(Log.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower)
@@ -503,12 +523,15 @@ public sealed class Partition
                 }
             }).Complete();
             deferred.SetResult();
+            Mirror.AbortSoon(deferred.NowMs);
         });
     }
 
-    private AppendOutcome Append(ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after)
+    private AppendOutcome Append(
+        ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after, MirrorPhase phase = MirrorPhase.Open)
     {
-        AppendOutcome outcome = _writer.Append(records, acks, context, out after);
+        if (_state.Mirror == MirrorPhase.Aborting) Mirror.Abort(context.NowMs);
+        AppendOutcome outcome = _writer.Append(records, acks, context, out after, phase);
         Counts.Produced(outcome, records.Length);
         return outcome;
     }

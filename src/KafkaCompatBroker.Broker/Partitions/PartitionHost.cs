@@ -33,6 +33,7 @@ public sealed class PartitionHost(
     private readonly Lock _applying = new();
     private readonly Lock _counting = new();
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
+    private readonly HashSet<Uuid> _copiedTopics = [];
     private readonly UnsupportedTopics _tieredTopics = new();
     private readonly ReplicaLogs _replicaLogs = new(logs);
     private readonly IncompleteReplicas _incomplete = new(config.NodeId, logs, logger);
@@ -147,7 +148,8 @@ public sealed class PartitionHost(
     internal void AppendFailed(Partition partition, in AppendOutcome outcome)
     {
         if (outcome.Error is ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId
-            or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError)
+            or ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge or ErrorCode.CorruptMessage or ErrorCode.KafkaStorageError
+            or ErrorCode.PolicyViolation)
         {
             return;
         }
@@ -256,15 +258,25 @@ public sealed class PartitionHost(
     {
         Throttles.Configure(image.DynamicConfigsOf(_brokerId));
         foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic);
+        Partition[] stopped = changes.ChangedConfigs.Contains(OwnNotes.Resource) ? TakeStoppedCopies(image) : [];
+        foreach (Partition partition in stopped) partition.Mirror.BeginStop();
         foreach (Uuid id in changes.ChangedTopics)
         {
             if (image.Topic(id) is { } topic) ApplyTopic(image, topic);
         }
 
+        foreach (Partition partition in stopped) partition.Mirror.EndStop(time.GetUtcNow().ToUnixTimeMilliseconds());
         if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
         if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
         ReportFaults();
+    }
+
+    private Partition[] TakeStoppedCopies(MetadataImage image)
+    {
+        Uuid[] ids = [.. _copiedTopics.Where(id => image.CopiedFrom(id) is null)];
+        _copiedTopics.ExceptWith(ids);
+        return [.. ids.SelectMany(id => _byId.GetValueOrDefault(id)?.Partitions ?? []).OfType<Partition>()];
     }
 
     // Withdrawals are decided from the image, so report faults only once it contains the replicas.
@@ -393,7 +405,9 @@ public sealed class PartitionHost(
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
             {
-                return new Partition(name, topic.Id, _brokerId, log, Context) { Counts = counts, Tier = Tier };
+                MirrorSource? copiedFrom = image.CopiedFrom(topic.Id);
+                if (copiedFrom is not null) _copiedTopics.Add(topic.Id);
+                return new Partition(name, topic.Id, _brokerId, log, Context, copiedFrom) { Counts = counts, Tier = Tier };
             }
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Broker.Partitions.Mirroring;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
@@ -7,12 +9,13 @@ namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>
 /// What <see cref="Partition"/> and its <see cref="PartitionWriter"/> share. Everything is guarded by <see cref="Lock"/>, which is never
-/// held while a disk is waited for; <see cref="Log"/> and <see cref="IsWithdrawn"/> may also be read without it.
+/// held while a disk is waited for; <see cref="Log"/>, <see cref="IsWithdrawn"/> and <see cref="Mirror"/> may also be read without it.
 /// </summary>
-internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
+internal sealed class PartitionState(PartitionLog log, LocalReplica replica, MirrorSource? copiedFrom)
 {
     private volatile PartitionLog _log = log;
     private volatile bool _isWithdrawn;
+    private volatile MirrorPhase _mirror = copiedFrom is null ? MirrorPhase.Open : MirrorPhase.Copying;
 
     public Lock Lock { get; } = new();
 
@@ -29,6 +32,15 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica)
         get => _isWithdrawn;
         set => _isWithdrawn = value;
     }
+
+    public MirrorPhase Mirror
+    {
+        get => _mirror;
+        set => _mirror = value;
+    }
+
+    /// <summary>What the topic was being copied from when this replica was opened.</summary>
+    public MirrorSource? CopiedFrom { get; } = copiedFrom;
 
     /// <summary>The error that every request gets once the partition is deleted or the broker stops; None before.</summary>
     public ErrorCode Abandoned { get; set; }

@@ -1,4 +1,6 @@
+using KafkaCompatBroker.Broker.Partitions.Mirroring;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
@@ -33,8 +35,9 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         lock (state.Lock) return LockedCheck(leaderEpoch, acks, refusesStalled: true);
     }
 
-    /// <summary>Appends as the leader.</summary>
-    public AppendOutcome Append(ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after)
+    /// <summary>Appends as the leader, if the replica is in the given phase. Batches for a copy keep their offsets.</summary>
+    public AppendOutcome Append(
+        ReadOnlyMemory<byte> records, short acks, in AppendContext context, out PartitionView after, MirrorPhase phase = MirrorPhase.Open)
     {
         DiskActivity disk = state.Log.Disk;
         if (disk.IsSlow && Admit(context.LeaderEpoch, acks, refusesStalled: true, out after) is not ErrorCode.None and var early)
@@ -52,12 +55,15 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
             {
                 // An append that waited for this lock during a stall gets it before the watcher notices that the stall has ended.
                 ErrorCode refusal = Admit(context.LeaderEpoch, acks, refusesStalled: false, out after);
+                if (state.Mirror != phase && refusal is ErrorCode.None or ErrorCode.NotEnoughReplicas) return RefusedIn(phase, out after);
                 if (refusal != ErrorCode.None) return Refused(refusal);
-                if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Refused(ConditionalAppend.Conflict);
+                if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Conflict();
+
                 // Read without the lock of the state: a stale value costs only a copy, or a read of the file.
                 (log, isAwaited) = (state.Log, Replica.HasWaitingFetches);
-                outcome = log.Append(
-                    records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, SharesBatch = isAwaited });
+                outcome = phase == MirrorPhase.Copying
+                    ? MirroredBatches.Append(log, records, Replica.LeaderEpoch, context.NowMs)
+                    : log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, SharesBatch = isAwaited });
                 lock (state.Lock)
                 {
                     needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
@@ -173,7 +179,25 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         return true;
     }
 
-    private static AppendOutcome Refused(ErrorCode error) => new(error, null, [], -1, -1, -1, -1, IsDuplicate: false);
+    private static AppendOutcome Refused(ErrorCode error, string? message = null) =>
+        new(error, message, [], -1, -1, -1, -1, IsDuplicate: false);
+
+    private AppendOutcome Conflict() =>
+        Refused(ConditionalAppend.Conflict) with { LastOffset = state.Log.LogEndOffset - 1, LogStartOffset = state.Log.LogStartOffset };
+
+    // While a stop is under way the error is one that clients retry.
+    private AppendOutcome RefusedIn(MirrorPhase wanted, out PartitionView view)
+    {
+        string topic = state.Log.TopicPartition.Topic;
+        AppendOutcome outcome = (wanted, state.Mirror) switch
+        {
+            (MirrorPhase.Open, MirrorPhase.Copying) => Refused(ErrorCode.PolicyViolation, state.CopiedFrom!.Refusal(topic)),
+            (MirrorPhase.Copying, MirrorPhase.Open) => Refused(ErrorCode.PolicyViolation, MirrorNote.NotCopied(topic)),
+            _ => Refused(ErrorCode.NotLeaderOrFollower),
+        };
+        lock (state.Lock) view = state.View(outcome.Error, ReadLimit.HighWatermark) with { Leader = -1 };
+        return outcome;
+    }
 
     private ErrorCode Admit(int leaderEpoch, short acks, bool refusesStalled, out PartitionView view)
     {

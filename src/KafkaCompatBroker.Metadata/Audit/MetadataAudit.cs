@@ -23,6 +23,7 @@ public static class MetadataAudit
         ILookup<Uuid, PartitionRecord> partitions = records.OfType<PartitionRecord>().ToLookup(static record => record.TopicId);
         ILookup<string, ConfigRecord> ofNewTopics = records.OfType<ConfigRecord>().Where(record => IsOfNewTopic(before, record))
             .ToLookup(static record => record.ResourceName);
+        ILookup<Uuid, string> newTopics = records.OfType<TopicRecord>().ToLookup(static topic => topic.TopicId, static topic => topic.Name);
         foreach (IMessage record in records)
         {
             AuditedAction? action = record switch
@@ -34,6 +35,7 @@ public static class MetadataAudit
                     new("create-partitions", $"topic:{topic.Name}",
                         ("old", added.PartitionId), ("new", added.PartitionId + partitions[topic.Id].Count())),
                 PartitionChangeRecord change => ChangePartition(before, change, api),
+                ConfigRecord note when IsOfMirror(note) => ChangeMirror(before, note, newTopics),
                 ConfigRecord config => IsOfNewTopic(before, config) ? null : AlterConfig(before, config),
                 ClientQuotaRecord quota => new("alter-quota", $"quota:{EntityOf(quota)}",
                     ("name", quota.Key), ("new", quota.Remove ? null : quota.Value)),
@@ -71,6 +73,24 @@ public static class MetadataAudit
             ("replicationFactor", partitions.FirstOrDefault()?.Replicas.Length),
             .. configs.Select(static config => (config.Name, (object?)config.Value)),
         ]);
+
+    private static bool IsOfMirror(ConfigRecord record) =>
+        new ConfigResource((ConfigResourceType)record.ResourceType, record.ResourceName) == OwnNotes.Resource
+        && MirrorNotes.Includes(record.Name);
+
+    // The time of a mirror's last complete copy changes every few seconds, and a note is removed only with its topic.
+    private static AuditedAction? ChangeMirror(MetadataImage before, ConfigRecord record, ILookup<Uuid, string> newTopics)
+    {
+        if (MirrorNotes.TopicIdOf(record.Name) is not { } id)
+        {
+            return new(record.Value is null ? "forget-backup" : "record-backup", "cluster:backup", ("new", record.Value));
+        }
+
+        if (record.Value is null || MirrorNote.Parse(record.Value) is not { } note) return null;
+        string? action = note.IsStopped ? "stop-mirror" : newTopics.Contains(id) ? "create-mirror" : null;
+        return action is null ? null : new(
+            action, $"topic:{before.Topic(id)?.Name ?? newTopics[id].FirstOrDefault()}", ("source", note.Source.Description));
+    }
 
     private static AuditedAction AlterConfig(MetadataImage before, ConfigRecord record)
     {

@@ -36,6 +36,12 @@ public sealed record MirrorSource(MirrorSourceKind Kind, string ClusterId, Uuid 
         _ => $"the deleted topic {Topic}",
     };
 
+    /// <summary>Why a topic that is being copied from this source refuses a change, and the way out.</summary>
+    public string Refusal(string topic) => $"Topic {topic} is being copied from {Description}, and nothing else may write to it. "
+        + (Kind == MirrorSourceKind.Cluster
+            ? "Make it writable with kafka-broker mirror promote, or with mirror stop if the source is gone."
+            : "Wait for kafka-broker restore, or run it again if it was interrupted.");
+
     public bool IsSameAs(MirrorSource other) =>
         Kind == other.Kind && ClusterId == other.ClusterId && TopicId == other.TopicId && (TopicId != Uuid.Zero || Topic == other.Topic);
 }
@@ -55,6 +61,9 @@ public sealed record MirrorNote(MirrorSource Source, long CreatedAtMs, long Comp
 
     private const string Copying = "Copying";
     private const string Stopped = "Stopped";
+
+    /// <summary>Why a topic refuses what only a mirror or a restore sends.</summary>
+    public static string NotCopied(string topic) => $"Topic {topic} is not being copied: it is no copy, or the copying was stopped.";
 
     /// <summary>Null for a text that this release cannot read. A later release may append fields.</summary>
     public static MirrorNote? Parse(string text)

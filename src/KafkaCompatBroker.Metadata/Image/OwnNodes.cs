@@ -8,10 +8,14 @@ public static class OwnNodes
 {
     public const string Feature = "kafka.compat.broker";
 
-    /// <summary>The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it.</summary>
-    public const short Level = 2;
+    /// <summary>
+    /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
+    /// <see cref="MirrorNotes"/>.
+    /// </summary>
+    public const short Level = 3;
 
     private const short LevelOfReplicaReports = 2;
+    private const short LevelOfMirrors = 3;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -26,6 +30,15 @@ public static class OwnNodes
         image.Controllers.TryGetValue(controllerId, out ControllerImage? controller)
             ? controller.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports
             : image.Brokers.GetValueOrDefault(controllerId)?.ReportsReplicas() == true;
+
+    /// <summary>The ids of the registered brokers and controllers that ignore <see cref="MirrorNotes"/>, in order.</summary>
+    public static int[] NodesWithoutMirrors(this MetadataImage image) =>
+    [
+        .. image.Brokers.Select(static broker => (Id: broker.Key, broker.Value.Features))
+            .Concat(image.Controllers.Select(static controller => (Id: controller.Key, controller.Value.Features)))
+            .Where(static node => !(node.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfMirrors))
+            .Select(static node => node.Id).Distinct().Order(),
+    ];
 
     /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
     public static bool IsForeignController(this MetadataImage image, int id) =>

@@ -69,13 +69,13 @@ internal sealed partial class AuditLog : IAuditLog
         }
     }
 
-    public bool Observes(ApiKey api) => api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch
+    public bool Observes(ApiKey api) => RequestAudit.IsAccess(api)
         ? Has(AuditEvents.Access)
         : (Has(AuditEvents.Changes) && RequestAudit.HasChanges(api)) || (Has(AuditEvents.Refusals) && RequestAudit.HasViolations(api));
 
     public void OnHandled(RequestContext context, IMessage request, IMessage? response)
     {
-        if (context.ApiKey is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch)
+        if (RequestAudit.IsAccess(context.ApiKey))
         {
             if (context.IsOfFollower || context.Listener.Kind != ApiListeners.Broker) return;
             RequestAudit.FindAccess(request, response, (Log: this, Context: context),

@@ -55,6 +55,8 @@ internal static class RequestAudit
         _ => [],
     };
 
+    public static bool IsAccess(ApiKey api) => api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.AppendMirrored;
+
     /// <summary>Reports each topic that a request wrote to or read from. This runs for every produce and fetch.</summary>
     public static void FindAccess<TState>(IMessage request, IMessage? response, TState state, Action<TState, bool, string?, Uuid> report)
     {
@@ -72,6 +74,16 @@ internal static class RequestAudit
                 break;
             case ProduceRequest unacknowledged:
                 foreach (var topic in unacknowledged.TopicData) report(state, true, topic.Name, topic.TopicId);
+                break;
+            case AppendMirroredResponse copied:
+                foreach (var topic in copied.Topics)
+                {
+                    if (Array.Exists(topic.Partitions, static partition => partition.ErrorCode == ErrorCode.None))
+                    {
+                        report(state, true, null, topic.TopicId);
+                    }
+                }
+
                 break;
             case FetchResponse fetched:
                 foreach (var topic in fetched.Responses)
@@ -155,7 +167,8 @@ internal static class RequestAudit
         select new AuditedAction("alter-config", $"broker-logger:{pair.First.ResourceName}", ("name", config.Name), ("new", config.Value));
 
     public static bool HasViolations(ApiKey api) => api is ApiKey.CreateTopics or ApiKey.CreatePartitions or ApiKey.DeleteTopics
-        or ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs or ApiKey.AlterPartitionReassignments or ApiKey.AlterBalance;
+        or ApiKey.AlterConfigs or ApiKey.IncrementalAlterConfigs or ApiKey.AlterPartitionReassignments or ApiKey.AlterBalance
+        or ApiKey.AlterMirrors;
 
     /// <summary>The parts of a response that were refused with POLICY_VIOLATION.</summary>
     public static IEnumerable<(string Resource, string? Reason)> Violations(IMessage? response)
@@ -173,6 +186,7 @@ internal static class RequestAudit
                 (ResourceOf(item.ResourceType, item.ResourceName), item.ErrorCode, item.ErrorMessage)),
             AlterPartitionReassignmentsResponse moved => moved.Responses.SelectMany(static topic =>
                 topic.Partitions.Select(item => ($"topic:{topic.Name}", item.ErrorCode, item.ErrorMessage))),
+            AlterMirrorsResponse copied => copied.Topics.Select(static item => ($"topic:{item.Name}", item.ErrorCode, item.ErrorMessage)),
             AlterBalanceResponse balanced => [("balancer:replication-factor", balanced.ErrorCode, balanced.ErrorMessage)],
             _ => [],
         };

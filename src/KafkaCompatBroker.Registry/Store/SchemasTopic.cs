@@ -129,6 +129,15 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
             isUsed |= !ReferenceEquals(RegistryState.Empty.Apply(record, []), RegistryState.Empty);
     }
 
+    /// <summary>Refuses a change while a mirror or a restore writes the topic.</summary>
+    public void DemandNotCopied()
+    {
+        if (node.Image().CopyRefusal(Name) is { } refusal)
+        {
+            throw new RegistryException(RegistryError.OperationNotPermitted, $"This registry only reads. {refusal}");
+        }
+    }
+
     public RegistryException NotCompacted() => Failure(
         $"Topic {Name} would lose schemas, because its cleanup.policy is not compact. Run: kafka-configs.sh "
         + $"--bootstrap-server HOST:PORT --alter --topic {Name} --add-config cleanup.policy=compact");

@@ -14,6 +14,7 @@ internal sealed class TopicWriter(SchemasTopic topic, TopicReader reader, OtherR
     /// <summary>Returns when the change is committed, or is no longer needed. Throws as <see cref="SchemasTopic"/> does.</summary>
     public async Task<Outcome> AttemptAsync(CancellationToken cancellation)
     {
+        if (Sent is null) topic.DemandNotCopied();
         if (Sent is null) await others.DemandNoneAsync().WithoutHostPool();
         Snapshot snapshot = await reader.CatchUpAsync(cancellation).WithoutHostPool();
         if (Sent is not null && await Sent.IsCommittedAsync(topic, snapshot).WithoutHostPool() is { } isCommitted)

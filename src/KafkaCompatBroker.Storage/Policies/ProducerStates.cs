@@ -44,6 +44,17 @@ public sealed class ProducerStates
     public bool HasOngoingTransaction(long producerId)
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0;
 
+    /// <summary>The producer of the oldest open transaction among those with an id from the given one on.</summary>
+    public ProducerRecord? FindOngoingTransaction(long producerIdMin)
+    {
+        foreach (long producerId in _ongoing.Values)
+        {
+            if (producerId >= producerIdMin) return _producers[producerId].ToRecord();
+        }
+
+        return null;
+    }
+
     /// <summary>
     /// Returns the guard under which a producer may begin a transaction here once its coordinator has verified it; null when it has one
     /// open and needs none.

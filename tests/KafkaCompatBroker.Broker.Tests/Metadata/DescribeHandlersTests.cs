@@ -117,7 +117,8 @@ public class DescribeHandlersTests
             new KafkaCompatBroker.Quorum.QuorumEndpoints(Raft.VoterSet.Empty, [], "CONTROLLER", NodeSecurity.None, link: null), 1, "test",
             TimeProvider.System);
         HandlerTable brokers = ControllerHandlers.Forward(
-            fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker, Authorizer.Off)), channel, controllers, TimeSpan.Zero);
+            fixture.Handlers.AddToBroker(new HandlerTable(ApiListeners.Broker, Authorizer.Off)), channel, controllers, TimeSpan.Zero,
+            fixture.Cluster);
         Assert.Contains(ApiKey.Metadata, brokers.Registered);
         Assert.Contains(ApiKey.CreateTopics, controllers.Registered);
         Assert.DoesNotContain(ApiKey.Metadata, controllers.Registered);

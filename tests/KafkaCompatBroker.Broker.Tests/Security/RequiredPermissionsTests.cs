@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Testing;
 
@@ -15,13 +17,14 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
 
     private readonly HashSet<string> _users = [];
     private TestBroker _broker = null!;
+    private Uuid _topicId;
 
     public async Task InitializeAsync()
     {
         _broker = await SecuredBroker.StartAsync(
             ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("oauthbearer.sasl.jaas.config", "a.Module required;"),
             ("offsets.topic.num.partitions", "1"));
-        await _broker.CreateTopicAsync(Name);
+        _topicId = await _broker.CreateTopicAsync(Name);
     }
 
     public async Task DisposeAsync() => await _broker.DisposeAsync();
@@ -97,6 +100,18 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
         await NeedsAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>("Cluster.ClusterAction", 4, new());
         await NeedsAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(
             "Cluster.ClusterAction", 0, new() { GroupId = Name, Topics = [new() { Partitions = [new()] }] });
+    }
+
+    [Fact]
+    public async Task Mirrors()
+    {
+        await NeedsAsync<DescribeMirrorsRequest, DescribeMirrorsResponse>("Cluster.Describe", 0, new());
+        await NeedsAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
+            "Cluster.Alter Topic.Create", 0, new() { Topics = [new() { Name = Name }] });
+        await NeedsAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
+            "Cluster.Alter Topic.Alter", 0, new() { Operation = (sbyte)MirrorOperation.AddPartitions, Topics = [new() { Name = Name }] });
+        await NeedsAsync<AppendMirroredRequest, AppendMirroredResponse>(
+            "Cluster.Alter Topic.Write", 0, new() { Topics = [new() { TopicId = _topicId, Partitions = [new()] }] });
     }
 
     private async Task NeedsAsync<TRequest, TResponse>(string rights, short version, TRequest request)

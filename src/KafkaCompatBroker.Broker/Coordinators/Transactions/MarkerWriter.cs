@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -35,6 +36,9 @@ public sealed class MarkerWriter(
         byte[] batch = ControlRecords.EndTransactionMarker(
             marker.IsCommit, marker.ProducerId, marker.ProducerEpoch, marker.CoordinatorEpoch, nowMs);
         AppendOutcome outcome = partition.AppendMarker(batch, marker.TransactionVersion, nowMs, out PartitionView after);
+
+        // A topic that is being copied has refused the records of this cluster's producers, but their coordinator must get an end.
+        if (outcome.Error == ErrorCode.PolicyViolation && marker.ProducerId < MirrorNote.ProducerIdBit) return ErrorCode.None;
         return await OwnAppends.CommittedAsync(partition, outcome, after, timers, commitTimeoutMs).WithoutHostPool();
     }
 

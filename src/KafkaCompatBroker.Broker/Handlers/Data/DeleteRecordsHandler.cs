@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,8 +15,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 
 /// <summary>
 /// DeleteRecords (key 21), v0-v2: advances the log start offset (KIP-107). -1 means the high watermark; a higher or another negative offset
-/// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics and those that a topic rule
-/// protects with POLICY_VIOLATION. Responds when every live replica has advanced, or with REQUEST_TIMED_OUT.
+/// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics, those that a topic rule
+/// protects and those that are being copied with POLICY_VIOLATION. Responds when every live replica has advanced, or times out.
 /// </summary>
 public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster, TimerQueue timers)
     : IRequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>
@@ -48,7 +49,8 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
         foreach ((int at, DeleteRecordsRequest.DeleteRecordsTopic topic) in request.Topics.Index())
         {
             List<DeleteRecordsResponse.DeleteRecordsPartitionResult> results = [];
-            string? violation = cluster.TopicRules.CheckDeleteRecords(topic.Name, context.Principal.Text);
+            string? violation = cluster.TopicRules.CheckDeleteRecords(topic.Name, context.Principal.Text)
+                ?? cluster.Image.CopyRefusal(topic.Name);
             if (violation is not null)
             {
                 context.Audit?.OnRefused(context, new($"{context.ApiKey}", $"topic:{topic.Name}", ("reason", violation)), isByRule: true);

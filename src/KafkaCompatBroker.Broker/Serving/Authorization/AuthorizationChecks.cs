@@ -90,6 +90,20 @@ internal static class AuthorizationChecks
                 Enumerable.Range(0, all.Length).Where(at => codes[at] != ErrorCode.None).ToArray(at => refuse(all[at], codes[at])));
     }
 
+    /// <summary>The same for a response in the order of the request: <c>Merge</c> adds the refusals to the other results.</summary>
+    public static (T[] Allowed, Func<TResult[], TResult[]> Merge) SplitInOrder<T, TResult>(
+        T[] all, Func<T, ErrorCode> errorOf, Func<T, ErrorCode, TResult> refuse)
+    {
+        ErrorCode[] codes = all.ToArray(errorOf);
+        return ([.. all.Where((_, at) => codes[at] == ErrorCode.None)], Merge);
+
+        TResult[] Merge(TResult[] results)
+        {
+            int next = 0;
+            return [.. all.Select((item, at) => codes[at] == ErrorCode.None ? results[next++] : refuse(item, codes[at]))];
+        }
+    }
+
     /// <summary>
     /// The items that a request names more than once. Kafka rejects duplicates before it authorizes. Here a duplicate only changes the
     /// error of a denied item and never skips a check.

@@ -81,7 +81,7 @@ public sealed class RequestQuota
     /// <param name="response">The response; null if there is none.</param>
     internal void Settle(ApiKey key, IMessage? response)
     {
-        if (key == ApiKey.Produce && _limits[QuotaKind.Produce] is { } limit)
+        if (key is ApiKey.Produce or ApiKey.AppendMirrored && _limits[QuotaKind.Produce] is { } limit)
         {
             _throttleMs = limit.Usage.Charge(_requestBytes, limit.PerSecond, _quotas.NowMs);
         }

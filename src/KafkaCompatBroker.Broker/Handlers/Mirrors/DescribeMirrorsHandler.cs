@@ -1,0 +1,54 @@
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
+
+namespace KafkaCompatBroker.Broker.Handlers.Mirrors;
+
+/// <summary>DescribeMirrors (20005): the notes of copied topics, and the time of the last backup.</summary>
+public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandler<DescribeMirrorsRequest, DescribeMirrorsResponse>
+{
+    public AuthorizationResult<DescribeMirrorsResponse> Authorize(RequestContext context, DescribeMirrorsRequest request)
+    {
+        if (!context.MayCluster(AclOperation.Describe))
+        {
+            return new DescribeMirrorsResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
+        }
+
+        return new Action<DescribeMirrorsResponse>(response => response.Topics =
+            [.. response.Topics.Where(topic => context.MayQuietly(AclOperation.Describe, AclResourceType.Topic, topic.Name))]);
+    }
+
+    public ValueTask<DescribeMirrorsResponse> HandleAsync(RequestContext context, DescribeMirrorsRequest request, CancellationToken token)
+    {
+        MetadataImage image = cluster.Image;
+        HashSet<string>? names = request.Topics is null ? null : [.. request.Topics];
+        return new(new DescribeMirrorsResponse
+        {
+            BackupCompleteAtMs = image.BackupCompleteAtMs(),
+            Topics = image.MirroredTopics()
+                .Where(mirrored => names?.Contains(mirrored.Topic.Name) != false)
+                .OrderBy(static mirrored => mirrored.Topic.Name, StringComparer.Ordinal)
+                .ToArray(static mirrored => Describe(mirrored.Topic, mirrored.Note)),
+        });
+    }
+
+    private static DescribeMirrorsResponse.MirrorData Describe(TopicImage topic, MirrorNote note) => new()
+    {
+        Name = topic.Name,
+        TopicId = topic.Id,
+        PartitionCount = topic.Partitions.Length,
+        SourceKind = (sbyte)note.Source.Kind,
+        SourceClusterId = note.Source.ClusterId,
+        SourceTopicId = note.Source.TopicId,
+        SourceTopic = note.Source.Topic,
+        CreatedAtMs = note.CreatedAtMs,
+        CompleteAtMs = note.CompleteAtMs,
+        IsStopped = note.IsStopped,
+        Detail = note.Detail,
+    };
+}
