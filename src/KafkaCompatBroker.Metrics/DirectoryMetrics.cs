@@ -32,6 +32,12 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
             writer.Add(kept, directory.Kept.Bytes, ("logDirectory", directory.Path));
         }
 
+        Metric deleted = Metric.Gauge("kafka_log_directory_deleted_bytes", "Records of deleted topics that are kept for a while.");
+        foreach (LogDirectory directory in logs.Directories)
+        {
+            writer.Add(deleted, directory.Kept.DeletedBytes, ("logDirectory", directory.Path));
+        }
+
         Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
         Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
         AddReserves(writer, "reserve_bytes", "Free space that producers may not take.", static reserve => reserve.Bytes);

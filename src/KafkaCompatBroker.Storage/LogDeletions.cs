@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -14,12 +16,21 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public void Delete(PartitionLog log)
+    /// <summary>Takes a log out of service.</summary>
+    /// <param name="log">The log.</param>
+    /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
+    public void Delete(PartitionLog log, DescribeDeletedResponse.TopicData? keptAs = null)
     {
         string name = SegmentName.MarkedDirectory(
             log.TopicPartition.Topic, log.TopicPartition.Partition, Guid.NewGuid(), SegmentName.DeleteDirectorySuffix);
         LogDirectory directory = DirectoryOf(log);
-        Begin(new Departure(log, directory, Path.Combine(directory.Path, name), ReasonToKeep: null));
+        string path = Path.Combine(directory.Path, name);
+
+        // Before the rename, because a start removes a renamed directory without a description. A full disk keeps nothing.
+        DeletedPart? part = keptAs is null ? null : new(directory.Store, path, DeletedPart.Describe(keptAs, log));
+        bool isKept = part is not null
+            && directory.Attempt("keep deleted log", () => DeletedPart.Write(directory.Store, log.DirectoryPath, part.Topic));
+        Begin(new Departure(log, directory, path, ReasonToKeep: null) { Part = isKept ? part : null });
     }
 
     /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory if anything is kept.</summary>
@@ -89,7 +100,8 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         bool isRenamed = directory.Attempt("delete log", () => isBusy = !log.TryRenameDirectory(path, waits));
         if (isBusy) return false;
 
-        if (reason is null) housekeeping.DeleteLater(directory, path, NowMs + log.Config.FileDeleteDelayMs);
+        if (isRenamed && departure.Part is { } part) directory.Kept.Add(part);
+        else if (reason is null) housekeeping.DeleteLater(directory, path, NowMs + log.Config.FileDeleteDelayMs);
         else if (isRenamed) directory.Kept.Add(path, log.SizeBytes, $"The log of {log.TopicPartition} is stray: {reason}");
         return true;
     }
@@ -97,5 +109,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     private sealed record Departure(PartitionLog Log, LogDirectory Directory, string Path, string? ReasonToKeep)
     {
         public Lock Gate { get; } = new();
+
+        public DeletedPart? Part { get; init; }
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
@@ -49,7 +50,7 @@ public sealed class LogDirectory : IDisposable
 
     public DiskReserve Reserve => Environment.Reserve;
 
-    /// <summary>What its replicas gave up.</summary>
+    /// <summary>What its replicas gave up, and what is kept of deleted topics.</summary>
     public KeptLogs Kept { get; }
 
     /// <summary>Its logs in which damage was found.</summary>
@@ -96,6 +97,12 @@ public sealed class LogDirectory : IDisposable
     {
         if (!IsOffline) _probe.Start();
     }
+
+    /// <summary>Keeps the description of a deleted topic that has offsets of groups. It waits for the disk.</summary>
+    public void KeepOffsets(DescribeDeletedResponse.TopicData topic) => Attempt("keep offsets", () => Kept.AddOffsets(topic));
+
+    /// <summary>Deletes what is kept of a deleted topic; false if the directory has failed. It waits for the disk.</summary>
+    public bool DiscardDeleted(Uuid topicId) => Attempt("discard deleted topic", () => Kept.Discard(topicId));
 
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
@@ -149,6 +150,7 @@ public sealed class LogStore : IDisposable
         foreach (LogDirectory directory in Directories)
         {
             directory.Attempt("load copies", () => LoadFutures(directory));
+            directory.Attempt("load kept offsets", directory.Kept.ResumeOffsets);
         }
 
         Incomplete.Find(Find);
@@ -233,12 +235,14 @@ public sealed class LogStore : IDisposable
     }
 
     /// <summary>Takes a log out of service: its directory is renamed at once and removed after file.delete.delay.ms.</summary>
-    public void Delete(TopicPartition topicPartition)
+    /// <param name="topicPartition">The log.</param>
+    /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
+    public void Delete(TopicPartition topicPartition, DescribeDeletedResponse.TopicData? keptAs = null)
     {
         Futures.Drop(topicPartition);
         if (_logs.TryRemove(topicPartition, out PartitionLog? log))
         {
-            _deletions.Delete(log);
+            _deletions.Delete(log, keptAs);
         }
     }
 
@@ -369,7 +373,7 @@ public sealed class LogStore : IDisposable
         string path = Path.Combine(directory.Path, name);
         if (name.EndsWith(SegmentName.DeleteDirectorySuffix, StringComparison.Ordinal))
         {
-            _housekeeping.DeleteLater(directory, path, NowMs);
+            if (!directory.Kept.TryResumeDeleted(path)) _housekeeping.DeleteLater(directory, path, NowMs);
             return;
         }
 

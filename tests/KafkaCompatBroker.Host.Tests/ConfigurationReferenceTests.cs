@@ -56,9 +56,11 @@ public sealed partial class ConfigurationReferenceTests
             page = WithTable(page, title, properties.Select(added => Row(added.Name, added.Default, added.DefaultNote, added.Meaning)));
         }
 
-        return WithTable(
-            page, "Balancing", BalanceDefinitions.All.Select(setting => Row(setting.Name, setting.Default, null, setting.Meaning)));
+        page = WithTable(page, "Deleted topics", [Row(DeletionDefinitions.KeepMs)]);
+        return WithTable(page, "Balancing", BalanceDefinitions.All.Select(Row));
     }
+
+    private static string Row(ConfigDefinition setting) => Row(setting.Name, setting.Default, null, setting.Meaning);
 
     private static string Row(string name, string? standard, string? note, string? meaning)
     {

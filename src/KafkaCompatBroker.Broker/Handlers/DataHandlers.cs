@@ -28,6 +28,8 @@ public sealed class DataHandlers(
         .Add(new DeleteRecordsHandler(host, cluster, timers))
         .Add(new AppendMirroredHandler(host, timers))
         .Add(new DescribeMirrorsHandler(cluster))
+        .Add(new DescribeDeletedHandler(logs, WaitingFetches.Disk))
+        .Add(new FetchDeletedHandler(logs, WaitingFetches.Disk))
         .Add(new DescribeProducersHandler(host))
         .Add(new DescribeLogDirsHandler(
             logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))

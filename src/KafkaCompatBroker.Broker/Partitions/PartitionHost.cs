@@ -177,6 +177,15 @@ public sealed class PartitionHost(
         return topic is null ? ErrorCode.UnknownTopicId : LookupError(topic, hosted, index);
     }
 
+    /// <summary>Keeps offsets of groups for a deleted topic, if the setting says so, in the directory of their coordinator's log.</summary>
+    internal void KeepOffsets(int shard, TopicImage topic, MetadataImage before, DescribeDeletedResponse.OffsetData[] offsets)
+    {
+        var keptAs = DeletedTopics.Describe(topic, before, _image, config.Resolver, time.GetUtcNow().ToUnixTimeMilliseconds());
+        if (keptAs is null || logs.Find(new(TopicName.GroupMetadata, shard)) is not { } log) return;
+        keptAs.Offsets = offsets;
+        log.Disk.Start(() => logs.DirectoryOf(log).KeepOffsets(keptAs));
+    }
+
     /// <summary>The metadata of a partition that other brokers host; null if it does not exist.</summary>
     public PartitionImage? Placement(string topic, int index) => _image.Topic(topic)?.Partition(index);
 
@@ -257,7 +266,7 @@ public sealed class PartitionHost(
     private void ApplyLocked(MetadataImage image, MetadataChanges changes)
     {
         Throttles.Configure(image.DynamicConfigsOf(_brokerId));
-        foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic);
+        foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic, image);
         Partition[] stopped = changes.ChangedConfigs.Contains(OwnNotes.Resource) ? TakeStoppedCopies(image) : [];
         foreach (Partition partition in stopped) partition.Mirror.BeginStop();
         foreach (Uuid id in changes.ChangedTopics)
@@ -360,7 +369,7 @@ public sealed class PartitionHost(
         }
     }
 
-    private void Delete(TopicImage topic)
+    private void Delete(TopicImage topic, MetadataImage image)
     {
         _topicsWithOfflineReplicas.Remove(topic.Id);
         HostedTopic? hosted;
@@ -372,9 +381,11 @@ public sealed class PartitionHost(
 
         // A topic of the same name may exist again, with another id.
         _byName.TryRemove(new KeyValuePair<string, HostedTopic>(topic.Name, hosted));
-        foreach (Partition? partition in hosted.Partitions)
+        var keptAs = DeletedTopics.Describe(topic, _image, image, config.Resolver, time.GetUtcNow().ToUnixTimeMilliseconds());
+        foreach (Partition partition in hosted.Partitions.OfType<Partition>())
         {
-            if (partition is not null) Drop(partition, ErrorCode.UnknownTopicOrPartition);
+            bool isKept = DeletedTopics.WasComplete(topic.Partition(partition.Name.Partition), _brokerId);
+            Drop(partition, ErrorCode.UnknownTopicOrPartition, isKept ? keptAs : null);
         }
     }
 
@@ -390,11 +401,11 @@ public sealed class PartitionHost(
         }
     }
 
-    private void Drop(Partition partition, ErrorCode error)
+    private void Drop(Partition partition, ErrorCode error, DescribeDeletedResponse.TopicData? keptAs = null)
     {
         Fetchers?.Unfollow(partition);
         partition.Abandon(error);
-        _replicaLogs.TryDelete(partition.Name);
+        _replicaLogs.TryDelete(partition.Name, keptAs);
     }
 
     private Partition? Open(MetadataImage image, TopicImage topic, int index, TopicSettings settings, TopicCounts counts)

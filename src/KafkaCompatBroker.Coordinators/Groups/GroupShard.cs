@@ -90,13 +90,14 @@ public sealed class GroupShard : ICoordinatorShard
     /// <inheritdoc/>
     public void MetadataChanged(ShardStep step, MetadataImage image, MetadataChanges changes)
     {
-        _consumers.MetadataChanging(_table.Image, image, changes);
+        MetadataImage before = _table.Image;
+        _consumers.MetadataChanging(before, image, changes);
         _table.Image = image;
         _consumers.MetadataChanged(changes);
         _shares.Hashes.Clear();
         _streams.Hashes.Clear();
         if (changes.DeletedTopics.Count == 0) return;
-        _retention.TopicsDeleted(step, changes.DeletedTopics.Values);
+        _retention.TopicsDeleted(step, changes.DeletedTopics.Values, before);
         foreach (ShareGroup group in _table.Groups.OfType<ShareGroup>()) group.TopicsDeleted(step, changes);
     }
 

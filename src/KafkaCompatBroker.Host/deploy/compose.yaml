@@ -33,6 +33,8 @@ x-cluster: &cluster
   KAFKA_MIN_INSYNC_REPLICAS: "2"
   # A node that is added gets its share of replicas, and one that restarts gets its leaderships back.
   KAFKA_BALANCE_MODE: auto
+  # A deleted topic can be restored for a day.
+  KAFKA_DELETE_TOPIC_KEEP_MS: "86400000"
 
 services:
   kafka-1:

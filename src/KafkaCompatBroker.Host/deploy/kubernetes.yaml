@@ -75,6 +75,7 @@ spec:
             - { name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3" }
             - { name: KAFKA_MIN_INSYNC_REPLICAS, value: "2" }
             - { name: KAFKA_BALANCE_MODE, value: auto }
+            - { name: KAFKA_DELETE_TOPIC_KEEP_MS, value: "86400000" }
           startupProbe: { httpGet: { path: /health/live, port: 9404 }, periodSeconds: 1, failureThreshold: 600 }
           livenessProbe: { httpGet: { path: /health/live, port: 9404 }, timeoutSeconds: 5 }
           readinessProbe: { httpGet: { path: /health/ready, port: 9404 }, periodSeconds: 2 }

@@ -10,7 +10,8 @@ namespace KafkaCompatBroker.Metadata.Configs;
 public static class OwnSettings
 {
     // Each entry returns the definition of a name that it owns. The definition's validator checks the value.
-    private static readonly Func<string, ConfigDefinition?>[] Families = [BalanceDefinitions.Find, TopicRule.FindDefinition];
+    private static readonly Func<string, ConfigDefinition?>[] Families =
+        [BalanceDefinitions.Find, TopicRule.FindDefinition, DeletionDefinitions.Find];
 
     /// <summary>The definition of a setting; null for any other name.</summary>
     public static ConfigDefinition? Find(string name)

@@ -11,7 +11,8 @@ internal static class RequestAudit
 {
     public static bool HasChanges(ApiKey api) => api is ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete
         or ApiKey.OffsetCommit or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets or ApiKey.AddRaftVoter
-        or ApiKey.RemoveRaftVoter or ApiKey.AlterReplicaLogDirs or ApiKey.IncrementalAlterConfigs or ApiKey.UpdateFeatures;
+        or ApiKey.RemoveRaftVoter or ApiKey.AlterReplicaLogDirs or ApiKey.IncrementalAlterConfigs or ApiKey.UpdateFeatures
+        or ApiKey.DescribeDeleted;
 
     /// <summary>The changes that succeeded. Offsets count only when they are set from outside the group.</summary>
     public static IEnumerable<AuditedAction> Changes(IMessage request, IMessage? result, MetadataImage image) => (request, result) switch
@@ -47,6 +48,10 @@ internal static class RequestAudit
         (AlterReplicaLogDirsRequest move, AlterReplicaLogDirsResponse moved) => Moves(move, moved),
         (IncrementalAlterConfigsRequest { ValidateOnly: false } change, IncrementalAlterConfigsResponse changed) =>
             Loggers(change, changed),
+        (DescribeDeletedRequest { Discard: true }, DescribeDeletedResponse discarded) =>
+            from topic in discarded.Topics
+            where topic.ErrorCode == ErrorCode.None
+            select new AuditedAction("discard-deleted", $"topic:{topic.Name}", ("id", topic.TopicId.ToString())),
         (UpdateFeaturesRequest { ValidateOnly: false } update, UpdateFeaturesResponse { ErrorCode: ErrorCode.None }) =>
             from feature in update.FeatureUpdates
             // The quorum keeps its own version outside the metadata records.

@@ -10,8 +10,8 @@ internal static partial class KeptLog
         + "Read them with kafka-dump-log.sh; move the directory out of the log directory to keep them longer")]
     public static partial void Kept(ILogger logger, LogLevel level, string reason, long bytes, string path, long retentionMs);
 
-    [LoggerMessage(71, LogLevel.Information, "Deleted the kept records in {Path}: log.kept.retention.ms has passed")]
-    public static partial void Expired(ILogger logger, string path);
+    [LoggerMessage(71, LogLevel.Information, "Deleted the kept records in {Path}: {Property} has passed")]
+    public static partial void Expired(ILogger logger, string path, string property);
 
     [LoggerMessage(72, LogLevel.Warning, "Deleted the kept records in {Path} early: the disk is nearly full")]
     public static partial void DeletedForRoom(ILogger logger, string path);
@@ -19,4 +19,11 @@ internal static partial class KeptLog
     [LoggerMessage(73, LogLevel.Warning,
         "{Log} is truncated below its high watermark, and {Bytes} bytes from offset {Offset} on are not kept: the disk is nearly full")]
     public static partial void NoRoom(ILogger logger, string log, long bytes, long offset);
+
+    [LoggerMessage(74, LogLevel.Information,
+        "A part of the deleted topic {Topic} is kept in {Path} for {RetentionMs} ms from the deletion, or until the disk is nearly full")]
+    public static partial void DeletedTopicKept(ILogger logger, string topic, string path, long retentionMs);
+
+    [LoggerMessage(75, LogLevel.Warning, "The part of a deleted topic in {Path} is not kept any longer: its description is damaged")]
+    public static partial void DescriptionDamaged(ILogger logger, string path);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -9,7 +10,8 @@ namespace KafkaCompatBroker.Storage.Keeping;
 /// <summary>
 /// The directories in which one log directory keeps records that its replicas gave up, until log.kept.retention.ms has passed or the space
 /// is needed. Each is named as a stray log, which Apache Kafka accepts. The unique id in the name is a version 7 UUID, so the name holds
-/// the time. Stray logs of Kafka and of earlier releases have a random id, and are never deleted. Thread-safe.
+/// the time. Stray logs of Kafka and of earlier releases have a random id, and are never deleted. The parts of deleted topics
+/// (<see cref="DeletedPart"/>) are kept in the same way, each until its own deadline. Thread-safe.
 /// </summary>
 public sealed class KeptLogs
 {
@@ -27,12 +29,30 @@ public sealed class KeptLogs
 
     internal KeptLogs(LogEnvironment environment, long retentionMs) => (_environment, _retentionMs) = (environment, retentionMs);
 
-    /// <summary>The size of the kept segments, except for those that are only kept as a precaution.</summary>
+    /// <summary>The size of the kept segments, except for those that are only kept as a precaution or of deleted topics.</summary>
     public long Bytes
     {
         get
         {
-            lock (_lock) return _oldestFirst.Sum(static entry => IsPrecaution(entry.Path) ? 0 : entry.Bytes);
+            lock (_lock) return _oldestFirst.Sum(static entry => IsPrecaution(entry.Path) || entry.Part is not null ? 0 : entry.Bytes);
+        }
+    }
+
+    /// <summary>The size of the kept segments of deleted topics.</summary>
+    public long DeletedBytes
+    {
+        get
+        {
+            lock (_lock) return _oldestFirst.Sum(static entry => entry.Part is null ? 0 : entry.Bytes);
+        }
+    }
+
+    /// <summary>What is kept of deleted topics, oldest first.</summary>
+    public DeletedPart[] DeletedParts
+    {
+        get
+        {
+            lock (_lock) return [.. _oldestFirst.Select(static entry => entry.Part).OfType<DeletedPart>()];
         }
     }
 
@@ -57,8 +77,7 @@ public sealed class KeptLogs
     /// <param name="reason">A sentence that says what was given up and why, without its full stop.</param>
     internal void Add(string path, long bytes, string reason)
     {
-        var entry = new Entry(path, TimeOf(path)!.Value, bytes);
-        lock (_lock) _oldestFirst.Insert(_oldestFirst.FindLastIndex(other => other.KeptMs <= entry.KeptMs) + 1, entry);
+        Insert(new Entry(path, TimeOf(path)!.Value, _retentionMs, bytes, Part: null));
         KeptLog.Kept(_environment.Logger, IsPrecaution(path) ? LogLevel.Information : LogLevel.Warning, reason, bytes, path, _retentionMs);
     }
 
@@ -78,13 +97,56 @@ public sealed class KeptLogs
         return true;
     }
 
+    /// <summary>Takes over a part of a deleted topic whose description is written.</summary>
+    internal void Add(DeletedPart part)
+    {
+        DescribeDeletedResponse.TopicData topic = part.Topic;
+        long retentionMs = topic.DeadlineMs - topic.DeletedAtMs;
+        Insert(new Entry(part.Path, topic.DeletedAtMs, retentionMs, part.Replica?.SizeBytes ?? 0, part));
+        KeptLog.DeletedTopicKept(_environment.Logger, topic.Name, part.Path, retentionMs);
+    }
+
+    /// <summary>Takes over a part of a deleted topic that an earlier run kept; false when it is not one.</summary>
+    internal bool TryResumeDeleted(string path)
+    {
+        DeletedPart? part = DeletedPart.Load(Store, path, out bool isDamaged);
+        if (isDamaged) KeptLog.DescriptionDamaged(_environment.Logger, path);
+        if (part is not null) Add(part);
+        return part is not null;
+    }
+
+    /// <summary>Takes over the offsets of groups that an earlier run kept.</summary>
+    internal void ResumeOffsets()
+    {
+        foreach (string name in Store.FileNames(Store.Root))
+        {
+            string path = Path.Combine(Store.Root, name);
+            if (name.EndsWith(DeletedPart.OffsetsSuffix, StringComparison.Ordinal) && !TryResumeDeleted(path)) Store.Delete(path);
+        }
+    }
+
+    /// <summary>Keeps the description of a deleted topic that has offsets of groups.</summary>
+    internal void AddOffsets(DescribeDeletedResponse.TopicData topic)
+    {
+        string path = Path.Combine(Store.Root, $"{Guid.NewGuid():N}{DeletedPart.OffsetsSuffix}");
+        DeletedPart.Write(Store, path, topic);
+        Add(new DeletedPart(Store, path, topic));
+    }
+
+    /// <summary>Deletes all parts of a deleted topic now.</summary>
+    internal void Discard(Uuid topicId)
+    {
+        while (TakeOldest(entry => entry.Part?.Topic.TopicId == topicId) is { } discarded) Delete(discarded);
+        Store.SyncDirectory(Store.Root);
+    }
+
     /// <summary>Deletes what has expired, and what takes space that the logs will soon need.</summary>
     internal void Tick(long nowMs)
     {
-        while (TakeOldest(entry => nowMs - entry.KeptMs >= _retentionMs) is { } expired)
+        while (TakeOldest(entry => nowMs - entry.KeptMs >= entry.RetentionMs) is { } expired)
         {
-            Store.DeleteDirectory(expired.Path);
-            KeptLog.Expired(_environment.Logger, expired.Path);
+            Delete(expired);
+            KeptLog.Expired(_environment.Logger, expired.Path, expired.Part is null ? "log.kept.retention.ms" : "delete.topic.keep.ms");
         }
 
         Entry[] entries;
@@ -95,7 +157,7 @@ public sealed class KeptLogs
         if (Math.Abs(nowMs - _checkedMs) < CheckMs) return;
 
         _checkedMs = nowMs;
-        HashSet<Entry> removed = [.. entries.Where(entry => !Store.DirectoryExists(entry.Path))];
+        HashSet<Entry> removed = [.. entries.Where(entry => !Store.DirectoryExists(entry.Path) && !Store.FileExists(entry.Path))];
         lock (_lock) _oldestFirst.RemoveAll(removed.Contains);
     }
 
@@ -129,22 +191,35 @@ public sealed class KeptLogs
     {
         while (bytes > 0 && TakeOldest(static _ => true) is { } oldest)
         {
-            Store.DeleteDirectory(oldest.Path);
+            Delete(oldest);
             KeptLog.DeletedForRoom(_environment.Logger, oldest.Path);
             bytes -= oldest.Bytes;
         }
+    }
+
+    private void Insert(Entry entry)
+    {
+        lock (_lock) _oldestFirst.Insert(_oldestFirst.FindLastIndex(other => other.KeptMs <= entry.KeptMs) + 1, entry);
+    }
+
+    private void Delete(Entry entry)
+    {
+        if (entry.Part is { } part) part.Delete();
+        else Store.DeleteDirectory(entry.Path);
     }
 
     private Entry? TakeOldest(Predicate<Entry> isDue)
     {
         lock (_lock)
         {
-            if (_oldestFirst is not [var oldest, ..] || !isDue(oldest)) return null;
+            int at = _oldestFirst.FindIndex(isDue);
+            if (at < 0) return null;
 
-            _oldestFirst.RemoveAt(0);
+            Entry oldest = _oldestFirst[at];
+            _oldestFirst.RemoveAt(at);
             return oldest;
         }
     }
 
-    private sealed record Entry(string Path, long KeptMs, long Bytes);
+    private sealed record Entry(string Path, long KeptMs, long RetentionMs, long Bytes, DeletedPart? Part);
 }

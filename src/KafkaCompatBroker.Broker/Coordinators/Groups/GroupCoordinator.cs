@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Groups;
 using KafkaCompatBroker.Coordinators.Groups.Consumer;
+using KafkaCompatBroker.Coordinators.Groups.Offsets;
 using KafkaCompatBroker.Coordinators.Groups.Share;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
@@ -41,7 +42,7 @@ public sealed class GroupCoordinator(
             AppendLingerMs = values.Get(GroupCoordinatorDefinitions.GroupCoordinatorAppendLingerMs),
             KeptBufferBytesMax = () => cluster.BrokerValues().Get(GroupCoordinatorDefinitions.GroupCoordinatorCachedBufferMaxBytes),
             LoadBufferBytes = values.Get(GroupCoordinatorDefinitions.OffsetsLoadBufferSize),
-            Effects = (partition, _, effect) => RunEffect(runtime, partition, effect, logger),
+            Effects = (partition, _, effect) => RunEffect(runtime, partitions, partition, effect, logger),
             LoadsAtOnce = Math.Min(values.Get(GroupCoordinatorDefinitions.GroupCoordinatorThreads), Environment.ProcessorCount),
         };
         runtime = new CoordinatorRuntime<GroupShard>(
@@ -49,7 +50,7 @@ public sealed class GroupCoordinator(
         return runtime;
     }
 
-    private void RunEffect(CoordinatorRuntime<GroupShard> runtime, int partition, ShardEffect effect, ILogger logger)
+    private void RunEffect(CoordinatorRuntime<GroupShard> runtime, PartitionHost host, int partition, ShardEffect effect, ILogger logger)
     {
         switch (effect)
         {
@@ -58,6 +59,9 @@ public sealed class GroupCoordinator(
                 break;
             case InitializeShareState state:
                 initializeShareState(runtime, partition, state);
+                break;
+            case OffsetsDropped dropped:
+                host.KeepOffsets(partition, dropped.Topic, dropped.Before, dropped.Offsets);
                 break;
             case RebalanceBegan began:
                 BrokerLog.RebalanceBegan(logger, began.GroupId, began.Generation, began.Reason);

@@ -18,9 +18,20 @@ public sealed class LocalDisks(
 
     private long? _movingAtTicks;
 
-    internal DescribeLogDirsResponse Describe() =>
-        new DescribeLogDirsHandler(logs, host.DataDirectories, directory => host.Directories.IsCordoned(host.Image, directory))
-            .Describe(new DescribeLogDirsRequest { Topics = null });
+    /// <summary>What is kept of deleted topics counts as free, because it gives way before a disk is full.</summary>
+    internal DescribeLogDirsResponse Describe()
+    {
+        DescribeLogDirsResponse response =
+            new DescribeLogDirsHandler(logs, host.DataDirectories, directory => host.Directories.IsCordoned(host.Image, directory))
+                .Describe(new DescribeLogDirsRequest { Topics = null });
+        foreach (DescribeLogDirsResponse.DescribeLogDirsResult result in response.Results.Where(static result => result.UsableBytes >= 0))
+        {
+            long keptBytes = logs.Directories.First(directory => directory.Path == result.LogDir).Kept.DeletedBytes;
+            result.UsableBytes = Math.Min(result.TotalBytes, result.UsableBytes + keptBytes);
+        }
+
+        return response;
+    }
 
     /// <summary>Moves one replica at a time out of a directory that is above the limit, if another directory has room.</summary>
     internal void Relieve(DescribeLogDirsResponse directories)

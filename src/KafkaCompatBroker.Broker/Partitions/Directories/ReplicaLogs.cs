@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
@@ -11,7 +12,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// </summary>
 internal sealed class ReplicaLogs(LogStore logs)
 {
-    private readonly HashSet<TopicPartition> _undeleted = [];
+    private readonly Dictionary<TopicPartition, DescribeDeletedResponse.TopicData?> _undeleted = [];
 
     /// <summary>The log of a replica, created if it is not there; null when its directory does not respond.</summary>
     /// <exception cref="StorageException">The directory has failed.</exception>
@@ -19,7 +20,7 @@ internal sealed class ReplicaLogs(LogStore logs)
     public PartitionLog? Open(MetadataImage image, TopicImage topic, int index, LogConfig config, DirectoryChoice choice)
     {
         TopicPartition name = new(topic.Name, index);
-        if (_undeleted.Contains(name) && !TryDelete(name)) return null;
+        if (_undeleted.TryGetValue(name, out var keptAs) && !TryDelete(name, keptAs)) return null;
 
         // A log with the same name and another topic id, or none, will be set aside or modified.
         PartitionLog? present = logs.Find(name);
@@ -34,24 +35,24 @@ internal sealed class ReplicaLogs(LogStore logs)
         return log;
     }
 
-    /// <summary>Deletes a log. Returns false if that is deferred to a later <see cref="DeleteLeftovers"/>.</summary>
-    public bool TryDelete(TopicPartition name)
+    /// <summary>Deletes a log as <see cref="LogStore.Delete"/> does. False if that is left to <see cref="DeleteLeftovers"/>.</summary>
+    public bool TryDelete(TopicPartition name, DescribeDeletedResponse.TopicData? keptAs)
     {
         if (IsUnresponsive(logs.Find(name)) || IsUnresponsive(logs.Futures.Find(name)))
         {
-            _undeleted.Add(name);
+            _undeleted[name] = keptAs;
             return false;
         }
 
         _undeleted.Remove(name);
-        logs.Delete(name);
+        logs.Delete(name, keptAs);
         return true;
     }
 
     /// <summary>Deletes the logs whose directories did not respond; false when some still do not.</summary>
     public bool DeleteLeftovers()
     {
-        foreach (TopicPartition name in _undeleted.ToArray()) TryDelete(name);
+        foreach ((TopicPartition name, var keptAs) in _undeleted.ToArray()) TryDelete(name, keptAs);
         return _undeleted.Count == 0;
     }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
@@ -40,18 +41,23 @@ internal sealed class OffsetRetention
     }
 
     /// <summary>Deletes the offsets of deleted topics. A topic recreated with the same name keeps the offsets committed for it.</summary>
-    public void TopicsDeleted(ShardStep step, IReadOnlyCollection<TopicImage> topics)
+    public void TopicsDeleted(ShardStep step, IReadOnlyCollection<TopicImage> topics, MetadataImage before)
     {
         foreach (TopicImage topic in topics)
         {
+            List<DescribeDeletedResponse.OffsetData> dropped = [];
             foreach ((string groupId, IReadOnlyDictionary<int, CommittedOffset> partitions) in _offsets.OfTopic(topic.Name))
             {
                 foreach ((int index, CommittedOffset offset) in partitions)
                 {
-                    if (offset.IsOf(topic.Id)) step.Write(OffsetRecords.Tombstone(groupId, new TopicPartition(topic.Name, index)));
+                    if (!offset.IsOf(topic.Id)) continue;
+                    step.Write(OffsetRecords.Tombstone(groupId, new TopicPartition(topic.Name, index)));
+                    dropped.Add(
+                        new() { GroupId = groupId, PartitionIndex = index, CommittedOffset = offset.Offset, Metadata = offset.Metadata });
                 }
             }
 
+            if (dropped.Count > 0) step.AddEffect(new OffsetsDropped(topic, before, [.. dropped]));
             foreach ((string groupId, int index, CommittedOffset offset) in _offsets.PendingOfTopic(topic.Name)
                 .DistinctBy(static pending => (pending.GroupId, pending.Partition)))
             {
