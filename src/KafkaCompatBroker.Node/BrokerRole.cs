@@ -199,7 +199,7 @@ internal sealed class BrokerRole
             Metrics =
             [
                 new GroupMetrics(groups, ends), new BrokerListMetrics(cluster, peers.Name), new TrafficMetrics(_host),
-                new PartitionMetrics(_host),
+                new PartitionMetrics(_host), new MirrorMetrics(cluster, _node.Time),
             ],
         };
     }

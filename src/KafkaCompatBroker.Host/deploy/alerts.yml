@@ -86,6 +86,14 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: A group is more than five minutes behind. }
+      - alert: KafkaMirrorBehind
+        expr: max by (kafka_cluster, topic) (kafka_mirror_age_seconds) > 600
+        labels: { severity: warning }
+        annotations: { summary: A mirrored topic has not been complete for ten minutes. Run kafka-broker mirror describe. }
+      - alert: KafkaBackupOld
+        expr: max by (kafka_cluster) (kafka_backup_age_seconds) > 26 * 3600
+        labels: { severity: warning }
+        annotations: { summary: The last recorded backup is more than 26 hours old. }
       - alert: KafkaErrorsLogged
         expr: increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
         labels: { severity: warning }
