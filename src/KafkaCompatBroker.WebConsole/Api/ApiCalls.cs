@@ -12,6 +12,7 @@ internal static class ApiCalls
         ["overview"] = OverviewCalls.DescribeAsync,
         ["nodes"] = NodeCalls.DescribeAsync,
         ["topics"] = TopicCalls.ListAsync,
+        ["topics/deleted"] = CopyCalls.ListDeletedAsync,
         ["topic"] = TopicCalls.DescribeAsync,
         ["configs"] = ConfigCalls.DescribeAsync,
         ["records"] = RecordCalls.SearchAsync,

@@ -32,6 +32,7 @@ internal static class TopicCalls
         return page.ToJson(topic =>
         {
             JsonObject row = Summarize(topic, overview);
+            row["copy"] = CopyCalls.SourceOf(call.Node.Image, topic.TopicId);
             row["configs"] = configs.GetValueOrDefault(topic.Name!);
             return row;
         });
@@ -43,6 +44,7 @@ internal static class TopicCalls
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ClusterSnapshot snapshot = overview.Snapshot;
         JsonObject response = Summarize(topic, overview);
+        response["copy"] = CopyCalls.SourceOf(call.Node.Image, topic.TopicId);
         response["may"] = new AuthorizedOperations(topic.TopicAuthorizedOperations).ToJson();
         response["readers"] = snapshot.Readers[topic.Name!].OrderByDescending(static reader => reader.Lag).ToJson(
             static reader => new JsonObject { ["name"] = reader.Group.Name, ["state"] = reader.Group.State, ["lag"] = reader.Lag });

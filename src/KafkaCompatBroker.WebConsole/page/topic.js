@@ -1,6 +1,7 @@
 // One topic: #/t/NAME, #/t/NAME/TAB, or #/t/NAME/PARTITION/OFFSET for one record.
 import { call, mayChange } from './api.js';
 import { configList } from './configs.js';
+import { copyNotice } from './copies.js';
 import { address, badge, button, empty, figures, h, heading, link, patch, tabs, toast } from './dom.js';
 import { number, size } from './format.js';
 import { confirmByName, field, input, openForm } from './forms.js';
@@ -40,10 +41,11 @@ export default async function topicPage(view, name, tab = 'messages', offset = u
 const summary = (view, topic) => [
     heading(topic.name, link(t('Topics'), 'topics'), !topic.isInternal && [
         mayChange('Delete', topic) && button(t('Delete topic'), () => deleteTopic(topic.name), 'bad'),
-        mayChange('Delete', topic) && button(t('Empty topic'), () => emptyTopic(view, topic.name), 'bad'),
-        mayChange('Alter', topic) && button(t('Add partitions'), () => addPartitions(view, topic)),
-        mayChange('Write', topic) && button(t('Send message'), () => sendMessage(view, topic), 'primary'),
+        !topic.copy && mayChange('Delete', topic) && button(t('Empty topic'), () => emptyTopic(view, topic.name), 'bad'),
+        !topic.copy && mayChange('Alter', topic) && button(t('Add partitions'), () => addPartitions(view, topic)),
+        !topic.copy && mayChange('Write', topic) && button(t('Send message'), () => sendMessage(view, topic), 'primary'),
     ]),
+    copyNotice(topic.copy),
     figures([
         [t('Messages'), number(topic.records)],
         [t('Messages/s'), number(topic.rate)],

@@ -1,4 +1,5 @@
 import { call, session } from './api.js';
+import { deletedTopics } from './copies.js';
 import { address, badge, button, empty, heading, link } from './dom.js';
 import { duration, number, size } from './format.js';
 import { checkbox, columns, field, input, openForm, pairsOf } from './forms.js';
@@ -20,7 +21,7 @@ export default async function topicsPage(view) {
             },
         }),
         columns: [
-            sortable(column(t('Name'), row => [star(view, row.name), link(row.name, 't', row.name), ' ', warning(row)], 'wrap'), 'name'),
+            sortable(column(t('Name'), row => [star(view, row.name), link(row.name, 't', row.name), ' ', badges(row)], 'wrap'), 'name'),
             sortable(figure(t('Partitions'), 'partitions', number, 'minor')),
             sortable(figure(t('Messages'), 'records')),
             sortable(figure(t('Messages/s'), 'rate', number, 'minor')),
@@ -30,8 +31,10 @@ export default async function topicsPage(view) {
             sortable(figure(t('Worst lag'), 'lag', number, 'minor')),
         ],
         none: () => empty(t('No topics yet'), t('Topics that you may see appear here as soon as they are created.')),
-    })];
+    }), await deletedTopics(view)];
 }
+
+const badges = row => [row.copy && [badge(t('Being copied')), ' '], warning(row)];
 
 const warning = ({ problem }) => problem && (problem === 'offline' ? badge(t('Offline'), 'bad') : badge(t('Not in sync'), 'warn'));
 

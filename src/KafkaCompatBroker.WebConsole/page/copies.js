@@ -1,0 +1,36 @@
+// Topics that are being copied, and deleted topics that can be restored.
+import { card, h, notice, patch } from './dom.js';
+import { ago, number, size, time } from './format.js';
+import { column, figure, table } from './table.js';
+import { t } from './texts.js';
+
+export const copyNotice = copy => copy && notice('warn',
+    copy.kind === 'Cluster' ? t('This topic is a mirror of {0} in the cluster {1}.', copy.topic, copy.cluster)
+        : copy.kind === 'Backup' ? t('This topic is being restored from a backup of {0}.', copy.topic)
+            : t('This topic is being restored from the deleted topic {0}.', copy.topic),
+    ' ',
+    copy.completeAt === null ? t('It has not been complete yet.') : t('It was last complete {0}.', ago(copy.completeAt)),
+    ' ',
+    t('Nothing else may write to it until this command has ended the copying:'),
+    ' ',
+    h('code', copy.kind === 'Cluster' ? 'kafka-broker mirror promote' : 'kafka-broker restore'));
+
+// The option takes a pattern, and the dot is the only character of a topic's name that has a meaning there.
+const restoreCommand = name => `kafka-broker restore --bootstrap-server HOST:PORT --deleted --topics '${name.replaceAll('.', '\\.')}'`;
+
+/** A card that is there only while a deleted topic is kept. */
+export async function deletedTopics(view) {
+    const place = h('div');
+    await view.watch(async () => {
+        const { rows } = await view.ask('topics/deleted');
+        patch(place, rows.length > 0 && card(t('Deleted topics'), table([
+            column(t('Name'), 'name', 'wrap'),
+            column(t('Deleted'), row => ago(row.deletedAt)),
+            column(t('Kept until'), row => time(row.deadline).slice(0, 16)),
+            column(t('Partitions'), row => `${number(row.keptPartitions)} / ${number(row.partitions)}`, 'number.minor'),
+            figure(t('Size'), 'bytes', size),
+            column(t('Restore with'), row => h('code', restoreCommand(row.name)), 'wrap'),
+        ], rows)));
+    });
+    return place;
+}
