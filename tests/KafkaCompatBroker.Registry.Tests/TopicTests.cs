@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
@@ -33,6 +35,27 @@ public sealed class TopicTests
                 ("""{"keytype":"MODE","subject":"s","magic":0}""", null),
             ],
             await registry.FetchAsync());
+    }
+
+    [Fact]
+    public async Task While_the_topic_is_being_copied_the_registry_follows_it_and_only_reads()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Properties());
+        using RegistryCaller registry = new(broker);
+        using TestClient mirror = await broker.ConnectAsync();
+        Uuid id = await mirror.CreateMirrorAsync("_schemas", 1, ("cleanup.policy", "compact"));
+        await registry.ExpectAsync("[]", "GET /subjects");
+        RecordBatchBuilder batch = new(new RecordBatchOptions { BaseOffset = 40 });
+        batch.Append(Batches.TimestampMs, Encoding.UTF8.GetBytes(Key), Encoding.UTF8.GetBytes(Value));
+        await mirror.AppendMirroredAsync(id, 0, batch.Build());
+
+        Assert.Equal(7, await registry.RegisterAsync("s", "\"int\""));
+        (int status, string body) = await registry.SendAsync("POST /subjects/other/versions", new { schema = "\"long\"" });
+        Assert.Equal(422, status);
+        Assert.Contains("This registry only reads. Topic _schemas is being copied", body, StringComparison.Ordinal);
+
+        await mirror.StopMirrorAsync("_schemas", id);
+        Assert.Equal(8, await registry.RegisterAsync("other", "\"long\""));
     }
 
     [Fact]
