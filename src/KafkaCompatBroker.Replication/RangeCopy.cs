@@ -8,7 +8,11 @@ namespace KafkaCompatBroker.Replication;
 /// <param name="HighWatermark">Offsets below are committed.</param>
 /// <param name="IsCompacted">Whether offsets that another replica lacks may have been removed by compaction.</param>
 /// <param name="EpochOf">The leader epoch of an offset by the epoch history of this replica; -1 when unknown.</param>
-public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, bool IsCompacted, Func<long, int> EpochOf);
+public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, bool IsCompacted, Func<long, int> EpochOf)
+{
+    /// <summary>Whether a gap between the intact batches of another replica is no loss, as also in a copy of a log with gaps.</summary>
+    public bool MayHaveGaps { get; init; } = IsCompacted;
+}
 
 /// <summary>
 /// Collects the batches of one damaged range of offsets from other replicas. The caller fetches <see cref="Offset"/> from
@@ -107,7 +111,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
             if (batch.LastOffset < Offset || (isBehindDamage && !batch.IsCrcValid())) continue;
 
             bool isLost = LostBatch.Is(batch);
-            if (isLost || (batch.BaseOffset > Offset && (isBehindDamage || !replica.IsCompacted)))
+            if (isLost || (batch.BaseOffset > Offset && (isBehindDamage || !replica.MayHaveGaps)))
             {
                 _offered = isLost && batch.BaseOffset <= Offset ? batch.NextOffset : batch.BaseOffset;
                 break;

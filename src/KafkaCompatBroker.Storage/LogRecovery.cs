@@ -286,6 +286,7 @@ internal sealed class LogRecovery
             bool isLast = at + 1 == baseOffsets.Length;
             var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _checkpointedEpochs, _config)
             {
+                MayHaveGaps = _mayHaveGaps,
                 ExpectsNoGap = isLast && !_mayHaveGaps,
             };
             if (!isLast && baseOffsets[at + 1] <= flushedEnd)

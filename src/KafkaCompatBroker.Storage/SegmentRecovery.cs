@@ -34,6 +34,9 @@ internal sealed class SegmentRecovery(
     /// <inheritdoc cref="BatchScanner.ExpectsNoGap"/>
     public bool ExpectsNoGap { get; init; }
 
+    /// <summary>Whether the log may have gaps, so that the place of a batch does not tell its offset.</summary>
+    public bool MayHaveGaps { get; init; } = config.IsCompacted;
+
     /// <summary>A full segment below the recovery point: it keeps its size and its end, whatever is damaged in it.</summary>
     public void Reindex(long nextBaseOffset, DerivedState made)
     {
@@ -79,7 +82,7 @@ internal sealed class SegmentRecovery(
             DamagedRange range = scanner.SkipDamage();
             bool isTail = range.EndPosition == length;
             long keptEnd = flushedEnd;
-            if (!config.IsCompacted && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } batch)
+            if (!MayHaveGaps && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } batch)
             {
                 long next = range.FirstOffset + BatchHeaderRepair.OffsetCount(batch);
                 if (isTail) (range, isTail) = (range with { NextOffset = next }, false);

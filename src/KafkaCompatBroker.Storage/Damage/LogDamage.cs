@@ -23,6 +23,9 @@ public sealed class LogDamage
         if (IsKnown) Report();
     }
 
+    /// <summary>Whether offsets may rightly have no batch: the log is or was compacted, or it is a copy of one with gaps.</summary>
+    public bool MayHaveGaps => _log.Config.IsCompacted || _log.Gaps.IsSet;
+
     public bool IsKnown
     {
         get
