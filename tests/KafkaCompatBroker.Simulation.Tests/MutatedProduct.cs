@@ -25,7 +25,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
     private static readonly Mutant[] Mutants =
     [
         .. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants,
-        .. TieredHistoryTests.Mutants,
+        .. TieredHistoryTests.Mutants, .. MirrorHistoryTests.Mutants,
     ];
 
     private static readonly MutatedProduct Shared = new();

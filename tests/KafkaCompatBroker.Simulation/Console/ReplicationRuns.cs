@@ -16,12 +16,13 @@ internal static class ReplicationRuns
         for (ulong seed = options.First; seed <= options.Last && tally.GoesOn; seed++)
         {
             ClusterResult result = ClusterSimulator.Run(
-                seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell, options.IsWindows, options.IsTiered);
+                seed, options.IsLong ? SimulationForm.Long : SimulationForm.Short, tell, options.IsWindows, options.IsTiered,
+                isMirrored: options.IsMirrored);
             (events, acknowledged) = (events + result.Events, acknowledged + result.Acknowledged);
             hash.Add((long)result.Hash);
             missed.ExceptWith(result.Reached);
             string flags = (options.IsLong ? " --long" : "") + (options.IsWindows ? " --windows" : "")
-                + (options.IsTiered ? " --tiered" : "");
+                + (options.IsTiered ? " --tiered" : "") + (options.IsMirrored ? " --mirrored" : "");
             tally.Add(result.Violation, $"replication --seeds {seed}-{seed}{flags}");
         }
 

@@ -19,6 +19,8 @@ internal sealed class RunOptions
 
     public bool IsTiered { get; private set; }
 
+    public bool IsMirrored { get; private set; }
+
     public HarnessFault? Fault { get; private set; }
 
     public GroupProtocol? Protocol { get; private set; }
@@ -39,6 +41,9 @@ internal sealed class RunOptions
                     continue;
                 case "--verbose":
                     options.IsVerbose = true;
+                    continue;
+                case "--mirrored":
+                    options.IsMirrored = true;
                     continue;
                 case "--tiered":
                     options.IsTiered = true;

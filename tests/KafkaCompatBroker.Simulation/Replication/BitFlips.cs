@@ -79,7 +79,8 @@ internal sealed class BitFlips(ClusterHistory history) : Actor(history, Outside)
         BrokerProcess[] damaged = [.. replicas[first..], .. replicas[..first]];
         Flip(damaged[0], name, batches, isInHeader: false);
         Flip(damaged[1], name, batches[..^1], isInHeader: false);
-        if (History.Swarm.HasTransactions || placement.IsReassigning || Random.Chance(300)) return damaged[..2];
+        bool hasTransactions = History.Swarm.HasTransactions || History.Swarm.IsMirrored;
+        if (hasTransactions || placement.IsReassigning || Random.Chance(300)) return damaged[..2];
 
         History.Replicas.Committed(name).WithoutCopy.Add(batches[0].Offset);
         foreach (BrokerProcess broker in damaged[2..]) Flip(broker, name, [batches[0]], isInHeader: false);

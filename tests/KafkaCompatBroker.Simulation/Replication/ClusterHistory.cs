@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Clients;
+using KafkaCompatBroker.Simulation.Replication.Mirrored;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
 using KafkaCompatBroker.Simulation.Replication.Tiered;
 
@@ -14,13 +15,15 @@ internal sealed class ClusterHistory
     private const int ProgressTimeoutMs = 20_000;
 
     private readonly List<ClusterClient> _clients = [];
+    private readonly List<SourceLog> _sources = [];
     private readonly Administrator _director;
     private long _lastNumber;
 
-    public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false)
+    public ClusterHistory(ulong seed, bool isTiered = false, bool hasBalancer = false, bool isMirrored = false)
     {
         Random = new SimulatedRandom(seed);
         Swarm = ClusterSwarm.Draw(Random.Fork(), hasBalancer);
+        if (isMirrored) Swarm = Swarm.Mirrored();
         if (isTiered) Swarm = Swarm.Tiered(Random.Fork());
         foreach (string key in isTiered ? SecondCluster.Objects : []) Objects[key] = [1];
         Network = new ClusterNetwork(this, Random.Fork());
@@ -105,7 +108,8 @@ internal sealed class ClusterHistory
         if (Swarm.HasTransactions) await CreateAsync(TopicName.TransactionState, 1);
         if (Swarm.HasGroups) await CreateAsync(TopicName.GroupMetadata, 1);
         IsFaulty = true;
-        StartClients();
+        if (Swarm.IsMirrored) StartMirrors(faultyMs);
+        else StartClients();
         ClusterNemesis nemesis = new(this, _director);
         nemesis.Begin();
         BalancerOperator? balancer = Swarm.HasBalancer ? new(this) : null;
@@ -129,6 +133,7 @@ internal sealed class ClusterHistory
         if (Swarm.Settings.IsTiered) await CheckRemoteAsync();
         Replicas.CheckConverged();
         Promises.CheckTransactions();
+        _sources.ForEach(source => source.CheckCopy());
         if (Swarm.HasGroups) await _director.CheckOffsetsAsync();
         _director.End();
     }
@@ -156,7 +161,7 @@ internal sealed class ClusterHistory
     private Task CreateAsync(string topic, int partitions)
     {
         Partitions.AddRange(Enumerable.Range(0, partitions).Select(index => new TopicPartition(topic, index)));
-        return _director.CreateAsync(topic, partitions);
+        return Swarm.IsMirrored && topic == Topic ? _director.CreateCopyAsync(partitions) : _director.CreateAsync(topic, partitions);
     }
 
     private void StartClients()
@@ -181,6 +186,29 @@ internal sealed class ClusterHistory
         {
             GroupConsumer member = new(this);
             Start(member, isClassic ? member.RunClassicAsync : member.RunAsync);
+        }
+    }
+
+    // Two commands copy each partition at once. Without a producer, the leader must end the open transactions by itself.
+    private void StartMirrors(int faultyMs)
+    {
+        foreach (TopicPartition name in Partitions.Where(name => name.Topic == Topic))
+        {
+            SourceLog source = new(this, name);
+            _sources.Add(source);
+            PartitionConsumer consumer = new(this, name);
+            Start(consumer, consumer.RunAsync);
+            StartOne(client => client.CopyAsync(source));
+            StartOne(client => client.CopyAsync(source));
+            if (Random.Chance(500)) StartOne(client => client.ProduceAsync(name));
+        }
+
+        StartOne(client => client.StopAsync(faultyMs));
+
+        void StartOne(Func<MirrorClient, Task> run)
+        {
+            MirrorClient client = new(this);
+            Start(client, () => run(client));
         }
     }
 

@@ -18,12 +18,12 @@ public static class ClusterSimulator
     /// <summary>Runs the history of one seed; <paramref name="tell"/> receives a description of every event.</summary>
     public static ClusterResult Run(
         ulong seed, SimulationForm form = SimulationForm.Short, Action<string>? tell = null, bool isWindows = false, bool isTiered = false,
-        bool hasBalancer = false)
+        bool hasBalancer = false, bool isMirrored = false)
     {
         // A test runner's context would take what follows an await to other threads.
         SynchronizationContext? context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
-        ClusterHistory history = new(seed, isTiered, hasBalancer) { Tell = tell, IsWindows = isWindows };
+        ClusterHistory history = new(seed, isTiered, hasBalancer, isMirrored) { Tell = tell, IsWindows = isWindows };
         history.Run(faultyMs: form == SimulationForm.Short ? 2_000 : 60_000);
         SynchronizationContext.SetSynchronizationContext(context);
         Timeline timeline = history.Timeline;

@@ -75,6 +75,23 @@ internal sealed record ClusterSwarm
         FlipsBits = false,
     };
 
+    /// <summary>Whether the topic is a copy, which is stopped during the faults.</summary>
+    public bool IsMirrored { get; private init; }
+
+    /// <summary>The source of the copy has gaps. A log with gaps cannot tell that it has lost a segment.</summary>
+    public bool HasGaps => IsMirrored && !LosesLogs;
+
+    /// <summary>The same with a copied topic, whose transactions all come from the source.</summary>
+    public ClusterSwarm Mirrored() => this with
+    {
+        IsMirrored = true,
+        Settings = Settings with { ElectsUnclean = false },
+        IdlePartitions = 0,
+        DeletesRecords = false,
+        HasTransactions = false,
+        HasGroups = false,
+    };
+
     public static ClusterSwarm Draw(SimulatedRandom random, bool hasBalancer)
     {
         int Sometimes(int most) => random.Next(3) == 0 ? random.Next(most) : 0;

@@ -29,7 +29,8 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
         {
             if (!batch.IsCrcValid()) throw new InvariantViolation("Read", $"{name}: damage at {batch.BaseOffset}");
-            if (!LostBatch.Is(batch)) found.Add(Of(batch, name));
+            long first = committed?.GapStarts.GetValueOrDefault((batch.BaseOffset, batch.Crc), batch.BaseOffset) ?? batch.BaseOffset;
+            if (!LostBatch.Is(batch)) found.Add(Of(batch, name) with { Offset = first });
             for (long offset = batch.BaseOffset; LostBatch.Is(batch) && offset < batch.NextOffset; offset = found[^1].NextOffset)
             {
                 found.Add(committed?.WithoutCopy.Contains(offset) == true

@@ -21,6 +21,22 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
         if (response?.Topics[0].ErrorCode != ErrorCode.None) throw new InvariantViolation("Heals", $"{topic} cannot be created");
     }
 
+    public async Task CreateCopyAsync(int partitions)
+    {
+        AlterMirrorsRequest.TopicData topic = new()
+        {
+            Name = ClusterHistory.Topic,
+            PartitionCount = partitions,
+            ReplicationFactor = ClusterSwarm.ReplicationFactor,
+            SourceTopic = ClusterHistory.Topic,
+            Configs = (History.Swarm.Settings.IsTiered ? TieredConfigsOf(ClusterHistory.Topic) : [])
+                .ToArray(config => new AlterMirrorsRequest.ConfigData { Name = config.Name, Value = config.Value! }),
+        };
+        var response = await History.Quorum.CallAsync(
+            this, (controller, nowMs) => controller.AlterMirrors(new() { Topics = [topic] }, nowMs));
+        if (response is not { Topics: [{ IsCreated: true }] }) throw new InvariantViolation("Heals", "the copy cannot be created");
+    }
+
     /// <summary>Reassigns or reorders a partition's replicas, or cancels the reassignment; then elects the preferred leaders.</summary>
     public async Task ReassignAsync()
     {

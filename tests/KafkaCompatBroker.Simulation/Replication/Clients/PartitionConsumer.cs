@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Simulation.Replication.Clients;
 /// <summary>Reads one partition to its end, from the leader or any replica, and checks the end offsets that leaders report.</summary>
 internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition name) : ClusterClient(history)
 {
-    private readonly bool _readsCommitted = history.Swarm.HasTransactions;
+    private readonly bool _readsCommitted = history.Swarm.HasTransactions || history.Swarm.IsMirrored;
     private readonly bool _readsFollowers = history.Random.Chance(300);
     private readonly CommittedBatches _log = history.Replicas.Committed(name);
     private readonly List<(BatchFacts Batch, bool IsSkipped)> _ofTransactions = [];

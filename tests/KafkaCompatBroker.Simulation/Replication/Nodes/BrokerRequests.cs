@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Handlers.Data;
+using KafkaCompatBroker.Broker.Handlers.Mirrors;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
@@ -85,6 +86,17 @@ internal sealed class BrokerRequests(BrokerProcess broker)
         waiting.Add(partition, view.LeaderEpoch, outcome.LastOffset + 1, response);
         await waiting.WaitAsync(CommitTimeoutMs);
         return response;
+    }
+
+    public async Task<AppendMirroredResponse.PartitionResult?> AppendMirroredAsync(TopicIdPartition id, long expectedEnd, byte[] batches)
+    {
+        // The leader writes into the bytes, and the network may deliver a request twice.
+        AppendMirroredRequest.PartitionData data =
+            new() { PartitionIndex = id.Partition, ExpectedEndOffset = expectedEnd, Records = batches.ToArray() };
+        AppendMirroredRequest request =
+            new() { TimeoutMs = CommitTimeoutMs, Topics = [new() { TopicId = id.TopicId, Partitions = [data] }] };
+        AppendMirroredHandler handler = new(broker.Host, broker.Timers);
+        return (await handler.HandleAsync(Context(ApiKey.AppendMirrored, 0), request, CancellationToken.None)).Topics[0].Partitions[0];
     }
 
     /// <summary>Handles a request of another broker's tiered storage.</summary>

@@ -71,7 +71,8 @@ internal sealed class TieredChecks(ClusterHistory history)
             {
                 using RemoteRead read =
                     await broker.Host.Tier!.Reads.ReadAsync(log, new(offset, log.LogEndOffset, 500), isCommitted: false, default);
-                List<BatchFacts> batches = BatchFacts.In(read.Records.Span, log.TopicPartition);
+                List<BatchFacts> batches =
+                    BatchFacts.In(read.Records.Span, log.TopicPartition, history.Replicas.Committed(log.TopicPartition));
                 if (offset < log.LogStartOffset) continue;
                 if (batches is not [var first, ..] || first.Offset > offset || batches.Exists(batch => IsForeign(log, batch)))
                 {

@@ -1,0 +1,32 @@
+using KafkaCompatBroker.Simulation.Replication.Mirrored;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>Histories of clusters with a copied topic, and bugs that they must catch. MIRROR_SEEDS sets their number.</summary>
+public sealed class MirrorHistoryTests
+{
+    private const ulong Seeds = 150;
+
+    internal static readonly Mutant[] Mutants = Mutant.In("Broker",
+    [
+        new("forgets_the_stop_in_a_crash", "Partitions/Mirroring/PartitionMirror.cs", "FindOpenTransaction() is not null", "false"),
+        new("admits_producers_before_it_aborts", "Partitions/Mirroring/PartitionMirror.cs",
+            "MirrorPhase.Stopping) state.Mirror = MirrorPhase.Aborting;", "MirrorPhase.Stopping) state.Mirror = MirrorPhase.Open;"),
+        new("acknowledges_a_copy_before_the_commit", "Handlers/Mirrors/AppendMirroredHandler.cs",
+            "after.HighWatermark < result.EndOffset", "false"),
+    ]);
+
+    public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
+
+    [Fact]
+    public void Every_replica_is_a_prefix_of_the_source_until_the_stop_and_no_transaction_stays_open()
+    {
+        ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : Seeds;
+        Assert.Null(MirrorSimulator.FirstViolation(0, seeds));
+    }
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void A_bug_in_mirrors_is_caught(string name) =>
+        Assert.Matches(@"^seed \d+: \w+: ", MutatedProduct.FirstViolation(name, typeof(MirrorSimulator), 0, Seeds));
+}
