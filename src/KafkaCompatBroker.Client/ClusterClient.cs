@@ -241,13 +241,18 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     private FindCoordinatorResponse.Coordinator FindCoordinator(CoordinatorKind kind, string key)
     {
         ServerConnection server = Any();
-        if (server.VersionOf(ApiKey.FindCoordinator) < FindCoordinatorsLowest)
+        bool takesSeveral = server.VersionOf(ApiKey.FindCoordinator) >= FindCoordinatorsLowest;
+        FindCoordinatorResponse response = server.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
+            takesSeveral ? new() { KeyType = (sbyte)kind, CoordinatorKeys = [key] } : new() { KeyType = (sbyte)kind, Key = key });
+        FindCoordinatorResponse.Coordinator found = response.Coordinators.FirstOrDefault() ?? new()
         {
-            throw new ServerErrorException(ErrorCode.UnsupportedVersion, "The cluster is older than Apache Kafka 3.0.");
-        }
-
-        FindCoordinatorResponse.Coordinator found = server.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
-            new FindCoordinatorRequest { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).Coordinators[0];
+            Key = key,
+            ErrorCode = takesSeveral ? ErrorCode.UnknownServerError : response.ErrorCode,
+            ErrorMessage = response.ErrorMessage,
+            NodeId = response.NodeId,
+            Host = response.Host,
+            Port = response.Port,
+        };
         if (found.ErrorCode == ErrorCode.GroupAuthorizationFailed)
         {
             throw new ServerErrorException(found.ErrorCode, $"Not authorized to access group: {key}");

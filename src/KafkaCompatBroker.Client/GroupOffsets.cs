@@ -4,31 +4,44 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Client;
 
 /// <summary>An offset that a group committed; the epoch is -1 when unknown.</summary>
-public readonly record struct CommittedOffset(long Offset, int LeaderEpoch = -1);
+public readonly record struct CommittedOffset(long Offset, int LeaderEpoch = -1)
+{
+    public string? Metadata { get; init; }
+}
 
 /// <summary>The offsets that a group committed.</summary>
 public static class GroupOffsets
 {
     private const short NamesHighest = 9;
+    private const short SeveralGroupsLowest = 8;
 
     /// <summary>All committed offsets, in the order of the response.</summary>
-    public static Dictionary<TopicPartition, CommittedOffset> Committed(ClusterClient client, string group)
+    public static Dictionary<TopicPartition, CommittedOffset> Committed(ClusterClient client, string group) => client.Retry(
+        "listConsumerGroupOffsets(api=FIND_COORDINATOR)",
+        () => Fetch(client.Broker(client.Coordinator(CoordinatorKind.Group, group).NodeId), group))
+        .ToDictionary(static offset => offset.Key, static offset => offset.Value with { Metadata = null });
+
+    /// <summary>The same with their metadata, in one attempt, from a broker that is known to be the coordinator.</summary>
+    /// <exception cref="ServerErrorException">It is not, or it refuses.</exception>
+    public static Dictionary<TopicPartition, CommittedOffset> Fetch(ServerConnection coordinator, string group)
     {
-        OffsetFetchRequest request = new() { Groups = [new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = group, Topics = null }] };
-        OffsetFetchResponse response = client.CallCoordinator<OffsetFetchRequest, OffsetFetchResponse>(
-            "listConsumerGroupOffsets", CoordinatorKind.Group, group, request,
-            static response => (response.Groups.Length > 0 ? response.Groups[0].ErrorCode : response.ErrorCode, null), NamesHighest);
+        OffsetFetchRequest request = coordinator.VersionOf(ApiKey.OffsetFetch) >= SeveralGroupsLowest
+            ? new() { Groups = [new() { GroupId = group, Topics = null }] } : new() { GroupId = group, Topics = null };
+        OffsetFetchResponse response = coordinator.Call<OffsetFetchRequest, OffsetFetchResponse>(request, NamesHighest);
+        ErrorCode error = response.Groups.FirstOrDefault()?.ErrorCode ?? response.ErrorCode;
+        if (error != ErrorCode.None) throw new ServerErrorException(error);
+        var ofGroups =
+            from topic in response.Groups.SelectMany(static result => result.Topics)
+            from each in topic.Partitions
+            select (topic.Name, each.PartitionIndex, each.ErrorCode, each.CommittedOffset, each.CommittedLeaderEpoch, each.Metadata);
+        var ofOlderVersions =
+            from topic in response.Topics
+            from each in topic.Partitions
+            select (topic.Name, each.PartitionIndex, each.ErrorCode, each.CommittedOffset, each.CommittedLeaderEpoch, each.Metadata);
         Dictionary<TopicPartition, CommittedOffset> found = [];
-        foreach (OffsetFetchResponse.OffsetFetchResponseTopics topic in response.Groups[0].Topics)
+        foreach (var (topic, partition, code, offset, epoch, metadata) in ofGroups.Concat(ofOlderVersions))
         {
-            foreach (OffsetFetchResponse.OffsetFetchResponsePartitions partition in topic.Partitions)
-            {
-                if (partition.ErrorCode == ErrorCode.None && partition.CommittedOffset >= 0)
-                {
-                    found[new TopicPartition(topic.Name, partition.PartitionIndex)] =
-                        new(partition.CommittedOffset, partition.CommittedLeaderEpoch);
-                }
-            }
+            if (code == ErrorCode.None && offset >= 0) found[new(topic, partition)] = new(offset, epoch) { Metadata = metadata };
         }
 
         return found;
@@ -62,7 +75,7 @@ public static class GroupOffsets
                         PartitionIndex = offset.Key.Partition,
                         CommittedOffset = offset.Value.Offset,
                         CommittedLeaderEpoch = offset.Value.LeaderEpoch,
-                        CommittedMetadata = "",
+                        CommittedMetadata = offset.Value.Metadata ?? "",
                     }),
                 }),
         };

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Client.Connections;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -124,8 +125,9 @@ public sealed class ServerConnection : IDisposable
     /// <summary>Waits for the oldest outstanding response.</summary>
     /// <param name="version">The version of the request.</param>
     /// <param name="isBorrowed">Whether the next borrowed response may overwrite this one's bytes.</param>
+    /// <param name="buffer">The caller's buffer for the response, which is valid until that is reused.</param>
     /// <exception cref="TimeoutException">The response did not arrive in time.</exception>
-    public TResponse Receive<TRequest, TResponse>(short version, bool isBorrowed = false)
+    public TResponse Receive<TRequest, TResponse>(short version, bool isBorrowed = false, ReusedFrame? buffer = null)
         where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse>
     {
@@ -140,7 +142,7 @@ public sealed class ServerConnection : IDisposable
             }
 
             if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
-            Memory<byte> frame = isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size);
+            Memory<byte> frame = buffer?.Room(size) ?? (isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size));
             _stream.ReadExactly(frame.Span);
             return ClientFrames.Decode<TResponse>(frame, TRequest.ApiKey, version);
         }

@@ -66,6 +66,13 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
         return PartitionFetch.ResultOf(response);
     }
 
+    /// <summary>Fetches many partitions of one leader once. With a frame, the records are valid until that is reused.</summary>
+    public async Task<FetchResults> FetchAsync(FetchSeries series, IReadOnlyList<PartitionFetch> fetches, ReusedFrame? frame = null)
+    {
+        FetchRequest request = series.CreateRequest(fetches);
+        return series.ResultsOf(await CallAsync<FetchRequest, FetchResponse>(series.Leader, request, frame).WithoutHostPool());
+    }
+
     /// <summary>The offset of a partition at a timestamp, which may be one of the special values of <see cref="OffsetListing"/>.</summary>
     public async Task<ListedOffset> ListOffsetAsync(LedPartition partition, long timestamp, OffsetListing? listing = null) =>
         (await ListAtLeaderAsync([partition], timestamp, listing).WithoutHostPool())[0];

@@ -25,28 +25,16 @@ public sealed record PartitionFetch(LedPartition Partition, long Offset, int Byt
     /// </summary>
     public bool IsRepair { get; init; }
 
-    public FetchRequest CreateRequest()
+    public FetchRequest CreateRequest() => new()
     {
-        FetchRequest.FetchPartition wanted = new()
-        {
-            Partition = Partition.Index,
-            CurrentLeaderEpoch = Partition.LeaderEpoch,
-            FetchOffset = Offset,
-            LastFetchedEpoch = LastFetchedEpoch,
-            LogStartOffset = IsRepair ? 0 : -1,
-            PartitionMaxBytes = BytesMax,
-        };
-        return new()
-        {
-            ReplicaState = new() { ReplicaId = IsRepair ? DebuggingConsumerId : -1 },
-            MaxWaitMs = WaitMsMax,
-            MinBytes = WaitMsMax > 0 ? 1 : 0,
-            MaxBytes = BytesMax,
-            IsolationLevel = IsReadCommitted ? (sbyte)1 : (sbyte)0,
-            SessionEpoch = -1,
-            Topics = [new() { Topic = Partition.Topic, TopicId = Partition.TopicId, Partitions = [wanted] }],
-        };
-    }
+        ReplicaState = new() { ReplicaId = IsRepair ? DebuggingConsumerId : -1 },
+        MaxWaitMs = WaitMsMax,
+        MinBytes = WaitMsMax > 0 ? 1 : 0,
+        MaxBytes = BytesMax,
+        IsolationLevel = IsReadCommitted ? (sbyte)1 : (sbyte)0,
+        SessionEpoch = -1,
+        Topics = [new() { Topic = Partition.Topic, TopicId = Partition.TopicId, Partitions = [CreateEntry()] }],
+    };
 
     /// <summary>The partition's part of a response. An error of the whole response becomes the partition's.</summary>
     public static FetchResponse.PartitionData ResultOf(FetchResponse response) => response switch
@@ -56,5 +44,15 @@ public sealed record PartitionFetch(LedPartition Partition, long Offset, int Byt
 
         // A broker responds to a fetch that is over its quota without any partition.
         _ => new() { ErrorCode = ErrorCode.ThrottlingQuotaExceeded },
+    };
+
+    internal FetchRequest.FetchPartition CreateEntry() => new()
+    {
+        Partition = Partition.Index,
+        CurrentLeaderEpoch = Partition.LeaderEpoch,
+        FetchOffset = Offset,
+        LastFetchedEpoch = LastFetchedEpoch,
+        LogStartOffset = IsRepair ? 0 : -1,
+        PartitionMaxBytes = BytesMax,
     };
 }

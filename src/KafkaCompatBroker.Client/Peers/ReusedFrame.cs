@@ -14,7 +14,9 @@ public sealed class ReusedFrame
     public Memory<byte> Room(int size)
     {
         if (size > KeptBytesMax) return GC.AllocateUninitializedArray<byte>(size);
-        if (_bytes.Length < size) _bytes = GC.AllocateUninitializedArray<byte>(size);
+
+        // Full responses differ slightly in size, and each new largest one would otherwise be allocated again.
+        if (_bytes.Length < size) _bytes = GC.AllocateUninitializedArray<byte>(size + (size / 8));
         return _bytes.AsMemory(0, size);
     }
 }
