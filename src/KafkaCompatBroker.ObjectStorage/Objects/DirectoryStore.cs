@@ -17,7 +17,9 @@ public sealed class DirectoryStore : IObjectStore
     /// <summary>The directory below the root in which Kafka's LocalTieredStorage keeps all its files.</summary>
     internal const string KafkasDirectory = "kafka-tiered-storage";
 
-    private const string Unfinished = ".unfinished";
+    /// <summary>The directory below the root of files that are being written. A listing shows them only if it names it.</summary>
+    public const string Unfinished = ".unfinished";
+
     private const FileShare Shared = FileShare.ReadWrite | FileShare.Delete;
     private const int RenameAttempts = 5;
 
@@ -39,6 +41,9 @@ public sealed class DirectoryStore : IObjectStore
     }
 
     public string Location => _files.Root;
+
+    /// <summary>Whether only the owner may read new files. On Windows they inherit the rights of the directory.</summary>
+    public bool IsPrivate { get; init; }
 
     public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
     {
@@ -185,6 +190,13 @@ public sealed class DirectoryStore : IObjectStore
     {
         RequireRoot();
         _files.CreateDirectory(Path.GetDirectoryName(temporary)!);
+        if (IsPrivate && !OperatingSystem.IsWindows())
+        {
+            const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+            FileStreamOptions options = new() { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = Owner };
+            File.Open(temporary, options).Dispose();
+        }
+
         return File.OpenHandle(temporary, FileMode.Create, FileAccess.Write, Shared);
     }
 

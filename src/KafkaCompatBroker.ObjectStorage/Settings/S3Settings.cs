@@ -67,6 +67,15 @@ public sealed class S3Settings
 
     public S3CredentialSource CredentialSource { get; init; }
 
+    /// <summary>Reads storage.* properties that stand alone, outside the properties of a node.</summary>
+    /// <exception cref="BrokerConfigException">A property is missing, unknown or invalid.</exception>
+    public static S3Settings Read(IReadOnlyDictionary<string, string> storage)
+    {
+        StoreProperties properties = new(storage, "");
+        S3Settings settings = Read(properties);
+        return properties.Unread is [var name, ..] ? throw new BrokerConfigException($"{name}: a bucket has no such property.") : settings;
+    }
+
     internal static S3Settings Read(StoreProperties properties)
     {
         properties.Refuse(
