@@ -18,6 +18,7 @@ public sealed class ReferenceGraphTests
         ["Coordinators"] = ["Metadata"],
         ["Replication"] = ["Metadata"],
         ["Balancing"] = ["Controller"],
+        ["Mirroring"] = ["Metadata"],
         ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
         ["S3"] = ["ObjectStorage", "Security"],
@@ -36,7 +37,7 @@ public sealed class ReferenceGraphTests
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "RegistryClient"],
         ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Http", "RegistryClient"],
-        ["Tools"] = ["Balancing", "Client", "Coordinators", "Storage", "RegistryClient", "Tiering"],
+        ["Tools"] = ["Balancing", "Client", "Coordinators", "Mirroring", "Storage", "RegistryClient", "Tiering"],
         ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["Aspire"] = [],
@@ -53,6 +54,7 @@ public sealed class ReferenceGraphTests
         ["Coordinators"] = [],
         ["Replication"] = [],
         ["Balancing"] = [],
+        ["Mirroring"] = [],
         ["Schemas"] = ["Google.Protobuf"],
     };
 

@@ -98,6 +98,7 @@ public sealed partial class StyleTests
             from file in Repository.ProductSources
             from type in file.Nodes<TypeDeclarationSyntax>()
             where type.Modifiers.Any(SyntaxKind.PartialKeyword) && !type.Modifiers.Any(SyntaxKind.RefKeyword)
+            where $"{type.BaseList?.Types}" != "JsonSerializerContext"
             where !type.DescendantNodes().OfType<MethodDeclarationSyntax>().Any(method => method.Modifiers.Any(SyntaxKind.PartialKeyword))
             select $"{file.At(type)}: {type.Identifier.Text}";
 

@@ -1,0 +1,54 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>One partition of a backup that is being written: the objects of the previous point, and those of this run.</summary>
+/// <param name="earlier">The partition in the previous point; null if it is new.</param>
+public sealed class BackupLog(PointPartition? earlier)
+{
+    private readonly List<LogObject> _objects = [.. earlier?.Objects ?? []];
+    private bool _isRestarted;
+    private bool _isReplaced;
+
+    public CopiedLog Copied { get; private set; } = new(new(earlier?.Start ?? 0, earlier?.End ?? 0), earlier?.LastBatch);
+
+    public IReadOnlyList<LogObject> Objects => _objects;
+
+    /// <summary>Whether the objects of a compacted partition have grown to more than twice what the source still has.</summary>
+    public bool IsWorthRestarting(long sourceBytes) =>
+        _objects.Count > 1 && _objects.Sum(static each => (long)each.Bytes) > 2 * sourceBytes;
+
+    /// <summary>Begins a new copy, at most once in a run. Older points keep the earlier objects.</summary>
+    /// <param name="isReplaced">Whether the source no longer continues them.</param>
+    public bool TryRestart(bool isReplaced)
+    {
+        if (_isRestarted) return false;
+        (_isRestarted, _isReplaced) = (true, isReplaced);
+        _objects.Clear();
+        Copied = new(default, null);
+        return true;
+    }
+
+    /// <summary>Notes a piece that is durable; <paramref name="stored"/> is null if it needed no object.</summary>
+    public void Add(Piece piece, (LogObject Object, BatchMark LastBatch)? stored)
+    {
+        if (stored is { } added) _objects.Add(added.Object);
+        Copied = new(piece.Range, stored?.LastBatch ?? Copied.LastBatch);
+    }
+
+    /// <summary>The partition in the new point. A new copy that has failed does not take the place of the earlier one.</summary>
+    public PointPartition Finish(string? problem, long timeMs)
+    {
+        if (problem is not null && _isRestarted && earlier is not null) return earlier with { Problem = problem, IsReplaced = false };
+        LogRange range = Copied.Range;
+        return new(range.Start, range.End)
+        {
+            Problem = problem,
+            CompleteAtMs = problem is null || earlier is null ? timeMs : earlier.CompleteAtMs,
+            IsReplaced = _isReplaced,
+            Objects = _objects.FindAll(stored => stored.NextOffset > range.Start),
+            LastBatch = range.IsEmpty ? null : Copied.LastBatch,
+        };
+    }
+}

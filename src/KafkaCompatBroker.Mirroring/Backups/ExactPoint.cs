@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>A point between two that were stored: the earlier one, and the batches of the later one up to a timestamp.</summary>
+/// <param name="timeMs">The timestamp.</param>
+/// <param name="read">Returns the verified bytes of an object. It is called for at most two objects of a partition.</param>
+public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
+{
+    /// <summary>The groups and settings are those of the earlier point.</summary>
+    public Point Between(Point earlier, Point later)
+    {
+        Dictionary<string, PointTopic> topics = earlier.Topics.ToDictionary(static topic => topic.Name);
+        foreach (PointTopic next in later.Topics)
+        {
+            PointTopic? topic = topics.GetValueOrDefault(next.Name);
+            if (topic is not null && !next.Continues(topic.Name, topic.Id)) continue;
+            PointPartition[] partitions =
+                next.Partitions.ToArray((partition, i) => Extend(topic?.Partitions.ElementAtOrDefault(i), partition));
+
+            // Without a record up to that time, nothing shows that a new topic existed then.
+            if (topic is null && partitions.All(static partition => partition.Start == partition.End)) continue;
+            topics[next.Name] = (topic ?? next) with { Partitions = partitions };
+        }
+
+        return earlier with
+        {
+            TimeMs = timeMs,
+            Topics = [.. topics.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)],
+            Subjects = later.Subjects,
+        };
+    }
+
+    private PointPartition Extend(PointPartition? earlier, PointPartition later)
+    {
+        // An empty partition has nothing that the later one could fail to continue.
+        if (earlier is null || (earlier.Start == earlier.End && later.Start > earlier.End)) earlier = new(later.Start, later.Start);
+        if ((later.IsReplaced && earlier.Start < earlier.End) || later.Start > earlier.End)
+        {
+            string problem = $"The next point does not continue this one at offset {earlier.End}. Restore without --exact.";
+            return earlier with { Problem = problem };
+        }
+
+        List<LogObject> objects = [.. earlier.Objects];
+        foreach (LogObject stored in later.Objects.Where(stored => stored.NextOffset > earlier.End))
+        {
+            objects.Add(stored);
+            if (stored.MaxTimestampMs > timeMs && LogObjects.FindFirstAfter(read(stored), earlier.End, timeMs) is { } end)
+            {
+                return earlier with { End = end, Objects = objects, Problem = null };
+            }
+        }
+
+        return earlier with { End = Math.Max(earlier.End, later.End), Objects = objects, Problem = later.Problem };
+    }
+}

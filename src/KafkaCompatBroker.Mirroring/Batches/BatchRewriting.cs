@@ -1,0 +1,67 @@
+using System.Buffers.Binary;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Mirroring.Batches;
+
+/// <summary>The three ways in which a copied batch can differ from the source's.</summary>
+public static class BatchRewriting
+{
+    /// <summary>Marks the producer id, so that no producer of the destination has it. The checksum must have been verified.</summary>
+    public static void MarkProducer(Span<byte> batch)
+    {
+        long producerId = BinaryPrimitives.ReadInt64BigEndian(batch[RecordBatchLayout.ProducerId..]);
+        if (producerId < 0 || (producerId & MirrorNote.ProducerIdBit) != 0) return;
+        BinaryPrimitives.WriteInt64BigEndian(batch[RecordBatchLayout.ProducerId..], producerId | MirrorNote.ProducerIdBit);
+        RecordBatchEdit.WriteCrc(batch);
+    }
+
+    /// <summary>A batch without records that makes a log end at <paramref name="end"/>.</summary>
+    public static byte[] Empty(long end)
+    {
+        byte[] batch = new RecordBatchBuilder(new RecordBatchOptions { BaseOffset = end - 1, LastOffset = end - 1 }).Build();
+
+        // Without any timestamp it would stand for lost records. With a recent one it would delay retention.
+        RecordBatchEdit.SetMaxTimestamp(batch, TimestampType.CreateTime, 0);
+        return batch;
+    }
+
+    /// <summary>The batch without its records below an offset.</summary>
+    /// <exception cref="RecordFormatException">Its records are malformed.</exception>
+    public static byte[] From(long offset, RecordBatchView batch)
+    {
+        RecordBatchBuilder rest = new(new RecordBatchOptions
+        {
+            BaseOffset = offset,
+            LastOffset = batch.LastOffset,
+            Codec = batch.Codec,
+            TimestampType = batch.TimestampType,
+            LogAppendTimeMs = batch.MaxTimestamp,
+            ProducerId = batch.ProducerId,
+            ProducerEpoch = batch.ProducerEpoch,
+            BaseSequence = batch.BaseSequence < 0 ? -1 : ProducerSequence.Add(batch.BaseSequence, (int)(offset - batch.BaseOffset)),
+            IsTransactional = batch.IsTransactional,
+            DeleteHorizonMs = batch.DeleteHorizonMs,
+        });
+        using RecordReader records = new(batch);
+        for (long next = offset; records.MoveNext();)
+        {
+            RecordView record = records.Current;
+            if (record.Offset < offset) continue;
+            if (record.Offset < next || record.Offset > batch.LastOffset) throw new RecordFormatException("Its offsets are out of order.");
+            rest.AppendCopy(record.Offset, record);
+            next = record.Offset + 1;
+        }
+
+        return rest.RecordCount > 0 ? rest.Build() : Empty(batch.NextOffset);
+    }
+
+    /// <summary>Whether a batch is a control batch but no transaction marker. Compaction can leave one without records.</summary>
+    /// <exception cref="RecordFormatException">Its record is malformed.</exception>
+    public static bool IsUnknownControl(RecordBatchView batch)
+    {
+        if (!batch.IsControl) return false;
+        using RecordReader records = new(batch);
+        return !records.MoveNext() || ControlRecords.ReadType(records.Current) is not (ControlRecordType.Abort or ControlRecordType.Commit);
+    }
+}

@@ -1,0 +1,191 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Mirroring.Batches;
+
+/// <summary>
+/// Turns what is fetched of one partition into appends. It first proves that the source still has the last batch of the copy. It assumes
+/// that every append succeeds: after any failure on either side, the caller makes a new cursor from what the destination then has.
+/// </summary>
+public sealed class CopyCursor
+{
+    private readonly CopyRules _rules;
+    private readonly Func<byte[]> _readLastBatch;
+    private readonly long _gapsRefusedBelow;
+    private BatchMark? _unproven;
+    private long _start;
+    private long _sourceStart;
+    private long _next;
+    private long _gapEnd;
+
+    /// <param name="copied">What the destination has.</param>
+    /// <param name="source">The source's log, read after <paramref name="copied"/>, which another command may be extending.</param>
+    /// <param name="rules">How to copy.</param>
+    /// <param name="readLastBatch">Returns the destination's last batch. It is called only if the source has other bytes there.</param>
+    /// <exception cref="CopyException">The source does not continue the copy.</exception>
+    public CopyCursor(CopiedLog copied, LogRange source, CopyRules rules, Func<byte[]> readLastBatch)
+    {
+        (_start, End) = copied.Range;
+        bool isEmpty = copied.Range.IsEmpty;
+        if (source.End < End) throw Broken($"The source ends at offset {source.End}, before the end of the copy at {End}.");
+        if (source.Start > End && !isEmpty)
+        {
+            throw Broken($"The source deleted the offsets {End} to {source.Start - 1} before they were copied.");
+        }
+
+        if (rules.Limit != CopyRules.NoLimit && source.End < rules.Limit)
+        {
+            throw new CopyException($"The source has lost the offsets {source.End} to {rules.Limit - 1} while it was being copied.");
+        }
+
+        _rules = rules;
+        _readLastBatch = readLastBatch;
+        _unproven = isEmpty || source.Start == End ? null : copied.LastBatch;
+        _sourceStart = rules.FollowsStart || isEmpty ? source.Start : _start;
+        _next = Math.Max(End, source.Start);
+        _gapEnd = _next >= Math.Min(source.End, rules.Limit) ? _next : 0;
+        _gapsRefusedBelow = rules.MayHaveMissedDeletes && !isEmpty ? source.End : 0;
+    }
+
+    /// <summary>The destination's end after all pieces so far.</summary>
+    public long End { get; private set; }
+
+    public bool IsProven => _unproven is null;
+
+    /// <summary>Whether nothing more has to be fetched.</summary>
+    public bool IsAtLimit => IsProven && _next >= _rules.Limit;
+
+    public long FetchOffset => IsProven ? _next : End - 1;
+
+    /// <summary>How much is worth fetching: if nothing is new, only the batch of the proof.</summary>
+    public int FetchBytes(int bytesMax) => _unproven is { } last && End >= _rules.Limit ? last.Bytes : bytesMax;
+
+    /// <summary>Takes the response to a fetch at <see cref="FetchOffset"/>. Returns the next append, or null if there is none.</summary>
+    /// <exception cref="CopyException">The first new batch cannot be copied, or the source does not continue the copy.</exception>
+    public Piece? Take(Fetched fetched)
+    {
+        long expectedEnd = End;
+        Memory<byte> batches;
+        try
+        {
+            if (!TryProve(fetched)) return null;
+            batches = TakeBatches(fetched);
+        }
+        catch (RecordFormatException cause)
+        {
+            throw new CopyException($"The records near offset {FetchOffset} are malformed: {cause.Message}");
+        }
+
+        if (fetched.IsGapToEnd) _gapEnd = Math.Min(fetched.Range.End, _rules.Limit);
+        if (batches.IsEmpty && _gapEnd > End)
+        {
+            if (_next < _gapsRefusedBelow) throw MissedDeletes();
+            batches = BatchRewriting.Empty(_gapEnd);
+            End = _next = _gapEnd;
+        }
+
+        if (_rules.FollowsStart) _sourceStart = Math.Max(_sourceStart, fetched.Range.Start);
+        long start = Math.Min(_sourceStart, End);
+        if (batches.IsEmpty && start <= _start) return null;
+        _start = Math.Max(_start, start);
+        return new(expectedEnd, batches, new(_start, End));
+    }
+
+    private static CopyException Broken(string message) => new(message) { NeedsNewCopy = true };
+
+    private bool TryProve(Fetched fetched)
+    {
+        if (_unproven is null) return true;
+        ReadOnlySpan<byte> rest = fetched.Batches.Span;
+        RecordBatchStatus status;
+        RecordBatchView batch;
+        while ((status = RecordBatchView.TryRead(rest, out batch)) == RecordBatchStatus.Ok && batch.NextOffset < End)
+        {
+            rest = rest[batch.SizeInBytes..];
+        }
+
+        if (status == RecordBatchStatus.NeedMoreBytes && !fetched.IsGapToEnd) return false;
+        if (status != RecordBatchStatus.NeedMoreBytes)
+        {
+            if (FindDefect(status, batch, fetched.Range) is { } defect) throw defect;
+            if (batch.BaseOffset < End && SameLog.MarkOf(batch) != _unproven) CompareRecords(batch);
+        }
+
+        _unproven = null;
+        return true;
+    }
+
+    private void CompareRecords(RecordBatchView source)
+    {
+        if (RecordBatchView.TryRead(_readLastBatch(), out RecordBatchView copied) != RecordBatchStatus.Ok || !copied.IsCrcValid())
+        {
+            throw Broken($"The last batch of the copy, before offset {End}, is damaged.");
+        }
+
+        if (SameLog.FindDifference(copied, source) is { } offset)
+        {
+            throw Broken($"The source has another record at offset {offset} than the copy: it has lost records and written others.");
+        }
+    }
+
+    /// <summary>Takes ordinary batches in place, or one batch that has to be rebuilt. What is left is fetched again.</summary>
+    private Memory<byte> TakeBatches(Fetched fetched)
+    {
+        Span<byte> bytes = fetched.Batches.Span;
+        (int first, int length, long firstOffset) = (0, 0, 0);
+        while (_next < _rules.Limit)
+        {
+            RecordBatchStatus status = RecordBatchView.TryRead(bytes[(first + length)..], out RecordBatchView batch);
+            if (status == RecordBatchStatus.NeedMoreBytes) break;
+            if (length == 0 && status == RecordBatchStatus.Ok && batch.NextOffset <= _next)
+            {
+                first += batch.SizeInBytes;
+                continue;
+            }
+
+            // The batches before a defect are still copied.
+            if ((FindDefect(status, batch, fetched.Range) ?? FindMissedDeletes(batch)) is { } defect)
+            {
+                if (length > 0) break;
+                throw defect;
+            }
+
+            if (batch.BaseOffset >= _rules.Limit)
+            {
+                _gapEnd = _rules.Limit;
+                break;
+            }
+
+            bool isUnknown = _rules.IsForCluster && BatchRewriting.IsUnknownControl(batch);
+            if (length == 0) firstOffset = batch.BaseOffset;
+            if (length > 0 && (isUnknown || batch.BaseOffset < End || batch.NextOffset - firstOffset >= int.MaxValue)) break;
+            if (isUnknown) return Accept(BatchRewriting.Empty(batch.NextOffset), batch.NextOffset);
+            if (batch.BaseOffset < End) return Accept(BatchRewriting.From(End, batch), batch.NextOffset);
+            length += Accept(fetched.Batches.Slice(first + length, batch.SizeInBytes), batch.NextOffset).Length;
+        }
+
+        return fetched.Batches.Slice(first, length);
+    }
+
+    private Memory<byte> Accept(Memory<byte> batch, long nextOffset)
+    {
+        if (_rules.IsForCluster) BatchRewriting.MarkProducer(batch.Span);
+        End = _next = nextOffset;
+        return batch;
+    }
+
+    // The checksum does not cover the base offset, so that is compared with the end of the log.
+    private CopyException? FindDefect(RecordBatchStatus status, RecordBatchView batch, LogRange source) =>
+        status == RecordBatchStatus.Ok && batch.Magic < 2
+            ? new($"The source has messages of the format before Kafka 0.11 at offset {batch.BaseOffset}, which cannot be copied.")
+        : status != RecordBatchStatus.Ok || !batch.IsCrcValid() || batch.LastOffsetDelta < 0 || batch.BaseOffset >= source.End
+            ? new($"The source's batch at offset {FetchOffset} is damaged.")
+        : null;
+
+    private CopyException? FindMissedDeletes(RecordBatchView batch) =>
+        _next < _gapsRefusedBelow && (batch.BaseOffset > _next || batch.RecordCount <= batch.LastOffsetDelta) ? MissedDeletes() : null;
+
+    private CopyException MissedDeletes() => Broken(
+        $"The source has compacted its log from offset {_next} on, and the copy was behind for longer than delete.retention.ms: "
+        + "it may have missed tombstones or transaction markers.");
+}

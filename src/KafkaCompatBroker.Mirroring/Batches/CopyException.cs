@@ -1,0 +1,8 @@
+namespace KafkaCompatBroker.Mirroring.Batches;
+
+/// <summary>A partition cannot be copied further. The message is for the operator.</summary>
+public sealed class CopyException(string message) : Exception(message)
+{
+    /// <summary>Whether the source no longer continues the copy, so that only a new copy can follow it.</summary>
+    public bool NeedsNewCopy { get; init; }
+}

@@ -1,0 +1,41 @@
+using KafkaCompatBroker.Mirroring.Points;
+
+namespace KafkaCompatBroker.Mirroring.Batches;
+
+/// <summary>The log start offset of a partition, and the offset after its last committed batch.</summary>
+public readonly record struct LogRange(long Start, long End)
+{
+    public bool IsEmpty => Start >= End;
+}
+
+/// <summary>What the destination has of a partition.</summary>
+public sealed record CopiedLog(LogRange Range, BatchMark? LastBatch);
+
+/// <summary>How a partition is copied.</summary>
+public sealed record CopyRules
+{
+    public const long NoLimit = long.MaxValue;
+
+    /// <summary>The offset at which the copy ends.</summary>
+    public long Limit { get; init; } = NoLimit;
+
+    /// <summary>A cluster gets marked producer ids and no unknown control batches. A backup gets the batches unchanged.</summary>
+    public bool IsForCluster { get; init; }
+
+    public bool FollowsStart { get; init; } = true;
+
+    /// <summary>The topic is compacted, and the copy has been incomplete for longer than delete.retention.ms.</summary>
+    public bool MayHaveMissedDeletes { get; init; }
+}
+
+/// <summary>What a source returned for a partition. The default is nothing.</summary>
+/// <param name="Batches">They may end inside a batch, and are changed in place.</param>
+/// <param name="Range">The source's log at that time.</param>
+/// <param name="IsGapToEnd">The source is known to have no batch from the fetched offset to its end.</param>
+public readonly record struct Fetched(Memory<byte> Batches, LogRange Range, bool IsGapToEnd = false);
+
+/// <summary>One append to the destination.</summary>
+/// <param name="ExpectedEnd">Where the destination's log must end before.</param>
+/// <param name="Batches">Whole batches; none if only the start moves.</param>
+/// <param name="Range">The destination's log afterwards.</param>
+public sealed record Piece(long ExpectedEnd, ReadOnlyMemory<byte> Batches, LogRange Range);

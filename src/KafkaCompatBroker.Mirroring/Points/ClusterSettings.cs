@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Metadata.Security;
+
+namespace KafkaCompatBroker.Mirroring.Points;
+
+/// <summary>What a point has that belongs to no topic.</summary>
+public sealed record ClusterSettings
+{
+    public IReadOnlyList<Acl> Acls { get; init; } = [];
+
+    public IReadOnlyList<Quota> Quotas { get; init; } = [];
+
+    public IReadOnlyList<NamedProperties> GroupProperties { get; init; } = [];
+
+    /// <summary>Dynamic properties by broker id; the empty name has those of all brokers. They are never applied.</summary>
+    public IReadOnlyList<NamedProperties> BrokerProperties { get; init; } = [];
+
+    /// <summary>Only the names, because passwords cannot be read.</summary>
+    public IReadOnlyList<string> ScramUsers { get; init; } = [];
+}
+
+/// <summary>One ACL. The kinds are stored as the numbers of the protocol.</summary>
+public sealed record Acl(
+    AclResourceType ResourceType, string ResourceName, AclPatternType PatternType, string Principal, string Host, AclOperation Operation,
+    AclPermission Permission)
+{
+    public override string ToString() => $"{Permission} {Principal} from {Host} {Operation} on {ResourceType} {ResourceName}"
+        + (PatternType == AclPatternType.Prefixed ? "*" : "");
+}
+
+/// <summary>One quota of one entity.</summary>
+public sealed record Quota(IReadOnlyList<QuotaEntityPart> Entity, string Name, double Value)
+{
+    /// <summary>The entity and the name, which identify the quota.</summary>
+    public override string ToString()
+    {
+        IEnumerable<string> parts = Entity.Select(static part => part.Name is null ? $"default {part.Type}" : $"{part.Type}={part.Name}");
+        return $"{Name} of {string.Join(", ", parts.Order(StringComparer.Ordinal))}";
+    }
+}
+
+/// <summary>A user, client id or address; without a name, the default of that type.</summary>
+public sealed record QuotaEntityPart(string Type)
+{
+    public string? Name { get; init; }
+}
+
+public sealed record NamedProperties(string Name, IReadOnlyDictionary<string, string> Properties);
+
+/// <summary>A subject of a schema registry. The empty name stands for the whole registry, and has only a config.</summary>
+public sealed record Subject(string Name, IReadOnlyList<SubjectVersion> Versions)
+{
+    /// <summary>The JSON of its own config, if it has one.</summary>
+    public string? Config { get; init; }
+}
+
+/// <summary>A version with the JSON that the registry returns for it.</summary>
+public sealed record SubjectVersion(int Version, int Id, bool IsDeleted, string Json);

@@ -1,0 +1,77 @@
+using System.Collections.ObjectModel;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Points;
+
+/// <summary>What a cluster had at one time. The offsets of groups were read before the ends of the logs, so none is ahead.</summary>
+/// <param name="ClusterId">The cluster.</param>
+/// <param name="TimeMs">The Unix time after the last end was read.</param>
+/// <param name="Topics">The topics, by name.</param>
+public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTopic> Topics)
+{
+    public IReadOnlyList<PointGroup> Groups { get; init; } = [];
+
+    public ClusterSettings Settings { get; init; } = new();
+
+    /// <summary>The subjects of a registry that has no topic.</summary>
+    public IReadOnlyList<Subject> Subjects { get; init; } = [];
+
+    /// <summary>What could not be read, apart from partitions.</summary>
+    public IReadOnlyList<string> Problems { get; init; } = [];
+
+    public IEnumerable<LogObject> AllObjects() => Topics.SelectMany(static topic => topic.AllObjects());
+
+    public bool IsComplete() => Problems.Count == 0 && Topics.All(static topic => topic.IsComplete());
+}
+
+/// <param name="Name">The name at the source.</param>
+/// <param name="Id">The id at the source; zero before Kafka 2.8.</param>
+/// <param name="Partitions">In the order of their numbers.</param>
+public sealed record PointTopic(string Name, Uuid Id, IReadOnlyList<PointPartition> Partitions)
+{
+    /// <summary>The topic of the schema registry.</summary>
+    public const string Schemas = "_schemas";
+
+    public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    public IEnumerable<LogObject> AllObjects() => Partitions.SelectMany(static partition => partition.Objects);
+
+    public bool IsComplete() => Partitions.All(static partition => partition.Problem is null);
+
+    /// <summary>Whether another name and id are this topic's. A source gets ids when it is upgraded to Kafka 2.8.</summary>
+    public bool Continues(string name, Uuid id) => name == Name && (id == Id || id == Uuid.Zero);
+}
+
+/// <param name="Start">The log start offset.</param>
+/// <param name="End">The offset after the last batch.</param>
+public sealed record PointPartition(long Start, long End)
+{
+    /// <summary>Why the partition lacks records that the source had; null if it lacks none.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>In a backup: the time of the last point in which the partition had no problem, or of its first point.</summary>
+    public long CompleteAtMs { get; init; }
+
+    /// <summary>In a backup: the source has lost or replaced records, so these do not continue those of the previous point.</summary>
+    public bool IsReplaced { get; init; }
+
+    /// <summary>In a backup: its batches, in the order of their offsets.</summary>
+    public IReadOnlyList<LogObject> Objects { get; init; } = [];
+
+    /// <summary>In a backup: the batch that ends the last object.</summary>
+    public BatchMark? LastBatch { get; init; }
+}
+
+/// <summary>An object of a backup: whole batches, as in a segment.</summary>
+public sealed record LogObject(string Key, long BaseOffset, long NextOffset, int Bytes, uint Crc32c, long MaxTimestampMs);
+
+/// <summary>Recognizes a batch on both sides of a copy. The checksum leaves out the leader epoch and the producer id.</summary>
+public sealed record BatchMark(long BaseOffset, int Bytes, uint Crc32c);
+
+/// <summary>The committed offsets of a group, or the start offsets of a share group.</summary>
+public sealed record PointGroup(string Id, bool IsShareGroup, IReadOnlyList<GroupOffset> Offsets);
+
+public sealed record GroupOffset(string Topic, int Partition, long Offset, string Metadata)
+{
+    public TopicPartition Key() => new(Topic, Partition);
+}

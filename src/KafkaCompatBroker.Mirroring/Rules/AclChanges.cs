@@ -1,0 +1,41 @@
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Points;
+
+namespace KafkaCompatBroker.Mirroring.Rules;
+
+/// <summary>One request that adds or removes ACLs.</summary>
+public sealed record AclStep(bool IsRemoval, IReadOnlyList<Acl> Acls);
+
+/// <summary>
+/// The steps from the destination's ACLs to the source's. Each must succeed before the next begins: then no principal has, at any moment,
+/// a right that it has neither before nor afterwards.
+/// </summary>
+public static class AclChanges
+{
+    /// <summary>A restore removes nothing.</summary>
+    public static AclStep[] ForRestore(IEnumerable<Acl> source, IEnumerable<Acl> ours) => Steps([.. source.Except(ours)], []);
+
+    /// <summary>A mirror leaves other principals alone, and the ACLs on the cluster, on which the command itself depends.</summary>
+    public static AclStep[] ForMirror(IEnumerable<Acl> source, IEnumerable<Acl> ours, CopyFilter filter)
+    {
+        Acl[] wanted = [.. source.Where(IsMirrored)];
+        Acl[] present = [.. ours.Where(IsMirrored)];
+        return Steps([.. wanted.Except(present)], [.. present.Except(wanted)]);
+
+        bool IsMirrored(Acl acl) => acl.ResourceType != AclResourceType.Cluster && filter.HasPrincipal(acl.Principal);
+    }
+
+    private static AclStep[] Steps(Acl[] added, Acl[] removed)
+    {
+        AclStep[] steps =
+        [
+            new(IsRemoval: false, Array.FindAll(added, IsDenial)),
+            new(IsRemoval: false, Array.FindAll(added, acl => !IsDenial(acl))),
+            new(IsRemoval: true, Array.FindAll(removed, acl => !IsDenial(acl))),
+            new(IsRemoval: true, Array.FindAll(removed, IsDenial)),
+        ];
+        return Array.FindAll(steps, static step => step.Acls.Count > 0);
+    }
+
+    private static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
+}

@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Rules;
+
+/// <summary>What is copied, by the properties in the source's file. Each is a list of regular expressions for whole names.</summary>
+public sealed class CopyFilter
+{
+    private const string PrincipalsName = "acls.principals";
+
+    // MirrorMaker 2's names. Passing over them would copy what was meant to be left out.
+    private static readonly string[] OtherNames = ["topics", "groups", "config.properties.exclude"];
+
+    private readonly Func<string, bool> _topics;
+    private readonly Func<string, bool> _groups;
+    private readonly Func<string, bool> _excludedProperties;
+    private readonly Func<string, bool> _principals;
+
+    /// <exception cref="FormatException">A property is invalid.</exception>
+    public CopyFilter(IReadOnlyDictionary<string, string> properties)
+    {
+        if (Array.Find(OtherNames, properties.ContainsKey) is { } other)
+        {
+            throw new FormatException($"The property {other} is unknown. Use topics.include, groups.include or topic.properties.exclude.");
+        }
+
+        Func<string, bool> topicsIn = Read("topics.include", static _ => true);
+        Func<string, bool> topicsOut = Read("topics.exclude", static name => name.StartsWith("__", StringComparison.Ordinal));
+        Func<string, bool> groupsIn = Read("groups.include", static _ => true);
+        Func<string, bool> groupsOut = Read("groups.exclude", static _ => false);
+        _topics = name => topicsIn(name) && !topicsOut(name);
+        _groups = name => groupsIn(name) && !groupsOut(name);
+        _excludedProperties = Read("topic.properties.exclude", static _ => false);
+        _principals = Read(PrincipalsName, static _ => false);
+        HasPrincipals = properties.GetValueOrDefault(PrincipalsName) is { Length: > 0 };
+
+        Func<string, bool> Read(string name, Func<string, bool> byDefault)
+        {
+            if (!properties.TryGetValue(name, out string? text)) return byDefault;
+            try
+            {
+                return new NamePattern(Alternatives(text)).Matches;
+            }
+            catch (FormatException problem)
+            {
+                throw new FormatException($"Invalid value {text} for configuration {name}: {problem.Message}.", problem);
+            }
+        }
+    }
+
+    /// <summary>Whether acls.principals is set.</summary>
+    public bool HasPrincipals { get; }
+
+    /// <summary>The topics of coordinators and of tiered storage name this cluster's ids and epochs, so they are never copied.</summary>
+    public bool HasTopic(string name) => !TopicName.IsInternal(name) && name != "__remote_log_metadata" && _topics(name);
+
+    public bool HasGroup(string id) => _groups(id);
+
+    public bool HasProperty(string name) => !_excludedProperties(name);
+
+    public bool HasPrincipal(string name) => _principals(name);
+
+    // A comma that is escaped, as in User:CN=a\,O=b, or that is part of a count, as in a{1,2}, separates nothing.
+    private static string Alternatives(string list) => Regex.Replace(list, @"\s*(?<!\\),(?!\d*})\s*", "|");
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
+
+namespace KafkaCompatBroker.Mirroring.Rules;
+
+/// <summary>Which properties a copied topic gets.</summary>
+/// <param name="filter">Names those that the operator leaves out.</param>
+/// <param name="overrides">Those that the operator sets.</param>
+public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<string, string> overrides)
+{
+    public const string RetentionMs = "retention.ms";
+
+    private const string RetentionBytes = "retention.bytes";
+    private const string DeleteRetentionMs = "delete.retention.ms";
+    private const string CleanupPolicy = "cleanup.policy";
+    private const long DeleteRetentionDefaultMs = 86_400_000;
+
+    /// <summary>Whether the source is the same cluster, so that properties about brokers and stores apply too.</summary>
+    public bool IsSameCluster { get; init; }
+
+    /// <summary>A copy with a retention of its own may keep more than the source.</summary>
+    public bool FollowsStart => filter.HasProperty(RetentionMs) && !overrides.ContainsKey(RetentionMs);
+
+    /// <summary>Whether a property is copied even as the source's default, because another default would lose or refuse records.</summary>
+    public static bool IsNeededAsDefault(string name) =>
+        name is RetentionMs or RetentionBytes or DeleteRetentionMs or CleanupPolicy or "max.message.bytes";
+
+    public static bool IsCompacted(IReadOnlyDictionary<string, string> properties) => HasPolicy(properties, "compact");
+
+    /// <summary>Whether the source may have removed tombstones or markers that were written after a copy was last complete.</summary>
+    public static bool MayHaveMissedDeletes(IReadOnlyDictionary<string, string> properties, long completeAtMs, long nowMs) =>
+        IsCompacted(properties) && nowMs - completeAtMs > (Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs);
+
+    /// <summary>The timestamp before which retention deletes records; null if it deletes none for their age.</summary>
+    public static long? ExpiredBeforeMs(IReadOnlyDictionary<string, string> properties, long nowMs) =>
+        HasPolicy(properties, "delete") && Number(properties, RetentionMs) is >= 0 and var retentionMs ? nowMs - retentionMs : null;
+
+    public bool IsOverridden(string name) => overrides.ContainsKey(name);
+
+    public Dictionary<string, string> ForCopy(IReadOnlyDictionary<string, string> source)
+    {
+        Dictionary<string, string> properties = source.Where(property => IsCopied(property.Key)).ToDictionary();
+        foreach ((string name, string value) in overrides) properties[name] = value;
+        return properties;
+    }
+
+    /// <summary>The source's properties that the copy does not get, although the operator has not asked for that.</summary>
+    public IEnumerable<string> LeftOut(IReadOnlyDictionary<string, string> source) =>
+        source.Keys.Where(name => filter.HasProperty(name) && !IsCopied(name) && !IsOverridden(name)).Order(StringComparer.Ordinal);
+
+    /// <summary>What to set on a mirror that has <paramref name="ours"/>, or to remove where the value is null.</summary>
+    public Dictionary<string, string?> Changes(IReadOnlyDictionary<string, string> source, IReadOnlyDictionary<string, string> ours)
+    {
+        Dictionary<string, string> wanted = ForCopy(source);
+        Dictionary<string, string?> changes = [];
+        foreach ((string name, string value) in wanted.Where(property => ours.GetValueOrDefault(property.Key) != property.Value))
+        {
+            changes[name] = value;
+        }
+
+        foreach (string name in ours.Keys.Where(name => IsCopied(name) && !wanted.ContainsKey(name))) changes[name] = null;
+        return changes;
+    }
+
+    private static bool HasPolicy(IReadOnlyDictionary<string, string> properties, string policy) =>
+        properties.GetValueOrDefault(CleanupPolicy, "delete").Contains(policy, StringComparison.Ordinal);
+
+    private static long? Number(IReadOnlyDictionary<string, string> properties, string name) =>
+        long.TryParse(properties.GetValueOrDefault(name), CultureInfo.InvariantCulture, out long number) ? number : null;
+
+    private static bool IsAboutCluster(string name) => name == "min.insync.replicas"
+        || name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
+
+    private bool IsCopied(string name) => filter.HasProperty(name) && ConfigDefinitions.Topic.Find(name) is not null
+        && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (IsSameCluster || !IsAboutCluster(name));
+}

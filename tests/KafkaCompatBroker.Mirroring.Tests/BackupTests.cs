@@ -1,0 +1,141 @@
+using System.Text;
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Mirroring.Tests.SourceLogs;
+
+namespace KafkaCompatBroker.Mirroring.Tests;
+
+public sealed class BackupTests
+{
+    private static readonly PointTopic Orders = new("orders", new(1, 2), []);
+
+    private readonly Dictionary<string, byte[]> _objects = [];
+
+    [Fact]
+    public void Every_flipped_bit_of_a_point_is_noticed()
+    {
+        byte[] bytes = PointFormat.Write(PointOf(Stored(Batch(0, 4))));
+        Assert.Equal(bytes, PointFormat.Write(PointFormat.Read(bytes)));
+
+        for (int position = 0; position < bytes.Length; position++)
+        {
+            byte[] damaged = [.. bytes];
+            damaged[position] ^= 1;
+            Assert.Throws<FormatException>(() => PointFormat.Read(damaged));
+        }
+    }
+
+    [Fact]
+    public void Arbitrary_bytes_are_no_point() => Fuzz.Bytes(
+        [PointFormat.Write(PointOf(Stored(Batch(0, 4))))],
+        static bytes => Record.Exception(() => PointFormat.Read(bytes)) switch
+        {
+            null => true,
+            FormatException or NotSupportedException => false,
+            var other => throw other,
+        });
+
+    [Fact]
+    public void A_later_format_is_refused_as_such() =>
+        Assert.Throws<NotSupportedException>(() => PointFormat.Read(Encoding.UTF8.GetBytes("""{"version":2}""")));
+
+    [Theory]
+    [InlineData("orders", "logs/../../etc/0.a.log")]
+    [InlineData("orders", "/etc/passwd")]
+    [InlineData("../orders", "logs/a/0/0.a.log")]
+    public void A_point_names_no_other_path(string topic, string key)
+    {
+        PointPartition partition = new(0, 5) { Objects = [new(key, 0, 5, 100, 0, 0)] };
+
+        Assert.Throws<FormatException>(() => PointFormat.Read(PointFormat.Write(new("c", 1, [new(topic, default, [partition])]))));
+    }
+
+    [Fact]
+    public void A_topic_without_an_id_is_stored_under_a_hash_of_its_name()
+    {
+        string key = BackupKeys.OfLog(new("..", Uuid.Zero, []), 3, 17, "run-1");
+
+        Assert.True(BackupKeys.IsLog(key));
+        Assert.EndsWith("/3/00000000000000000017.run-1.log", key);
+    }
+
+    [Fact]
+    public void Keeping_spares_the_newest_point_and_the_newest_complete_one()
+    {
+        PointKey[] points = BackupKeys.PointsAmong([.. new[] { 4, 1, 3, 2 }.Select(ms => BackupKeys.OfPoint(ms, "r")), "points/notes.txt"]);
+
+        Assert.Equal(
+            [1, 3], KeepRules.ExpiredPoints(points, static point => point.TimeMs <= 2, oldestMs: 100).Select(point => point.TimeMs));
+        Assert.Equal([1], KeepRules.ExpiredPoints(points, static _ => true, oldestMs: 2).Select(point => point.TimeMs));
+    }
+
+    [Theory]
+    [InlineData("logs/a/0/0.old.log", 0, true)]
+    [InlineData("logs/a/0/0.old.log", 1, false)]
+    [InlineData("logs/a/0/0.named.log", 0, false)]
+    [InlineData("logs/server.log", 0, false)]
+    public void Only_old_objects_of_ours_that_no_point_names_expire(string key, long modifiedMs, bool expires) => Assert.Equal(
+        expires, KeepRules.IsExpiredObject(key, modifiedMs, new HashSet<string> { "logs/a/0/0.named.log" }, KeepRules.UnnamedAgeMs + 1));
+
+    [Fact]
+    public void A_new_copy_that_fails_leaves_the_earlier_objects_in_the_point()
+    {
+        PointPartition earlier = Stored(Batch(0, 4));
+        BackupLog log = new(earlier);
+
+        Assert.True(log.TryRestart(isReplaced: true));
+        Assert.False(log.TryRestart(isReplaced: true));
+        Assert.Equal(earlier with { Problem = "down" }, log.Finish("down", 9));
+    }
+
+    [Fact]
+    public void Objects_below_the_start_leave_the_point()
+    {
+        BackupLog log = new(Stored(Batch(0, 4), Batch(5, 9)));
+
+        log.Add(new(10, default, new(5, 10)), null);
+
+        Assert.Equal(5, Assert.Single(log.Finish(null, 9).Objects).BaseOffset);
+    }
+
+    [Theory]
+    [InlineData(45, 5)]
+    [InlineData(90, 10)]
+    [InlineData(139, 10)]
+    [InlineData(140, 15)]
+    public void An_exact_point_ends_before_the_first_batch_with_a_later_record(long timeMs, long end)
+    {
+        Point later = PointOf(Stored(Batch(0, 4), [.. Batch(5, 9), .. Batch(10, 14)]));
+
+        Assert.Equal(end, Between(timeMs, PointOf(Stored(Batch(0, 4))), later).End);
+    }
+
+    [Fact]
+    public void An_exact_point_takes_nothing_from_a_log_that_was_replaced()
+    {
+        PointPartition exact = Between(500, PointOf(Stored(Batch(0, 4))), PointOf(Stored(Batch(0, 9, "other")) with { IsReplaced = true }));
+
+        Assert.Equal(5, exact.End);
+        Assert.Contains("does not continue", exact.Problem);
+    }
+
+    private static Point PointOf(PointPartition partition) => new("cluster", 1, [Orders with { Partitions = [partition] }]);
+
+    private PointPartition Between(long timeMs, Point earlier, Point later) =>
+        new ExactPoint(timeMs, stored => _objects[stored.Key]).Between(earlier, later).Topics[0].Partitions[0];
+
+    private PointPartition Stored(params byte[][] objects)
+    {
+        BackupLog log = new(null);
+        foreach (byte[] bytes in objects)
+        {
+            var stored = LogObjects.Describe(bytes, offset => BackupKeys.OfLog(Orders, 0, offset, $"{_objects.Count}"));
+            _objects[stored.Object.Key] = bytes;
+            log.Add(new(log.Copied.Range.End, bytes, new(0, stored.Object.NextOffset)), stored);
+        }
+
+        return log.Finish(null, 1);
+    }
+}

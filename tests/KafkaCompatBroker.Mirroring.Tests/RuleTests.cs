@@ -1,0 +1,70 @@
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+
+namespace KafkaCompatBroker.Mirroring.Tests;
+
+public sealed class RuleTests
+{
+    [Theory]
+    [InlineData(10, null, null, true)]
+    [InlineData(10, null, 9, true)]
+    [InlineData(10, null, 10, false)]
+    [InlineData(10, null, 15, false)]
+    [InlineData(10, 10, 15, false)]
+    [InlineData(3, 10, 10, true)]
+    public void An_offset_is_set_back_only_if_it_has_changed_at_the_source(int source, int? earlier, int? ours, bool isSet)
+    {
+        Assert.Equal(isSet, OffsetChanges.Plan(At(source), At(earlier), At(ours)).Length == 1);
+
+        static GroupOffset[] At(int? offset) => offset is null ? [] : [new("orders", 0, offset.Value, "")];
+    }
+
+    [Fact]
+    public void Denials_are_added_first_and_removed_last_for_the_named_principals_only()
+    {
+        Acl allow = new(AclResourceType.Topic, "a", AclPatternType.Literal, "User:app", "*", AclOperation.Read, AclPermission.Allow);
+        Acl deny = allow with { Permission = AclPermission.Deny };
+        Acl[] ours = [deny with { Host = "old" }, allow with { Host = "old" }, allow with { Principal = "User:admin" }];
+
+        AclStep[] steps = AclChanges.ForMirror(
+            [allow, deny, allow with { ResourceType = AclResourceType.Cluster }], ours, new(Properties("acls.principals=User:app.*")));
+
+        Assert.Equal(
+            [(false, deny), (false, allow), (true, ours[1]), (true, ours[0])], steps.Select(step => (step.IsRemoval, step.Acls.Single())));
+        Assert.DoesNotContain(AclChanges.ForRestore([allow], ours), static step => step.IsRemoval);
+    }
+
+    [Theory]
+    [InlineData("", "_schemas", true)]
+    [InlineData("", "__own", false)]
+    [InlineData("topics.exclude=", "__own", true)]
+    [InlineData("topics.exclude=", "__consumer_offsets", false)]
+    [InlineData("topics.include=a{1,2}, b.*", "aa", true)]
+    [InlineData("topics.include=a{1,2}, b.*", "ab", false)]
+    public void Topics_are_chosen_by_their_whole_names(string property, string topic, bool isCopied) =>
+        Assert.Equal(isCopied, new CopyFilter(Properties(property)).HasTopic(topic));
+
+    [Theory]
+    [InlineData("topics=orders")]
+    [InlineData("groups.exclude=(")]
+    public void A_property_that_cannot_be_obeyed_is_refused_by_name(string property) =>
+        Assert.Contains(property.Split('=')[0], Assert.Throws<FormatException>(() => new CopyFilter(Properties(property))).Message);
+
+    [Fact]
+    public void A_mirror_follows_the_properties_that_are_not_about_its_cluster()
+    {
+        TopicProperties rules = new(new(Properties("topic.properties.exclude=retention.ms")), Properties("segment.ms=7"));
+        var source = Properties("retention.ms=1", "segment.ms=2", "flush.ms=3", "min.insync.replicas=3", "confluent.tier.enable=true");
+        var ours = Properties("retention.ms=9", "min.insync.replicas=2", "compression.type=lz4");
+
+        Assert.Equal(
+            new Dictionary<string, string?> { ["flush.ms"] = "3", ["segment.ms"] = "7", ["compression.type"] = null },
+            rules.Changes(source, ours));
+        Assert.Equal(["confluent.tier.enable", "min.insync.replicas"], rules.LeftOut(source));
+        Assert.False(rules.FollowsStart);
+    }
+
+    private static Dictionary<string, string> Properties(params string[] pairs) =>
+        pairs.Select(static pair => pair.Split('=', 2)).ToDictionary(static parts => parts[0], static parts => parts[^1]);
+}
