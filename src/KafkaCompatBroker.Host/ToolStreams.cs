@@ -27,6 +27,7 @@ internal static class ToolStreams
             IsTerminal = isTerminal,
             ShowsProgress = (isTerminal || output is { IsFile: true }) && !Console.IsErrorRedirected,
             HasLostReader = output is null ? null : output.HasLostReader,
+            OpenBucket = RemoteStores.OpenBucket,
             SystemProperties = JavaOptions.ForSecurity(environment, isServer: false),
             CreateMskLogin = static (mechanism, module) => new MskLogin(mechanism, module, TimeProvider.System).Begin,
         };

@@ -13,13 +13,14 @@ internal static class Usage
                                             --auto-format formats data directories that are empty. A controller whose
                                             controller.quorum.bootstrap.servers names others also needs initial.controllers.
           kafka-broker check [FILE] [--override property=value]...
-                                            reads the properties, opens key stores and users, and says what is wrong; starts nothing.
-                                            With tiered storage it also writes, reads and deletes one object in the remote store.
-          kafka-broker scrub DIRECTORY...   checks every batch in log directories, or in directories of single partitions, and names the
-                                            offsets that are damaged; changes nothing. Exits with 1 if there is damage.
+                                            says what is wrong in properties, key stores and users; writes a test object to a remote store.
+          kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
           kafka-broker nodes [maintenance | resume | drain | decommission ID]
                                             shows the brokers and what moves between them; takes one out of service or back in.
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
+          kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
+          kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted, those that it has kept.
+          kafka-broker mirror COMMAND ...   run | describe | promote | stop: a copy of another cluster at the same offsets.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
           kafka-broker tier rebuild --bootstrap-server SERVERS [--config FILE] [--command-config FILE] [--dry-run]
                                             restores lost records of __remote_log_metadata from the remote store that FILE names.

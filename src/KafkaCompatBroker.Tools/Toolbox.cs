@@ -6,6 +6,7 @@ using KafkaCompatBroker.Tools.Configs;
 using KafkaCompatBroker.Tools.Groups;
 using KafkaCompatBroker.Tools.Logs;
 using KafkaCompatBroker.Tools.Measuring;
+using KafkaCompatBroker.Tools.Mirrors;
 using KafkaCompatBroker.Tools.Reassignment;
 using KafkaCompatBroker.Tools.Records;
 using KafkaCompatBroker.Tools.Security;
@@ -89,6 +90,9 @@ public static class Toolbox
         "metadata-shell" => MetadataShellTool.Run,
         "nodes" => NodesTool.Run,
         "balance" => BalanceTool.Run,
+        "backup" => BackupTool.Run,
+        "restore" => RestoreTool.Run,
+        "mirror" => MirrorTool.Run,
         _ => null,
     };
 }

@@ -1,5 +1,7 @@
 using System.Text;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.S3;
+
 namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>One of the folder's tools on a thread of this process; stopped when disposed.</summary>
@@ -24,6 +26,7 @@ internal sealed class ToolRun : IAsyncDisposable
             Stop = _stop.Token,
             IsTerminal = isTerminal,
             ShowsProgress = isTerminal,
+            OpenBucket = static settings => new S3Store(settings),
             Time = time ?? TimeProvider.System,
         };
         string[] words = line.Split(' ');

@@ -14,27 +14,30 @@ _kafka_tools() {
 # _kafka_choices BEGUN_WORD COMMAND WORD...: what may stand there, a line each.
 _kafka_choices() {
   local begun=$1 tool=${2##*/} word last='' commands
-  local -a cluster=() command=()
+  local -a cluster=() command=() program
   shift 2
   if [ "$tool" = kafka-broker ]; then
-    if [ $# -eq 0 ]; then printf '%s\n' start check scrub; _kafka_tools; return; fi
+    if [ $# -eq 0 ]; then printf '%s\n' start check scrub backup restore mirror; _kafka_tools; return; fi
     tool=$1
     shift
   fi
   tool=${tool#kafka-}
   tool=${tool%.sh}
-  _kafka_tools | grep -qxF -- "$tool" || return 0
-  commands=$("$_kafka_home/bin/kafka-$tool.sh" --help 2> /dev/null | sed -n 's/^    \([a-z][A-Za-z-]*\)  .*/\1/p')
+  case $tool in
+    backup | restore | mirror) program=("$_kafka_home/kafka-broker" "$tool") ;;
+    *) _kafka_tools | grep -qxF -- "$tool" || return 0; program=("$_kafka_home/bin/kafka-$tool.sh") ;;
+  esac
+  commands=$("${program[@]}" --help 2>&1 | sed -n 's/^    \([a-z][A-Za-z-]*\)  .*/\1/p')
   for word in "$@"; do
     case $last in --bootstrap-server | --command-config) cluster+=("$last" "${word/#\~/$HOME}") ;; esac
     case $'\n'$commands$'\n' in *$'\n'"$word"$'\n'*) command=("$word") ;; esac
     last=$word
   done
   case "$last $begun" in
-    *' '-*) "$_kafka_home/bin/kafka-$tool.sh" "${command[@]}" --help 2>&1 | sed -n 's/^ \{0,2\}\(-., \)\{0,1\}\(--[a-z][A-Za-z.-]*\).*/\2/p' ;;
-    '--topic '* | '--input-topic '*) _kafka_names topics "${cluster[@]}" ;;
+    *' '-*) "${program[@]}" "${command[@]}" --help 2>&1 | sed -n 's/^ \{0,2\}\(-., \)\{0,1\}\(--[a-z][A-Za-z.-]*\).*/\2/p' ;;
+    '--topic '* | '--topics '* | '--input-topic '*) _kafka_names topics "${cluster[@]}" ;;
     '--group '*) case $tool in *-groups) _kafka_names "$tool" "${cluster[@]}" ;; *) _kafka_names consumer-groups "${cluster[@]}" ;; esac ;;
-    '--command-config '*) ;;
+    '--command-config '* | '--source '* | '--store-config '* | '--to '* | '--from '*) ;;
     *) [ ${#command[@]} -gt 0 ] || echo "$commands" ;;
   esac
 }

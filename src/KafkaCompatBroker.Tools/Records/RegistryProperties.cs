@@ -48,13 +48,15 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         : int.TryParse(text, out int number) ? number : throw new ToolFailure($"{name} must be an integer, not '{text}'.");
 
     /// <summary>The connections last until the process ends.</summary>
-    public SchemaRegistryClient Connect(ToolContext context)
+    public SchemaRegistryClient Connect(ToolContext context) => new(OpenTransport(context), context.Time);
+
+    public HttpRegistryTransport OpenTransport(ToolContext context)
     {
         if (Array.Find(Unsupported, properties.ContainsKey) is { } name) throw new ToolFailure($"The property {name} is not supported.");
         string urls = this[$"{Prefix}url"]
             ?? throw new ToolFailure($"The property {Prefix}url is missing. Set it to an address such as http://localhost:8081.");
         TimeSpan timeout = TimeSpan.FromMilliseconds(Number("http.read.timeout.ms") is > 0 and var ms ? ms : DefaultTimeoutMs);
-        return new(Run($"{Prefix}url", () => new HttpRegistryTransport(urls, Authorization(), Tls, timeout)), context.Time);
+        return Run($"{Prefix}url", () => new HttpRegistryTransport(urls, Authorization(), Tls, timeout));
 
         SslClientAuthenticationOptions Tls(string host)
         {

@@ -1,0 +1,61 @@
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.Mirrors.Stores;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>backup --keep: deletes old points, and only then the objects that no point names.</summary>
+internal sealed class BackupExpiry(BackupStore store, CopyReport report)
+{
+    /// <param name="oldestMs">The time of the oldest point to keep.</param>
+    /// <param name="previous">The point that this run continued. Its objects stay, because another run may be continuing it too.</param>
+    public void Run(long oldestMs, Point? previous)
+    {
+        PointKey[] points = store.ListPoints();
+        PointKey[] expired = KeepRules.ExpiredPoints(points, key => TryRead(key)?.IsComplete() == true, oldestMs);
+        foreach (PointKey point in expired) Delete(point.Key);
+        HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
+        foreach (PointKey key in points.Except(expired))
+        {
+            if (TryRead(key) is not { } point)
+            {
+                report.Problem(
+                    $"No object is deleted while {key.Key} cannot be read, because it may name them. Delete it if it is damaged.");
+                return;
+            }
+
+            named.UnionWith(point.AllObjects().Select(static stored => stored.Key));
+        }
+
+        StoredObject[] unnamed =
+        [
+            .. store.List(BackupKeys.Logs).Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs)),
+            .. store.ListUnfinished().Where(file => report.NowMs - file.ModifiedMs > KeepRules.UnnamedAgeMs),
+        ];
+        foreach (StoredObject stored in unnamed) Delete(stored.Key);
+        if (expired.Length + unnamed.Length == 0) return;
+        report.Say(
+            $"{(report.IsDryRun ? "Would delete" : "Deleted")} {CopyReport.Count(expired.Length, "point")} and "
+            + $"{CopyReport.Count(unnamed.Length, "object")} of {BalanceClient.Size(unnamed.Sum(static stored => stored.SizeBytes))}.");
+    }
+
+    private Point? TryRead(PointKey key)
+    {
+        try
+        {
+            return store.Read(key);
+        }
+        catch (ObjectStoreException lost) when (lost.Error is ObjectStoreError.Corrupt or ObjectStoreError.NotFound)
+        {
+            report.Warn(lost.Message);
+            return null;
+        }
+    }
+
+    private void Delete(string key)
+    {
+        if (!report.IsDryRun) store.Delete(key);
+    }
+}

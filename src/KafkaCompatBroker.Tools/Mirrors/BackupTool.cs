@@ -1,0 +1,87 @@
+using System.Globalization;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+using KafkaCompatBroker.Tools.Mirrors.Stores;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>kafka-broker backup, with list, verify and forget-time.</summary>
+internal static class BackupTool
+{
+    private const string About = """
+        kafka-broker backup copies what is new in a running cluster, also of Apache Kafka, and adds a point to restore. Other commands:
+            list           shows the points
+            verify         reads and checks all of one point
+            forget-time    removes the time that --record-time has noted
+        """;
+
+    private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, or s3://BUCKET/PREFIX.");
+    private static readonly Option Keep = new("keep", "AGE", "Deletes points older than this, such as 14d or 36h, but never the newest.");
+    private static readonly Option Record = new("record-time", null, "Notes the time of a complete backup in the cluster, for its metric.");
+
+    public static int Run(ToolContext context, string[] arguments) => arguments switch
+    {
+        ["list", .. var rest] => Inspect(
+            context, CopyOptions.Parse("kafka-broker backup list shows the points.", rest, CopyOptions.From, CopyOptions.StoreConfig),
+            static (inspection, _) => inspection.List()),
+        ["verify", .. var rest] => Inspect(
+            context,
+            CopyOptions.Parse(
+                "kafka-broker backup verify checks every batch of the newest point, without a cluster.", rest, CopyOptions.From,
+                CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Rate),
+            static (inspection, given) => inspection.Verify(CopyOptions.Time(given), CopyOptions.Pace(given))),
+        ["forget-time", .. var rest] => ForgetTime(
+            context,
+            CopyOptions.Parse("kafka-broker backup forget-time ends the metric and its alert.", rest, CopyOptions.Server, Option.Config)),
+        _ => BackUp(context, CopyOptions.Parse(
+            About, arguments, To, Keep, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig, CopyOptions.Topics,
+            CopyOptions.DryRun, CopyOptions.Rate)),
+    };
+
+    private static int BackUp(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
+        long? keepMs = given.Value(Keep.Name) is { } age ? ParseAge(age) : null;
+        (TopicPattern? pattern, CopyPace pace) = (CopyOptions.Pattern(given), CopyOptions.Pace(given));
+        using BackupStore store = BackupStore.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
+        using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+        if (given.Has(Record.Name) && !cluster.Serves(ApiKey.AlterMirrors))
+        {
+            throw new ToolFailure($"--{Record.Name}: Apache Kafka and older releases cannot note the time of a backup.");
+        }
+
+        (Point point, Point? previous) = new BackupRun(context, cluster, store, report, pace).Run(pattern);
+        if (given.Has(Record.Name) && point.IsComplete())
+        {
+            report.Try("The time was not recorded.", () => new MirrorTopics(cluster, report).Send(
+                new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = point.TimeMs }));
+        }
+
+        if (keepMs is not null) new BackupExpiry(store, report).Run(context.NowMs - keepMs.Value, previous);
+    });
+
+    private static int Inspect(ToolContext context, GivenOptions given, Action<BackupInspection, GivenOptions> command) =>
+        CopyOptions.Run(context, given, report =>
+        {
+            using BackupStore store =
+                BackupStore.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
+            command(new(context, store, report), given);
+        });
+
+    private static int ForgetTime(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
+        using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+        new MirrorTopics(cluster, report).Send(new() { Operation = (sbyte)MirrorOperation.ForgetBackup });
+        report.Say("The cluster no longer has the time of a backup.");
+    });
+
+    private static long ParseAge(string text)
+    {
+        long unitMs = text switch { [.., 'd'] => 86_400_000, [.., 'h'] => 3_600_000, [.., 'm'] => 60_000, [.., 's'] => 1_000, _ => 0 };
+        return unitMs > 0 && int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
+            ? count * unitMs : throw new ToolFailure($"--keep {text}: write a whole number with d, h, m or s, such as 14d.");
+    }
+}

@@ -1,0 +1,145 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Tools.Mirrors.Clusters;
+
+/// <summary>Reads and sets the offsets of groups, and the start offsets of share groups.</summary>
+internal static class GroupCalls
+{
+    private const string Share = "share";
+
+    /// <summary>
+    /// The groups that the filter accepts and that have offsets. Offsets in an open transaction are not waited for: the committed ones
+    /// before them can only repeat work.
+    /// </summary>
+    public static List<PointGroup> ReadAll(ClusterAccess cluster, CopyFilter filter, List<string> problems)
+    {
+        List<PointGroup> groups = [];
+        foreach ((int coordinator, ListGroupsResponse.ListedGroup listed) in List(cluster))
+        {
+            if (!filter.HasGroup(listed.GroupId)) continue;
+            (string id, bool isShare) = (listed.GroupId, listed.ProtocolType == Share);
+            try
+            {
+                GroupOffset[] offsets = Read(cluster, id, isShare, coordinator);
+                if (offsets.Length > 0) groups.Add(new(id, isShare, offsets));
+            }
+            catch (ToolFailure refusal)
+            {
+                problems.Add($"The offsets of the group {id} cannot be read; groups.exclude leaves it out. {refusal.Message}");
+            }
+        }
+
+        groups.Sort(static (left, right) => string.CompareOrdinal(left.Id, right.Id));
+        return groups;
+    }
+
+    /// <summary>Those of the groups that have members.</summary>
+    public static string[] WithMembers(ClusterAccess cluster, IReadOnlySet<string> ids)
+    {
+        return [.. List(cluster).Where(each => ids.Contains(each.Group.GroupId) && StateOf(each) is not ("Empty" or "Dead"))
+            .Select(static each => each.Group.GroupId)];
+
+        // Before Kafka 2.6 the list has no states.
+        string? StateOf((int Coordinator, ListGroupsResponse.ListedGroup Group) each) => each.Group.GroupState is { Length: > 0 } state
+            ? state : cluster.Admin.CallBroker<DescribeGroupsRequest, DescribeGroupsResponse>(
+                "describeGroups", each.Coordinator, new() { Groups = [each.Group.GroupId] }).Groups.FirstOrDefault()?.GroupState;
+    }
+
+    /// <summary>Sets those offsets of a group that <see cref="OffsetChanges"/> chooses, and returns their number.</summary>
+    /// <exception cref="ToolFailure">The cluster refuses it.</exception>
+    public static int Apply(ClusterAccess cluster, PointGroup group, IEnumerable<GroupOffset> earlier)
+    {
+        GroupOffset[] changes = OffsetChanges.Plan(group.Offsets, earlier, Read(cluster, group.Id, group.IsShareGroup));
+        if (changes.Length == 0) return 0;
+        return cluster.Needing($"READ on the group {group.Id} and on its topics", () => cluster.Admin.Retry("commitOffsets", () =>
+        {
+            try
+            {
+                if (group.IsShareGroup) AlterShareOffsets(cluster.Admin, group.Id, changes);
+                else GroupOffsets.Commit(cluster.Admin, group.Id, changes.ToDictionary(static each => each.Key(), Committed), null, null);
+                return changes.Length;
+            }
+            catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.UnknownTopicOrPartition)
+            {
+                // The coordinator has not yet learned of a new topic.
+                throw new ServerErrorException(ErrorCode.CoordinatorLoadInProgress, refusal.Message);
+            }
+            catch (ServerErrorException refusal) when (refusal.Code
+                is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.RebalanceInProgress or ErrorCode.NonEmptyGroup)
+            {
+                throw new ServerErrorException(ErrorCode.NonEmptyGroup, "the group has members.");
+            }
+        }));
+
+        // A leader epoch of the source means nothing here.
+        static CommittedOffset Committed(GroupOffset offset) => new(offset.Offset) { Metadata = offset.Metadata };
+    }
+
+    private static IEnumerable<(int Coordinator, ListGroupsResponse.ListedGroup Group)> List(ClusterAccess cluster) => cluster.Admin
+        .CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", new(), static response => (response.ErrorCode, null))
+        .SelectMany(static each => each.Response.Groups.Select(group => (each.Broker, Group: group)))
+        .DistinctBy(static each => each.Group.GroupId);
+
+    private static GroupOffset[] Read(ClusterAccess cluster, string id, bool isShare, int? coordinator = null) => cluster.Needing(
+        $"DESCRIBE on the group {id}",
+        () => cluster.Admin.Retry("listGroupOffsets", () =>
+        {
+            // The known coordinator saves a request, but only the first attempt trusts it.
+            (int? known, coordinator) = (coordinator, null);
+            ServerConnection server = cluster.Admin.Broker(known ?? cluster.Admin.Coordinator(CoordinatorKind.Group, id).NodeId);
+            try
+            {
+                return isShare ? ReadShareOffsets(server, id) : GroupOffsets.Fetch(server, id).ToArray(static each =>
+                    new GroupOffset(each.Key.Topic, each.Key.Partition, each.Value.Offset, each.Value.Metadata ?? ""));
+            }
+            catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.GroupIdNotFound)
+            {
+                return [];
+            }
+        }));
+
+    private static GroupOffset[] ReadShareOffsets(ServerConnection coordinator, string id)
+    {
+        DescribeShareGroupOffsetsResponse response = coordinator.Call<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
+            new() { Groups = [new() { GroupId = id, Topics = null }] });
+        List<GroupOffset> offsets = [];
+        foreach (DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group in response.Groups)
+        {
+            if (group.ErrorCode != ErrorCode.None) throw new ServerErrorException(group.ErrorCode, group.ErrorMessage);
+            foreach (var (topic, each) in group.Topics.SelectMany(static topic => topic.Partitions.Select(each => (topic.TopicName, each))))
+            {
+                if (each.ErrorCode != ErrorCode.None) throw new ServerErrorException(each.ErrorCode, each.ErrorMessage);
+                if (each.StartOffset >= 0) offsets.Add(new(topic, each.PartitionIndex, each.StartOffset, ""));
+            }
+        }
+
+        return [.. offsets];
+    }
+
+    private static void AlterShareOffsets(ClusterClient client, string id, GroupOffset[] offsets)
+    {
+        AlterShareGroupOffsetsRequest request = new()
+        {
+            GroupId = id,
+            Topics = offsets.GroupBy(static offset => offset.Topic)
+                .ToArray(static topic => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
+                {
+                    TopicName = topic.Key,
+                    Partitions = topic.ToArray(static offset => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
+                    {
+                        PartitionIndex = offset.Partition,
+                        StartOffset = offset.Offset,
+                    }),
+                }),
+        };
+        client.CallCoordinator<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+            "alterShareGroupOffsets", CoordinatorKind.Group, id, request,
+            static response => response.Responses.SelectMany(static topic => topic.Partitions)
+                .Select(static each => (each.ErrorCode, each.ErrorMessage)).Prepend((response.ErrorCode, response.ErrorMessage))
+                .FirstOrDefault(static result => result.ErrorCode != ErrorCode.None));
+    }
+}

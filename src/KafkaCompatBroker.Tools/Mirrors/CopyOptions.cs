@@ -1,0 +1,92 @@
+using System.Globalization;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>The options that backup, restore and mirror share.</summary>
+internal static class CopyOptions
+{
+    public static readonly Option Server = BalanceClient.Server;
+    public static readonly Option DryRun = new("dry-run", null, "Changes nothing, and says what it would do.");
+    public static readonly Option Rate = new("bytes-per-second", "NUMBER", "Copies no faster than this.");
+    public static readonly Option Topics = new("topics", "PATTERN", "Only these topics: names or regular expressions, with commas.");
+    public static readonly Option From = new("from", "STORE", "The directory of the backups, or s3://BUCKET/PREFIX.");
+    public static readonly Option StoreConfig = new("store-config", "FILE", "For a bucket: the storage.* properties of tiered storage.");
+    public static readonly Option At = new("at", "TIME", "The newest point up to this time, such as 2026-03-01T09:00Z. UTC by default.");
+    public static readonly Option Override = new("config", "NAME=VALUE", "A property of the copied topics, in place of the source's.");
+    public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the cluster's.");
+
+    /// <exception cref="UsageException">An option is unknown, or a word is no option.</exception>
+    public static GivenOptions Parse(string about, string[] arguments, params Option[] options)
+    {
+        (string[] words, string[] rest) =
+            NodesTool.Split(arguments, [.. options.Where(static option => option.Value is not null).Select(static option => option.Name)]);
+        GivenOptions given = new OptionTable(about, options).Parse([.. rest, "--"]);
+        return words is [var word, ..] ? throw given.Refuse($"Unexpected argument: {word}") : given;
+    }
+
+    /// <summary>Runs a command that a test may end, and that a signal simply kills: every step of it can be repeated.</summary>
+    public static int Run(ToolContext context, GivenOptions given, Action<CopyReport> command)
+    {
+        CopyReport report = new(context, given.Has(DryRun.Name), () => context.Stop.IsCancellationRequested);
+        try
+        {
+            command(report);
+            return report.ExitCode;
+        }
+        catch (OperationCanceledException) when (context.Stop.IsCancellationRequested)
+        {
+            return 1;
+        }
+    }
+
+    public static ClusterAccess Cluster(ToolContext context, GivenOptions given)
+    {
+        string servers = given.Value(Server.Name) ?? "localhost:9092";
+        return new(context, "the cluster", servers, ClientProperties.Read(context, given.Value(Option.Config.Name)));
+    }
+
+    public static TopicPattern? Pattern(GivenOptions given) => given.Value(Topics.Name) is { } text ? new(text) : null;
+
+    public static CopyPace Pace(GivenOptions given) =>
+        given.Long(Rate.Name) is <= 0 ? throw given.Refuse($"--{Rate.Name} must be above 0") : new(given.Long(Rate.Name));
+
+    public static short? ReplicationFactor(GivenOptions given) => given.Int(Factor.Name) is < 1 or > short.MaxValue
+        ? throw given.Refuse("The replication factor must be between 1 and 32767") : (short?)given.Int(Factor.Name);
+
+    public static long? Time(GivenOptions given)
+    {
+        if (given.Value(At.Name) is not { } text) return null;
+
+        // The year stands first, because 01/02/2026 could be either of two days.
+        return text is [_, _, _, _, '-', ..]
+            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time.ToUnixTimeMilliseconds() : throw new ToolFailure($"--at {text}: write a time such as 2026-03-01T09:00Z.");
+    }
+
+    public static Dictionary<string, string> Overrides(GivenOptions given)
+    {
+        Dictionary<string, string> overrides = PropertyArguments.Merge([], given.Values(Override.Name));
+        foreach ((string name, string value) in overrides)
+        {
+            ConfigDefinition known =
+                ConfigDefinitions.Topic.Find(name) ?? throw new ToolFailure($"--config {name}: a topic has no such property.");
+            if (known.Parse(value, out _) is { } problem) throw new ToolFailure(problem);
+        }
+
+        return overrides;
+    }
+
+    /// <summary>Says which properties of a topic its copy does not get.</summary>
+    public static void SayLeftOut(CopyReport report, string topic, IEnumerable<string> names)
+    {
+        if (string.Join(", ", names) is { Length: > 0 } list)
+        {
+            report.Warn($"{topic}: these properties are not copied; --config sets them: {list}");
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+
+namespace KafkaCompatBroker.Tools.Mirrors.Copying;
+
+/// <summary>
+/// One partition that is being copied. It belongs in turn to the thread of the <see cref="LogCopier"/>, which opens it, and to one lane.
+/// The command's thread reads its progress.
+/// </summary>
+/// <param name="topic">The topic at the source.</param>
+/// <param name="index">The partition's number.</param>
+/// <param name="rules">How to copy it.</param>
+internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
+{
+    private volatile string? _problem;
+    private volatile bool _isFailed;
+    private volatile bool _isOpen;
+    private long _end = -1;
+
+    public PointTopic Topic { get; set; } = topic;
+
+    public int Index => index;
+
+    public TopicPartition Key { get; } = new(topic.Name, index);
+
+    public CopyRules Rules => rules;
+
+    /// <summary>The name and id of the topic in a destination cluster.</summary>
+    public (string Name, Uuid Id) Target { get; init; }
+
+    /// <summary>When the copy last had all of the source, or began.</summary>
+    public long CompleteAtMs { get; set; }
+
+    /// <summary>Where it is written while it is open, in a destination cluster.</summary>
+    public LedPartition? TargetLeader { get; set; }
+
+    /// <summary>Where it is read while it is open.</summary>
+    public SourceLog Source { get; private set; } = null!;
+
+    public CopyCursor Cursor { get; private set; } = null!;
+
+    public bool IsOpen => _isOpen;
+
+    public bool IsDone { get; set; }
+
+    /// <summary>Set by the command when the partition is no longer wanted.</summary>
+    public bool IsRemoved { get; set; }
+
+    /// <summary>The destination durably has the source's records below this offset; -1 until that has been proven.</summary>
+    public long End => Volatile.Read(ref _end);
+
+    /// <summary>What last kept it from going on; null since it has gone on.</summary>
+    public string? Problem => _problem;
+
+    /// <summary>Whether the problem will not pass by itself.</summary>
+    public bool IsFailed => _isFailed;
+
+    /// <summary>Why the source no longer continues the copy; null if it does.</summary>
+    public string? NeedsNewCopy { get; private set; }
+
+    /// <summary>How often it has been closed since it last went on.</summary>
+    public int Interruptions { get; private set; }
+
+    public void Open(SourceLog source, CopyCursor cursor) => (Source, Cursor, _isOpen) = (source, cursor, true);
+
+    public void Confirm(long end)
+    {
+        Volatile.Write(ref _end, end);
+        (_problem, _isFailed, Interruptions) = (null, false, 0);
+    }
+
+    /// <summary>It will be opened again, from what the destination then has.</summary>
+    public void Interrupt(string problem) => (_problem, Interruptions, _isOpen) = (problem, Interruptions + 1, false);
+
+    /// <summary>One that needs a new copy counts as failed only when the destination has refused to begin that.</summary>
+    public void Fail(CopyException failure)
+    {
+        Interrupt(failure.Message);
+        if (failure.NeedsNewCopy) NeedsNewCopy = failure.Message;
+        else _isFailed = true;
+    }
+
+    public void DecideOnNewCopy(bool isRestarted, long nowMs)
+    {
+        _isFailed = !isRestarted;
+        if (isRestarted) (NeedsNewCopy, CompleteAtMs, _end) = (null, nowMs, -1);
+    }
+
+    /// <summary>Interrupts or fails it, as the error of a broker deserves.</summary>
+    public void Refuse(ClusterAccess cluster, ErrorCode error, string? message, string right)
+    {
+        string problem = cluster.Explain(error, message, right);
+        if ((error.IsRetriable() && error != ErrorCode.CorruptMessage) || error == ErrorCode.OffsetOutOfRange) Interrupt(problem);
+        else Fail(new(problem));
+    }
+}

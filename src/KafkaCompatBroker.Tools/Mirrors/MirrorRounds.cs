@@ -1,0 +1,201 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>
+/// A mirror. Its records are copied without a pause. Beside that, each round reads a point, waits for the records of that point, and then
+/// sets the offsets of groups and notes the time.
+/// </summary>
+internal sealed class MirrorRounds : IDisposable
+{
+    public const string WayOut = "mirror run --recover TOPIC deletes the copy and begins it again.";
+
+    private const int ThoroughMs = 60_000;
+    private const int DetailLengthMax = 2_000;
+
+    // A partition without a leader holds back the offsets of all groups for this long.
+    private const int PatienceMs = 10_000;
+
+    // Each note is a record in the metadata log. With more topics than this, the time is noted once a minute.
+    private const int TopicsNotedAlways = 100;
+
+    private readonly ToolContext _context;
+    private readonly MirrorTerms _terms;
+    private readonly CopyReport _report;
+    private readonly LogCopier _copier;
+    private readonly RegistryCopy? _sourceRegistry;
+    private readonly RegistryCopy? _registry;
+    private readonly Dictionary<string, IReadOnlyList<GroupOffset>> _applied = [];
+    private long _thoroughAtMs;
+    private bool _isThoroughRound;
+
+    public MirrorRounds(ToolContext context, MirrorTerms terms, CopyReport report, CopyPace pace)
+    {
+        (_context, _terms, _report) = (context, terms, report);
+        Mirrors = new(terms.Destination, report);
+        if (terms.Source.Id == terms.Destination.Id)
+        {
+            throw new ToolFailure($"The source and the cluster have the same id, {terms.Source.Id}.");
+        }
+
+        (_sourceRegistry, _registry) = (RegistryCopy.Of(context, terms.Source), RegistryCopy.Of(context, terms.Destination));
+        if (_sourceRegistry is not null && _registry is null)
+        {
+            throw new ToolFailure($"The source's file has {RegistryCopy.UrlProperty}. Set it in the file of --command-config too.");
+        }
+
+        Reader = new(context, terms.Source, report, terms.Filter, terms.Pattern) { PatienceMs = PatienceMs };
+        _copier = new(new ClusterSource(terms.Source, isEndless: true), new ClusterDestination(terms.Destination), pace, context.Time);
+        Set = new(terms, Mirrors, _copier, report);
+    }
+
+    public MirrorTopics Mirrors { get; }
+
+    public MirrorSet Set { get; }
+
+    public PointReader Reader { get; }
+
+    /// <summary>
+    /// Finds new topics and partitions, and once a minute changed properties. Returns the source's topics that have a mirror.
+    /// </summary>
+    public PointTopic[] FollowTopics(bool isThorough = false)
+    {
+        isThorough |= _context.NowMs >= _thoroughAtMs;
+        Set.Follow(Reader.ReadTopics(isThorough), isThorough);
+        if (isThorough) (_thoroughAtMs, _isThoroughRound) = (_context.NowMs + ThoroughMs, true);
+        foreach (MirroredTopic mirror in Set.Topics.Where(static mirror => mirror.Problem is not null))
+        {
+            _report.Problem($"{mirror.Note.Name}: {mirror.Problem}");
+        }
+
+        return [.. Set.Topics.Select(static mirror => mirror.Source).OfType<PointTopic>()];
+    }
+
+    /// <summary>Waits for the records of a point and applies the rest of it. What is missing is reported as a problem.</summary>
+    public void Apply(Point point)
+    {
+        // Read after the ends, so that every record of the point has its schema.
+        if (_isThoroughRound && _sourceRegistry is not null)
+        {
+            _report.Try("Schemas were not copied.", () => _registry!.Import(_sourceRegistry.ReadAll(), _report.IsDryRun));
+        }
+
+        foreach (string problem in point.Problems) _report.Problem(problem);
+        if (!_report.IsDryRun)
+        {
+            AwaitRecords(point);
+            Dictionary<string, string?[]> problems = FindProblems(point);
+            Note(point.TimeMs, problems, SetOffsets(point.Groups, problems));
+        }
+
+        if (_isThoroughRound && (Set.Topics.Count > 0 || _report.IsDryRun)) CopySettings();
+        _isThoroughRound = false;
+    }
+
+    public void Dispose()
+    {
+        _copier.Dispose();
+        _sourceRegistry?.Dispose();
+        _registry?.Dispose();
+    }
+
+    private IEnumerable<(MirroredTopic Mirror, PointTopic Read)> Join(Point point) =>
+        Set.Topics.Join(
+            point.Topics, static mirror => mirror.Note.Name, static topic => topic.Name, static (mirror, topic) => (mirror, topic));
+
+    private void AwaitRecords(Point point)
+    {
+        CopyWait wait = new(
+            _context, _report, _copier.Pace,
+            Join(point).SelectMany(static each => each.Mirror.Copies.Zip(each.Read.Partitions))
+                .Select(static each => (each.First, new LogRange(each.Second.Start, each.Second.End))));
+
+        // The first copy can take hours.
+        while (!wait.Run(PatienceMs, _thoroughAtMs)) FollowTopics();
+    }
+
+    /// <summary>For each topic that still has a mirror, why each partition lacks records of the point.</summary>
+    private Dictionary<string, string?[]> FindProblems(Point point)
+    {
+        Dictionary<string, string?[]> problems = [];
+        foreach ((MirroredTopic mirror, PointTopic read) in Join(point))
+        {
+            problems[read.Name] = read.Partitions.ToArray((partition, index) =>
+            {
+                if (mirror.Copies.ElementAtOrDefault(index) is not { } copy) return "The mirror lacks the partition.";
+                string? problem =
+                    copy.NeedsNewCopy is { } reason ? $"{reason} {WayOut}" : partition.Problem ?? CopyWait.FindProblem(copy, partition.End);
+                if (problem is null) copy.CompleteAtMs = point.TimeMs;
+                return problem;
+            });
+            _report.Problems(read.Name, problems[read.Name]);
+        }
+
+        return problems;
+    }
+
+    /// <summary>A group that reads an incomplete partition keeps all its earlier offsets. Returns those groups by that topic.</summary>
+    private ILookup<string, string> SetOffsets(IEnumerable<PointGroup> groups, Dictionary<string, string?[]> problems)
+    {
+        List<(string Topic, string Group)> held = [];
+        foreach (PointGroup group in groups)
+        {
+            GroupOffset[] offsets = [.. group.Offsets.Where(offset => problems.ContainsKey(offset.Topic))];
+            string[] lacking =
+                [.. offsets.Where(each => problems[each.Topic][each.Partition] is not null).Select(static each => each.Topic).Distinct()];
+            held.AddRange(lacking.Select(topic => (topic, group.Id)));
+
+            // Unchanged offsets are compared once a minute, because they may have expired here.
+            IReadOnlyList<GroupOffset> earlier = _applied.GetValueOrDefault(group.Id, []);
+            if (lacking.Length > 0 || offsets.Length == 0 || (!_isThoroughRound && offsets.SequenceEqual(earlier))) continue;
+            PointGroup own = group with { Offsets = offsets };
+            if (_report.Try($"The offsets of the group {group.Id} were not set.", () => GroupCalls.Apply(_terms.Destination, own, earlier)))
+            {
+                _applied[group.Id] = offsets;
+            }
+        }
+
+        foreach (string gone in _applied.Keys.Except(groups.Select(static group => group.Id)).ToArray()) _applied.Remove(gone);
+        return held.ToLookup(static each => each.Topic, static each => each.Group);
+    }
+
+    private void Note(long timeMs, Dictionary<string, string?[]> problems, ILookup<string, string> heldGroups)
+    {
+        List<AlterMirrorsRequest.TopicData> updates = [];
+        foreach (MirroredTopic mirror in Set.Topics.Where(mirror => mirror.Problem is not null || problems.ContainsKey(mirror.Note.Name)))
+        {
+            string name = mirror.Note.Name;
+            string detail = mirror.Problem ?? string.Join(' ', CopyReport.Lines(problems[name]));
+            if (heldGroups.Contains(name)) detail += $" The offsets of these groups are held back: {string.Join(", ", heldGroups[name])}";
+            detail = detail[..Math.Min(detail.Length, DetailLengthMax)];
+            bool isDue = detail == "" && (_isThoroughRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);
+            if (!isDue && detail == mirror.Note.Detail) continue;
+            updates.Add(new() { Name = name, TopicId = mirror.Note.TopicId, Detail = detail, CompleteAtMs = detail == "" ? timeMs : -1 });
+        }
+
+        Mirrors.Alter(MirrorOperation.Update, updates);
+    }
+
+    /// <summary>Quotas and the properties of groups need rights that a mirror can do without.</summary>
+    private void CopySettings()
+    {
+        SettingCalls source = new(_terms.Source);
+        SettingsCopy copy = new(_terms.Destination, _report);
+        _report.Try("Quotas are not copied.", () => copy.AddQuotas(source.ReadQuotas()), isOptional: true);
+        _report.Try("Properties of groups are not copied.", () => copy.AddGroupProperties(source.ReadGroupProperties(_terms.Filter)),
+            isOptional: true);
+        if (!_terms.Filter.HasPrincipals) return;
+        _report.Try("ACLs were not copied.", () =>
+        {
+            Acl[] acls = source.ReadAcls() ?? throw new ToolFailure("acls.principals is set, but the source has no authorizer.");
+            copy.ChangeAcls(ours => AclChanges.ForMirror(acls, ours, _terms.Filter));
+        });
+    }
+}

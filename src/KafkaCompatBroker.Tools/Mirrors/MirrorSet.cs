@@ -1,0 +1,162 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>The two clusters of a mirror, and what is copied between them.</summary>
+internal sealed record MirrorTerms(ClusterAccess Source, ClusterAccess Destination, CopyFilter Filter, TopicProperties Properties)
+{
+    public TopicPattern? Pattern { get; init; }
+
+    /// <summary>Of new topics; -1 for the cluster's default.</summary>
+    public short ReplicationFactor { get; init; } = -1;
+}
+
+/// <summary>A topic of the destination that mirrors one of the source.</summary>
+internal sealed class MirroredTopic(MirrorData note)
+{
+    public MirrorData Note { get; set; } = note;
+
+    /// <summary>The source's topic; null while <see cref="Problem"/> says why there is none.</summary>
+    public PointTopic? Source { get; set; }
+
+    public string? Problem { get; set; }
+
+    public List<PartitionCopy> Copies { get; } = [];
+}
+
+/// <summary>Keeps the destination's topics, their partitions and their properties in step with the source's. It deletes none.</summary>
+internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopier copier, CopyReport report)
+{
+    private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
+    private readonly HashSet<string> _refused = [];
+
+    public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
+
+    /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
+    public int Stopped { get; private set; }
+
+    /// <param name="source">The source's topics.</param>
+    /// <param name="isThorough">Whether to compare properties, and to try again what was refused.</param>
+    public void Follow(PointTopic[] source, bool isThorough)
+    {
+        if (isThorough) _refused.Clear();
+        MirrorData[] all = mirrors.Describe().Topics;
+        List<MirrorData> notes = [.. all.Where(IsOfSource)];
+        notes.AddRange(Create([.. source.ExceptBy(notes.Select(static note => note.Name), static topic => topic.Name)]));
+        if (_refused.Count > 0 && !report.IsDryRun) report.HasProblems = true;
+        Stopped = notes.RemoveAll(static note => note.IsStopped);
+        foreach (Uuid gone in _topics.Keys.Except(notes.Select(static note => note.TopicId)).ToArray())
+        {
+            _topics[gone].Copies.ForEach(static copy => copy.IsRemoved = true);
+            report.Say($"{_topics[gone].Note.Name} is no longer a mirror.");
+            _topics.Remove(gone);
+        }
+
+        Dictionary<string, PointTopic> byName = source.ToDictionary(static topic => topic.Name);
+        foreach (MirrorData note in notes)
+        {
+            _topics.TryAdd(note.TopicId, new(note));
+            MirroredTopic mirror = _topics[note.TopicId];
+            PointTopic? topic = byName.GetValueOrDefault(note.Name);
+            (mirror.Note, mirror.Problem) = (note, FindProblem(note, topic));
+            mirror.Source = mirror.Problem is null ? topic : null;
+        }
+
+        MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];
+        if (isThorough) FollowProperties(healthy);
+        FollowPartitions(healthy);
+    }
+
+    private bool IsOfSource(MirrorData note) =>
+        note.SourceKind == (sbyte)MirrorSourceKind.Cluster && note.SourceClusterId == terms.Source.Id
+        && terms.Filter.HasTopic(note.Name) && terms.Pattern?.Matches(note.Name) != false;
+
+    private static string? FindProblem(MirrorData note, PointTopic? topic)
+    {
+        if (topic is null) return "The source no longer has the topic, or the user lacks DESCRIBE on it. The copy is kept.";
+        return topic.Continues(note.SourceTopic, note.SourceTopicId)
+            ? topic.Partitions[0].Problem : $"The source's topic was deleted and created again. {MirrorRounds.WayOut}";
+    }
+
+    private MirrorData[] Create(PointTopic[] topics)
+    {
+        topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
+        foreach (PointTopic topic in topics)
+        {
+            if (topic.Partitions[0].Problem is { } problem) report.Problem($"{topic.Name}: {problem}");
+            else CopyOptions.SayLeftOut(report, topic.Name, terms.Properties.LeftOut(topic.Properties));
+        }
+
+        MirrorData[] created = mirrors.Create(topics.Where(static topic => topic.IsComplete()).Select(topic =>
+        {
+            AlterMirrorsRequest.TopicData creation =
+                MirrorTopics.Creation(
+                    MirrorSourceKind.Cluster, terms.Source.Id, topic, topic.Name, terms.Properties.ForCopy(topic.Properties));
+            creation.ReplicationFactor = terms.ReplicationFactor;
+            return creation;
+        }));
+        _refused.ExceptWith(created.Select(static note => note.Name));
+        return created;
+    }
+
+    private void FollowProperties(MirroredTopic[] topics)
+    {
+        Dictionary<string, DescribedProperties> ours =
+            ConfigCalls.Describe(terms.Destination, ConfigResourceType.Topic, topics.Select(static mirror => mirror.Note.Name));
+        foreach (MirroredTopic mirror in topics)
+        {
+            string name = mirror.Note.Name;
+            report.Try($"The properties of {name} were not copied.", () =>
+            {
+                if (ours[name].Problem is { } problem) throw new ToolFailure(problem);
+                Dictionary<string, string?> changes = terms.Properties.Changes(mirror.Source!.Properties, ours[name].Properties);
+                if (changes.Count == 0) return;
+                report.Change(
+                    $"{string.Join(", ", changes.Keys)} of {name}", "change",
+                    () => ConfigCalls.Alter(terms.Destination, ConfigResourceType.Topic, name, changes));
+            });
+        }
+    }
+
+    private void FollowPartitions(MirroredTopic[] topics)
+    {
+        var grown = mirrors.Alter(
+            MirrorOperation.AddPartitions,
+            from mirror in topics
+            where mirror.Source!.Partitions.Count > mirror.Note.PartitionCount
+            select new AlterMirrorsRequest.TopicData
+            {
+                Name = mirror.Note.Name,
+                TopicId = mirror.Note.TopicId,
+                PartitionCount = mirror.Source!.Partitions.Count,
+            });
+        if (report.IsDryRun) return;
+        CopyRules rules = new() { IsForCluster = true, FollowsStart = terms.Properties.FollowsStart };
+        List<PartitionCopy> added = [];
+        foreach (MirroredTopic mirror in topics)
+        {
+            (MirrorData note, PointTopic source) = (mirror.Note, mirror.Source!);
+            mirror.Copies.ForEach(copy => copy.Topic = source);
+            int count = Math.Min(source.Partitions.Count, grown.GetValueOrDefault(note.Name)?.PartitionCount ?? note.PartitionCount);
+            while (mirror.Copies.Count < count)
+            {
+                added.Add(new(source, mirror.Copies.Count, rules)
+                {
+                    Target = (note.Name, note.TopicId),
+                    CompleteAtMs = Math.Max(note.CreatedAtMs, note.CompleteAtMs),
+                });
+                mirror.Copies.Add(added[^1]);
+            }
+        }
+
+        copier.Add(added);
+    }
+}

@@ -1,0 +1,185 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>kafka-broker mirror run, describe, promote and stop.</summary>
+internal static class MirrorTool
+{
+    private const int RoundMs = 5_000;
+    private const int SayEveryMs = 60_000;
+
+    private const string About = """
+        kafka-broker mirror keeps a copy of another cluster's topics in this one, at the same offsets. Each command has its own --help:
+            run         copies until it is ended
+            describe    shows the copies, and when each was last complete
+            promote     waits until nothing uses the source, copies the rest, and makes the topics writable
+            stop        makes topics writable now, without the source
+        """;
+
+    private static readonly Option Source =
+        new("source", "FILE", "REQUIRED: a client's properties for the source, with bootstrap.servers.");
+    private static readonly Option Recover = new("recover", "TOPIC", "First deletes the copy of this failed topic, after asking.");
+    private static readonly Option Force = new("force", null, "With --recover: does not ask.");
+    private static readonly Option Timeout = new("timeout", "SECONDS", "Exits with 1 if the source is still in use by then.");
+    private static readonly Option[] Common = [CopyOptions.Server, Option.Config, CopyOptions.Topics];
+    private static readonly Option[] Copying =
+        [.. Common, Source, CopyOptions.Override, CopyOptions.Factor, CopyOptions.DryRun, CopyOptions.Rate];
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        // The command may follow the options that all commands share, as in an alias.
+        int at = 0;
+        while (at < arguments.Length && arguments[at].StartsWith('-')) at += arguments[at].Contains('=', StringComparison.Ordinal) ? 1 : 2;
+        string? command = arguments.ElementAtOrDefault(at);
+        string[] rest = [.. arguments.Where((_, index) => index != at)];
+        return command switch
+        {
+            "run" =>
+                Follow(context, CopyOptions.Parse("kafka-broker mirror run copies until it is ended.", rest, [.. Copying, Recover, Force])),
+            "promote" =>
+                Promote(context, CopyOptions.Parse("kafka-broker mirror promote ends a mirror without loss.", rest, [.. Copying, Timeout])),
+            "describe" => Describe(context, CopyOptions.Parse("kafka-broker mirror describe shows the copied topics.", rest, Common)),
+            "stop" => Stop(
+                context, CopyOptions.Parse("kafka-broker mirror stop makes topics writable now.", rest, [.. Common, CopyOptions.DryRun])),
+            _ => throw new UsageException(new(About, Common), command is null ? About : $"Unknown command {command}. {About}"),
+        };
+    }
+
+    private static int Follow(ToolContext context, GivenOptions given)
+    {
+        if (given.Has(Force.Name) && !given.Has(Recover.Name)) throw given.Missing(Recover.Name);
+        using StopSignals signals = new(context.Stop);
+        CopyReport report = new(context, given.Has(CopyOptions.DryRun.Name), () => signals.HaveCome);
+        try
+        {
+            WithRounds(context, given, report, (rounds, terms, pace) =>
+            {
+                if (!terms.Filter.HasPrincipals) report.Say("ACLs are not copied, because the source's file has no acls.principals.");
+                foreach (string topic in given.Items(Recover.Name))
+                {
+                    new MirrorRecovery(context, rounds, terms, report).Run(topic, given.Has(Force.Name));
+                }
+
+                RunRounds(rounds, report, pace);
+            });
+        }
+        catch (OperationCanceledException) when (signals.HaveCome)
+        {
+            report.Say("Ended. The topics stay mirrors, and the next run continues them.");
+        }
+
+        return report.ExitCode;
+    }
+
+    private static void RunRounds(MirrorRounds rounds, CopyReport report, CopyPace pace)
+    {
+        PointTopic[]? first = rounds.FollowTopics();
+        if (first.Length == 0 && report.HasProblems && rounds.Set.Topics.Count == 0) return;
+        for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 }; first = null)
+        {
+            long beganMs = report.NowMs;
+            if (first is null) report.HasProblems = false;
+            report.Try("The mirror will try again.", () => rounds.Apply(rounds.Reader.Read(first ?? rounds.FollowTopics())));
+            if (report.IsDryRun) return;
+            if (report.HasProblems) sayAtMs = 0;
+            if (!report.HasProblems && report.NowMs >= sayAtMs)
+            {
+                report.Say(
+                    $"All records and offsets that {CopyReport.Count(rounds.Set.Topics.Count, "topic")} had at {CopyReport.Time(beganMs)} "
+                    + $"were copied within {report.NowMs - beganMs} ms. {BalanceClient.Size(pace.Bytes)} so far.");
+                sayAtMs = report.NowMs + SayEveryMs;
+            }
+
+            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.NowMs, 0, RoundMs));
+        }
+
+        report.Say("All mirrors of this source have been promoted or stopped.");
+    }
+
+    private static int Promote(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
+        long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
+        WithRounds(context, given, report, (rounds, terms, _) =>
+        {
+            if (!rounds.Mirrors.Describe().Topics.Any(note => note.SourceClusterId == terms.Source.Id))
+            {
+                throw new ToolFailure($"No topic here is a mirror of the cluster {terms.Source.Id}. Begin with kafka-broker mirror run.");
+            }
+
+            new Promotion(rounds, terms.Source, report).Run(deadlineMs);
+        });
+    });
+
+    private static void WithRounds(
+        ToolContext context, GivenOptions given, CopyReport report, Action<MirrorRounds, MirrorTerms, CopyPace> command)
+    {
+        string file = given.Required(Source.Name);
+        Dictionary<string, string> properties = ClientProperties.Read(context, file);
+        string servers = properties.GetValueOrDefault("bootstrap.servers") ?? throw new ToolFailure($"{file} has no bootstrap.servers.");
+        CopyFilter filter = new(properties);
+        TopicProperties topicProperties = new(filter, CopyOptions.Overrides(given));
+        CopyPace pace = CopyOptions.Pace(given);
+        using ClusterAccess destination = CopyOptions.Cluster(context, given);
+        using ClusterAccess source = new(context, "the source", servers, properties);
+        MirrorTerms terms = new(source, destination, filter, topicProperties)
+        {
+            Pattern = CopyOptions.Pattern(given),
+            ReplicationFactor = CopyOptions.ReplicationFactor(given) ?? -1,
+        };
+        using MirrorRounds rounds = new(context, terms, report, pace);
+        command(rounds, terms, pace);
+    }
+
+    private static int Describe(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
+        TopicPattern? pattern = CopyOptions.Pattern(given);
+        using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+        DescribeMirrorsResponse response = new MirrorTopics(cluster, report).Describe();
+        TextTable table = new(
+            Column.Names("TOPIC"), new("STATE", 10), Column.Names("SOURCE"), Column.Names("SOURCE-TOPIC"), new("COMPLETE", 14),
+            new("DETAIL", 0));
+        foreach (MirrorData note in response.Topics.Where(note => pattern?.Matches(note.Name) != false))
+        {
+            bool isMirror = note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
+            string state = (isMirror, note.IsStopped) switch
+            {
+                (true, false) => note.Detail == "" ? "mirroring" : "failing",
+                (true, true) => "stopped",
+                (false, false) => "restoring",
+                (false, true) => "restored",
+            };
+            string complete = isMirror ? Ago(note.CompleteAtMs) : TextTable.Unknown;
+            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, note.Detail);
+        }
+
+        table.Write(context);
+        if (response.BackupCompleteAtMs >= 0) report.Say($"The last complete backup was made {Ago(response.BackupCompleteAtMs)}.");
+
+        string Ago(long timeMs) => timeMs < 0 ? "never" : $"{CopyReport.Span(context.NowMs - timeMs)} ago";
+    });
+
+    private static int Stop(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+    {
+        TopicPattern pattern = new(given.Required(CopyOptions.Topics.Name));
+        using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+        MirrorTopics mirrors = new(cluster, report);
+        MirrorData[] notes = Array.FindAll(mirrors.Describe().Topics, note => pattern.Matches(note.Name));
+        if (notes.Length == 0) throw new ToolFailure("No copied topic matches --topics. kafka-broker mirror describe lists them.");
+        HashSet<string> stopped = [.. mirrors.Stop(notes)];
+        foreach (MirrorData note in notes.Where(note => stopped.Contains(note.Name)))
+        {
+            string holds = note.IsStopped ? "It was stopped before."
+                : note.CompleteAtMs < 0 ? "It was never noted as complete."
+                : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
+            report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
+        }
+    });
+}

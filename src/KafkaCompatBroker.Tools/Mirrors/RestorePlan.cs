@@ -1,0 +1,125 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <param name="Kind">A backup or a deleted topic.</param>
+/// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
+/// <param name="ReplicationFactor">Of the topics; -1 for the cluster's default.</param>
+internal sealed record RestoreOrigin(MirrorSourceKind Kind, string Options, short ReplicationFactor);
+
+/// <summary>A topic of a point, and the topic that it is being restored into.</summary>
+internal sealed record RestoredTopic(PointTopic Source, MirrorData Note);
+
+/// <summary>
+/// Decides which topics of a point are restored, and creates them. It touches no topic that another restore did not begin.
+/// </summary>
+internal sealed class RestorePlan(
+    ClusterAccess cluster, MirrorTopics mirrors, CopyReport report, TopicProperties properties, RestoreOrigin origin)
+{
+    public string? NewName { get; init; }
+
+    /// <summary>Whether all that the cluster lacks is wanted. Then a topic that exists is no problem, unless it has less.</summary>
+    public bool IsWhole { get; init; }
+
+    public RestoredTopic[] Create(Point point)
+    {
+        Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
+        HashSet<string?> existing = [.. cluster.ListTopics().Select(static topic => topic.Name)];
+        Dictionary<string, PointTopic> wanted = [];
+        List<PointTopic> present = [];
+        foreach (PointTopic topic in point.Topics)
+        {
+            string name = NewName ?? topic.Name;
+            MirrorData? note = notes.GetValueOrDefault(name);
+            bool isOwn = note is not null && MirrorTopics.IsOf(note, origin.Kind, point.ClusterId, topic);
+            bool isSamePoint = isOwn && note!.Detail == origin.Options;
+            string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
+            if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored from this point.");
+            else if (isSamePoint) wanted[name] = Continue(name, topic);
+            else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
+            else if (existing.Contains(name) && IsWhole) present.Add(topic);
+            else if (existing.Contains(name)) report.Problem($"{name} exists, and is never overwritten. Delete it, or use --as.");
+            else if (Survives(topic)) wanted[name] = topic;
+        }
+
+        ReportPresent(present, point);
+        MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value)));
+
+        // Another command may have been first.
+        foreach (MirrorData note in created.Where(note => note.Detail != origin.Options))
+        {
+            report.Problem($"{note.Name} is being restored with {note.Detail}.");
+        }
+
+        return [.. created.Where(note => !note.IsStopped && note.Detail == origin.Options)
+            .Select(note => new RestoredTopic(wanted[note.Name], note))];
+    }
+
+    private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic)
+    {
+        CopyOptions.SayLeftOut(report, topic.Name, properties.LeftOut(topic.Properties));
+        AlterMirrorsRequest.TopicData creation =
+            MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
+        (creation.Detail, creation.ReplicationFactor) = (origin.Options, origin.ReplicationFactor);
+        return creation;
+    }
+
+    private PointTopic Continue(string name, PointTopic topic)
+    {
+        Dictionary<string, string?> overrides = properties.ForCopy(topic.Properties).Where(each => properties.IsOverridden(each.Key))
+            .ToDictionary(static each => each.Key, static each => (string?)each.Value);
+        if (overrides.Count > 0 && !report.IsDryRun) ConfigCalls.Alter(cluster, ConfigResourceType.Topic, name, overrides);
+        return topic;
+    }
+
+    /// <summary>Retention goes by the timestamps of the records, so an old backup could vanish as it arrives.</summary>
+    private bool Survives(PointTopic topic)
+    {
+        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.NowMs) is not { } beforeMs) return true;
+        long all = topic.AllObjects().Sum(static stored => (long)stored.Bytes);
+        long expired = topic.Partitions
+            .SelectMany(partition => partition.Objects.TakeWhile(stored => stored.MaxTimestampMs >= 0 && stored.MaxTimestampMs < beforeMs))
+            .Sum(static stored => (long)stored.Bytes);
+        if (expired == 0) return true;
+        if (expired == all && !properties.IsOverridden(TopicProperties.RetentionMs))
+        {
+            report.Problem($"{topic.Name} is not restored, because retention would delete all its records. Add --config retention.ms=-1.");
+            return false;
+        }
+
+        report.Warn($"{topic.Name}: retention will delete at least {BalanceClient.Size(expired)} of {BalanceClient.Size(all)} at once.");
+        return true;
+    }
+
+    /// <summary>A client may have created a topic anew, and the restore must not seem to have brought its records back.</summary>
+    private void ReportPresent(List<PointTopic> topics, Point point)
+    {
+        if (topics.Count == 0) return;
+        Dictionary<TopicPartition, LedPartition> leaders =
+            cluster.Admin.Retry("metadata", () => cluster.FindLeaders(topics.Select(static topic => topic.Name)));
+        Dictionary<TopicPartition, ListedOffset> ends = cluster.ListOffsets(leaders.Values, OffsetListing.Latest);
+        foreach (PointTopic topic in topics)
+        {
+            bool isSame = leaders.GetValueOrDefault(new(topic.Name, 0))?.TopicId == topic.Id;
+            bool hasLess =
+                topic.Partitions.Index().Any(each => (ends.GetValueOrDefault(new(topic.Name, each.Index))?.Offset ?? 0) < each.Item.End);
+            const string WayOut = "Delete it, or use --topics with --as.";
+            if (hasLess) report.Problem($"{topic.Name} exists with less than the backup has. {WayOut}");
+            else if (isSame) report.Say($"{topic.Name} exists, and is left as it is.");
+            else report.Warn($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
+            if (topic.Name == PointTopic.Schemas && point.ClusterId != cluster.Id)
+            {
+                report.Warn("This cluster has schemas of its own, so the schema ids in restored records may mean other schemas here.");
+            }
+        }
+    }
+}

@@ -1,0 +1,209 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+using KafkaCompatBroker.Tools.Mirrors.Stores;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>
+/// kafka-broker restore: chooses a point of a backup, or deleted topics, and has a <see cref="RestoreRun"/> restore that.
+/// </summary>
+internal sealed class RestoreTool(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report)
+{
+    private static readonly Option Deleted = new("deleted", null, "From what delete.topic.keep.ms has kept. Without --topics, lists that.");
+    private static readonly Option As = new("as", "NAME", "Restores the one topic of --topics under this name.");
+    private static readonly Option Exact =
+        new("exact", null, "With --at: adds the records of the next point whose timestamps are not later.");
+    private static readonly Option Id = new("id", "TOPIC-ID", "With --deleted: which of several topics of one name; by default the last.");
+    private static readonly Option Discard =
+        new("discard", null, "With --deleted: removes the topics of --topics, by exact name, for good.");
+    private static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
+
+    private readonly MirrorTopics _mirrors = new(cluster, report);
+    private readonly TopicPattern? _pattern = CopyOptions.Pattern(given);
+    private readonly string? _newName = given.Value(As.Name);
+
+    // What a backup has was wanted when it was made, so nothing is left out by default.
+    private readonly CopyFilter _filter = new(PropertyArguments.Merge(
+        cluster.Properties, cluster.Properties.ContainsKey("topics.exclude") ? [] : ["topics.exclude="]));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = CopyOptions.Parse(
+            "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
+            CopyOptions.From, Deleted, As, Exact, Id, Discard, SkipGroups, CopyOptions.At, CopyOptions.Topics, CopyOptions.StoreConfig,
+            CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun, CopyOptions.Rate);
+        given.RequireOne(CopyOptions.From.Name, Deleted.Name);
+        given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
+        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name);
+        given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name);
+        if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
+        if (!given.Has(CopyOptions.Topics.Name) && (given.Has(As.Name) || given.Has(Discard.Name) || given.Has(Id.Name)))
+        {
+            throw given.Missing(CopyOptions.Topics.Name);
+        }
+
+        if (given.Value(As.Name) is { } name && TopicName.FindProblem(name) is { } problem)
+        {
+            throw new ToolFailure($"--as {name}: {problem}");
+        }
+
+        return CopyOptions.Run(context, given, report =>
+        {
+            using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+            RestoreTool tool = new(context, given, cluster, report);
+            if (given.Has(Deleted.Name)) tool.FromDeleted();
+            else tool.FromBackup();
+        });
+    }
+
+    private void FromBackup()
+    {
+        using BackupStore store =
+            BackupStore.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
+        PointKey[] points = store.ListPoints();
+        long? atMs = CopyOptions.Time(given);
+        PointKey key = (atMs is null ? FindInterrupted(points) : null) ?? store.Choose(points, atMs);
+        Point point = store.Read(key);
+        string options = $"--at {CopyReport.Time(key.TimeMs)}";
+        if (given.Has(Exact.Name))
+        {
+            PointKey next = Array.Find(points, later => later.TimeMs > atMs)
+                ?? throw new ToolFailure(
+                    $"--exact needs a later point, and the newest is of {CopyReport.Time(key.TimeMs)}. Make a backup first.");
+            point = new ExactPoint(atMs!.Value, store.ReadVerified).Between(Wanted(point), Wanted(store.Read(next)));
+            options = $"--at {CopyReport.Time(atMs.Value)} --exact";
+        }
+
+        point = Wanted(point);
+        RequireTopics(point.Topics.Count);
+        report.Say($"From the point {CopyReport.Time(point.TimeMs)} of the cluster {point.ClusterId}.");
+        foreach (string problem in _pattern is null ? point.Problems : []) report.Problem($"The backup is incomplete. {problem}");
+        if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
+        Restore(point, new BackupSource(store), new(MirrorSourceKind.Backup, options, CopyOptions.ReplicationFactor(given) ?? -1));
+        if (_pattern is null) RestoreSettings(point.Settings);
+    }
+
+    /// <summary>A repeated command continues with the point that it began with, even if a backup has been made since.</summary>
+    private PointKey? FindInterrupted(PointKey[] points)
+    {
+        HashSet<string> begun =
+        [
+            .. from note in _mirrors.Describe().Topics
+               where note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Backup }
+               where IsWanted(note.SourceTopic) && note.Name == (_newName ?? note.SourceTopic)
+               select note.Detail,
+        ];
+        return Array.FindLast(points, point => begun.Contains($"--at {CopyReport.Time(point.TimeMs)}"));
+    }
+
+    private void FromDeleted()
+    {
+        string[] names = given.Items(CopyOptions.Topics.Name);
+        DeletedTopic[] kept = DeletedTopic.Describe(cluster, report, given.Has(Discard.Name) ? names.Contains : IsWanted);
+        if (_pattern is null)
+        {
+            List(kept);
+            return;
+        }
+
+        if (given.Value(Id.Name) is { } id) kept = Array.FindAll(kept, topic => $"{topic.Id}" == id);
+        if (given.Has(Discard.Name))
+        {
+            foreach (string name in names.Except(kept.Select(static topic => topic.Name)))
+            {
+                report.Problem($"No broker that runs keeps {name}.");
+            }
+
+            Uuid[] ids = kept.ToArray(static topic => topic.Id);
+            string list = string.Join(", ", kept.Select(static topic => $"{topic.Name} ({topic.Id})"));
+            if (ids.Length > 0) report.Change(list, "discard", () => DeletedTopic.Describe(cluster, report, static _ => true, ids));
+            return;
+        }
+
+        kept = [.. kept.DistinctBy(static topic => topic.Name)];
+        RequireTopics(kept.Length);
+        foreach (DeletedTopic topic in kept.Where(static topic => topic.HadRemotePart))
+        {
+            report.Problem($"{topic.Name} was tiered. Only its local part returns, because the remote part was deleted with it.");
+        }
+
+        int replicas = kept.Max(static topic => topic.KeptReplicas);
+        short factor = CopyOptions.ReplicationFactor(given) ?? (short)(replicas > 1 ? replicas : -1);
+        RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted", factor);
+        Restore(DeletedTopic.ToPoint(cluster.Id, kept), new DeletedSource(cluster, kept), origin);
+    }
+
+    private void List(DeletedTopic[] kept)
+    {
+        TextTable table = new(
+            Column.Names("TOPIC"), new("ID", 22), new("PARTITIONS", 10), new("SIZE", 10), new("DELETED", 24), new("KEPT UNTIL", 0));
+        foreach (DeletedTopic topic in kept)
+        {
+            table.Add(
+                topic.Name, $"{topic.Id}", $"{topic.KeptPartitions} of {topic.PartitionCount}", BalanceClient.Size(topic.SizeBytes),
+                CopyReport.Time(topic.DeletedAtMs), CopyReport.Time(topic.DeadlineMs));
+        }
+
+        if (kept.Length > 0) table.Write(context);
+        else report.Say("No broker that runs keeps a deleted topic. They keep those that are deleted while delete.topic.keep.ms is set.");
+    }
+
+    private void Restore(Point point, ILogSource source, RestoreOrigin origin)
+    {
+        TopicProperties properties = new(_filter, CopyOptions.Overrides(given)) { IsSameCluster = point.ClusterId == cluster.Id };
+        PointGroup[] groups = given.Has(SkipGroups.Name) ? [] : [.. point.Groups.Where(group => _filter.HasGroup(group.Id))];
+        RestorePlan plan = new(cluster, _mirrors, report, properties, origin) { NewName = _newName, IsWhole = _pattern is null };
+        RestoredTopic[] topics = plan.Create(point);
+        if (!report.IsDryRun) new RestoreRun(context, cluster, _mirrors, report).Run(topics, groups, source, CopyOptions.Pace(given));
+    }
+
+    private void RestoreSchemas(IReadOnlyList<Subject> subjects)
+    {
+        using RegistryCopy? registry = RegistryCopy.Of(context, cluster);
+        if (registry is null && _pattern is not null) return;
+        if (registry is null) throw new ToolFailure($"Set {RegistryCopy.UrlProperty} in the file of --command-config.");
+        report.Say(
+            $"{(report.IsDryRun ? "Would import" : "Imported")} {CopyReport.Count(registry.Import(subjects, report.IsDryRun), "schema")}.");
+    }
+
+    /// <summary>The ACLs come last, because they may take rights from the user who restores.</summary>
+    private void RestoreSettings(ClusterSettings settings)
+    {
+        SettingsCopy copy = new(cluster, report);
+        Acl[] acls = [.. settings.Acls.Where(acl => !_filter.HasPrincipals || _filter.HasPrincipal(acl.Principal))];
+        NamedProperties[] groups = [.. settings.GroupProperties.Where(group => _filter.HasGroup(group.Name))];
+        report.Try("Quotas were not restored.", () => copy.AddQuotas(settings.Quotas));
+        report.Try("Properties of groups were not restored.", () => copy.AddGroupProperties(groups));
+        if (acls.Length > 0) report.Try("ACLs were not restored.", () => copy.ChangeAcls(ours => AclChanges.ForRestore(acls, ours)));
+        if (settings.ScramUsers.Count > 0)
+        {
+            report.Say($"Not restored, as a backup has no passwords: the users {string.Join(", ", settings.ScramUsers)}");
+        }
+
+        foreach ((string broker, IReadOnlyDictionary<string, string> properties) in settings.BrokerProperties)
+        {
+            string list = string.Join(' ', properties.Select(static property => $"{property.Key}={property.Value}"));
+            report.Say($"Not restored: the dynamic properties of {(broker == "" ? "all brokers" : $"broker {broker}")}: {list}");
+        }
+    }
+
+    // A dot in a pattern stands for any character, but with --as the one name is meant.
+    private bool IsWanted(string name) => _filter.HasTopic(name)
+        && (_newName is null ? _pattern?.Matches(name) != false : name == given.Value(CopyOptions.Topics.Name));
+
+    private Point Wanted(Point point) => point with { Topics = [.. point.Topics.Where(topic => IsWanted(topic.Name))] };
+
+    private void RequireTopics(int count)
+    {
+        if (count > 0 || _pattern is null) return;
+        string listing = given.Has(Deleted.Name) ? "kafka-broker restore --deleted" : "kafka-broker restore --dry-run without --topics";
+        throw new ToolFailure($"There is no topic {given.Value(CopyOptions.Topics.Name)} to restore. {listing} lists them.");
+    }
+}

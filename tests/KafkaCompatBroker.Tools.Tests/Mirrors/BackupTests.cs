@@ -1,0 +1,220 @@
+using Confluent.Kafka;
+using KafkaCompatBroker.S3.Tests;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Tools.Tests.Mirrors;
+
+public sealed class BackupTests : IAsyncLifetime
+{
+    private readonly ScratchDirectory _store = new();
+    private CopiedCluster _old = null!;
+    private CopiedCluster _new = null!;
+
+    private string Backup => $"backup --to {_store.Path}";
+
+    private string Restore => $"restore --from {_store.Path}";
+
+    public async Task InitializeAsync()
+    {
+        (_old, _new) = (await CopiedCluster.StartAsync(CopiedCluster.Authorizer), await CopiedCluster.StartAsync(CopiedCluster.Authorizer));
+        await _old.Node.CreateTopicAsync("orders", 2, ("segment.ms", "7200000"));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _old.DisposeAsync();
+        await _new.DisposeAsync();
+        _store.Dispose();
+    }
+
+    [Fact]
+    public async Task A_new_cluster_gets_records_offsets_properties_acls_and_quotas()
+    {
+        await _old.WriteTransactionsAsync("orders");
+        await _old.RunAsync(Backup);
+        await _old.WriteAsync("orders", "later");
+        await _old.CommitAsync("shop", "orders", 4);
+        await _old.RunAsync("share-groups --group queue --topic orders:0 --reset-offsets --to-latest --execute");
+        await _old.RunAsync("configs --alter --group queue --add-config share.auto.offset.reset=earliest");
+        await _old.RunAsync("configs --alter --user ann --add-config producer_byte_rate=1000");
+        await _old.RunAsync("acls --add --allow-principal User:ann --operation Read --topic other");
+        await _old.RunAsync($"{Backup} --record-time");
+
+        Assert.Contains("Would copy orders", (await _new.RunAsync($"{Restore} --dry-run")).Output);
+        Assert.Empty((await _new.RunAsync("topics --list")).Lines);
+        await _new.RunAsync(Restore);
+        await _new.WriteAsync("orders", "here");
+
+        Assert.Equal("0=first 4=second 6=later 7=here", _new.Read("orders"));
+        Assert.Equal(4, _new.Committed("shop", "orders"));
+        Assert.Matches(@"orders +0 +7 ", (await _new.RunAsync("share-groups --describe --group queue")).Output);
+        foreach (string line in (string[])["acls --list", "configs --describe --user ann", "configs --describe --group queue"])
+        {
+            Assert.Equal((await _old.RunAsync(line)).Output, (await _new.RunAsync(line)).Output);
+        }
+
+        Assert.Contains("segment.ms=7200000", (await _new.RunAsync("topics --describe --topic orders")).Output);
+        Assert.Contains("already been restored", (await _new.RunAsync(Restore)).Output);
+        Assert.Contains("last complete backup", (await _old.RunAsync("mirror describe")).Output);
+        await _new.FailsAsync(Backup, "has the backups of the cluster");
+    }
+
+    [Fact]
+    public async Task A_backup_with_nothing_new_adds_only_a_point()
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        await _old.RunAsync(Backup);
+
+        string stored = Assert.Single(Objects());
+        Assert.Equal(3, (await ToolRun.ToEndAsync($"backup list --from {_store.Path}")).Succeeded().Lines.Count);
+        Assert.Contains("baseOffset: 0 lastOffset: 0", await ToolRun.OutputAsync($"dump-log --files {stored}"));
+        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(stored));
+    }
+
+    [Fact]
+    public async Task A_topic_returns_under_another_name_as_it_was_at_a_time()
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        DateTimeOffset time = DateTimeOffset.UtcNow.AddSeconds(60);
+        using (IProducer<string, string> producer = _old.Producer())
+        {
+            await producer.ProduceAsync(new TopicPartition("orders", 0), new() { Value = "b" });
+            await producer.ProduceAsync(new TopicPartition("orders", 0), new() { Value = "bad", Timestamp = new(time.AddSeconds(1)) });
+        }
+
+        await _old.RunAsync(Backup, new Later(TimeSpan.FromMinutes(5)));
+
+        await _old.FailsAsync($"{Restore} --topics orders", "orders exists, and is never overwritten");
+        await _old.RunAsync($"{Restore} --topics orders --as before --at {time:O}");
+        await _old.RunAsync($"{Restore} --topics orders --as exact --at {time:O} --exact");
+
+        Assert.Equal(("0=a", "0=a 1=b", "0=a 1=b 2=bad"), (_old.Read("before"), _old.Read("exact"), _old.Read("orders")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_bad_object_is_named_and_the_restore_continues_once_it_is_back(bool isMissing)
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        await _old.WriteAsync("orders", "b");
+        await _old.CommitAsync("shop", "orders", 2);
+        await _old.RunAsync(Backup);
+        string path = Objects()[1];
+        byte[] good = await File.ReadAllBytesAsync(path);
+        if (isMissing) File.Delete(path);
+        else await File.WriteAllBytesAsync(path, [.. good[..^1], (byte)(good[^1] ^ 1)]);
+
+        CommandResult verified = await ToolRun.ToEndAsync($"backup verify --from {_store.Path}");
+        await _new.FailsAsync(Restore, Path.GetFileName(path));
+
+        Assert.True(verified.ExitCode == 1 && verified.Errors.Contains(Path.GetFileName(path), StringComparison.Ordinal), $"{verified}");
+        Assert.InRange(_new.Committed("shop", "orders"), -1, 1);
+        await Assert.ThrowsAsync<ProduceException<string, string>>(() => _new.WriteAsync("orders", "too early"));
+        await File.WriteAllBytesAsync(path, good);
+        await _new.RunAsync(Restore);
+        Assert.Equal(("0=a 1=b", 2), (_new.Read("orders"), _new.Committed("shop", "orders")));
+    }
+
+    [Fact]
+    public async Task The_next_backup_replaces_a_lost_object_and_keep_deletes_what_no_point_names()
+    {
+        foreach (string value in (string[])["a", "b"])
+        {
+            await _old.WriteAsync("orders", value);
+            await _old.RunAsync(Backup);
+        }
+
+        File.Delete(Objects()[0]);
+        Assert.Contains("is copied anew", (await _old.RunAsync(Backup)).Errors);
+        await _old.RunAsync($"{Backup} --keep 1d", new Later(TimeSpan.FromDays(2)));
+
+        Assert.Single(Objects());
+        Assert.Single(Directory.GetFiles(_store["points"]));
+        await _new.RunAsync(Restore);
+        Assert.Equal("0=a 1=b", _new.Read("orders"));
+    }
+
+    [Fact]
+    public async Task A_missing_right_is_named_and_the_topic_keeps_its_earlier_records()
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        await _old.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation Describe --topic orders");
+
+        await _old.FailsAsync(Backup, "lacks the right READ on the topic orders");
+
+        Assert.EndsWith("incomplete", (await ToolRun.ToEndAsync($"backup list --from {_store.Path}")).Lines[^1]);
+        await _new.FailsAsync($"{Restore} --topics orders", "orders is incomplete");
+        Assert.Equal("0=a", _new.Read("orders"));
+    }
+
+    [Fact]
+    public async Task Neither_expired_records_nor_a_topic_that_was_created_again_pass_for_restored()
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+
+        await _new.FailsAsync(Restore, "retention would delete all its records", new Later(TimeSpan.FromDays(8)));
+        await _new.Node.CreateTopicAsync("orders", 2);
+        await _new.FailsAsync(Restore, "orders exists with less than the backup has");
+    }
+
+    /// <summary>The folder is never written again: every release must restore it.</summary>
+    [Fact]
+    public async Task A_backup_of_format_1_is_restored()
+    {
+        string recorded = Path.Combine(Folders.Repository, "tests", "KafkaCompatBroker.Tools.Tests", "Mirrors", "format-1");
+
+        await ToolRun.OutputAsync($"backup verify --from {recorded}");
+        await _new.RunAsync($"restore --from {recorded}");
+
+        Assert.Equal("1=b 2=c 3=committed", _new.Read("orders"));
+        Assert.Equal(2, _new.Committed("shop", "orders"));
+        Assert.Equal(["empty:0:2"], (await _new.RunAsync("get-offsets --topic empty --time earliest")).Lines);
+        Assert.Contains("User:ann", (await _new.RunAsync("acls --list")).Output);
+        Assert.Contains("producer_byte_rate", (await _new.RunAsync("configs --describe --user ann")).Output);
+        Assert.Contains("earliest", (await _new.RunAsync("configs --describe --group queue")).Output);
+    }
+
+    [SeaweedFact]
+    public async Task A_bucket_holds_backups()
+    {
+        Seaweed server = new();
+        try
+        {
+            await server.InitializeAsync();
+            string config = _store.Write("s3.properties", $"""
+                storage.s3.endpoint.url={server.Endpoint}
+                storage.s3.region=us-east-1
+                storage.s3.path.style.access.enabled=true
+                rsm.config.storage.aws.access.key.id={Seaweed.AccessKey}
+                storage.aws.secret.access.key={Seaweed.Secret}
+                """);
+            string bucket = $"s3://{Seaweed.Bucket}/some/prefix --store-config {config}";
+            foreach (string value in (string[])["a", "b"])
+            {
+                await _old.WriteAsync("orders", value);
+                await _old.RunAsync($"backup --to {bucket} --keep 0s");
+            }
+
+            await ToolRun.OutputAsync($"backup verify --from {bucket}");
+            await _new.RunAsync($"restore --from {bucket}");
+            Assert.Equal("0=a 1=b", _new.Read("orders"));
+        }
+        finally
+        {
+            await server.DisposeAsync();
+        }
+    }
+
+    private string[] Objects() => [.. Directory.GetFiles(_store["logs"], "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+
+    private sealed class Later(TimeSpan by) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
+    }
+}

@@ -1,0 +1,25 @@
+namespace KafkaCompatBroker.Tools.Tests.Mirrors;
+
+public sealed class DeletedTopicTests
+{
+    [Fact]
+    public async Task A_deleted_topic_returns_with_the_offsets_of_its_groups_until_it_is_discarded()
+    {
+        await using CopiedCluster cluster = await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000");
+        await cluster.Node.CreateTopicAsync("orders", 2, ("segment.ms", "7200000"));
+        await cluster.WriteTransactionsAsync("orders");
+        await cluster.CommitAsync("shop", "orders", 4);
+        await cluster.RunAsync("topics --delete --topic orders");
+        await cluster.UntilShownAsync("restore --deleted", "2 of 2");
+        await cluster.Node.RestartAsync();
+
+        await cluster.RunAsync("restore --deleted --topics orders");
+        await cluster.WriteAsync("orders", "again");
+
+        Assert.Equal(("0=first 4=second 6=again", 4), (cluster.Read("orders"), cluster.Committed("shop", "orders")));
+        Assert.Contains("segment.ms=7200000", (await cluster.RunAsync("topics --describe --topic orders")).Output);
+        await cluster.FailsAsync("restore --deleted --discard --topics ord.*", "keeps ord.*");
+        await cluster.RunAsync("restore --deleted --discard --topics orders");
+        await cluster.FailsAsync("restore --deleted --topics orders --as copy", "There is no topic orders");
+    }
+}

@@ -1,0 +1,137 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Confluent.Kafka;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Tools.Tests.Mirrors;
+
+public sealed class MirrorTests : IAsyncLifetime
+{
+    private readonly ScratchDirectory _files = new();
+    private readonly (int Old, int New) _registryPorts = (Ports.Next(), Ports.Next());
+    private CopiedCluster _old = null!;
+    private CopiedCluster _new = null!;
+
+    public async Task InitializeAsync()
+    {
+        _old = await CopiedCluster.StartAsync([.. CopiedCluster.Authorizer, .. Registry(_registryPorts.Old)]);
+        _new = await CopiedCluster.StartAsync([.. CopiedCluster.Authorizer, .. Registry(_registryPorts.New)]);
+        await _old.Node.CreateTopicAsync("orders");
+
+        static string[] Registry(int port) =>
+            [$"schema.registry.listeners=http://127.0.0.1:{port}", "schema.registry.login.required=false"];
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _old.DisposeAsync();
+        await _new.DisposeAsync();
+        _files.Dispose();
+    }
+
+    [Fact]
+    public async Task A_promoted_mirror_has_the_records_the_offsets_and_the_acls_of_the_source()
+    {
+        string source = Source("acls.principals=User:ann");
+        await _old.WriteTransactionsAsync("orders");
+        await _old.RunAsync("acls --add --allow-principal User:ann --allow-principal User:bob --operation Read --topic other");
+        await using ToolRun mirror = new(_new.Line($"mirror run {source}"));
+        await _new.UntilShownAsync("get-offsets --topic orders", "orders:0:6");
+        await Assert.ThrowsAsync<ProduceException<string, string>>(() => _new.WriteAsync("orders", "too early"));
+        await _old.RunAsync("topics --alter --topic orders --partitions 2");
+        await _old.WriteAsync("orders", "last");
+        await _old.CommitAsync("shop", "orders", 4);
+
+        await _new.RunAsync($"mirror promote {source}");
+        await _new.WriteAsync("orders", "here");
+
+        Assert.Equal("0=first 4=second 6=last 7=here", _new.Read("orders"));
+        Assert.Equal(4, _new.Committed("shop", "orders"));
+        Assert.Equal(2, (await _new.RunAsync("get-offsets --topic orders")).Lines.Count);
+        Assert.Equal(["User:ann"], Regex.Matches((await _new.RunAsync("acls --list")).Output, @"User:\w+").Select(match => match.Value));
+        await UntilAsync(() => mirror.Output.Contains("have been promoted or stopped", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Promote_waits_for_an_open_transaction_and_stop_aborts_it()
+    {
+        using IProducer<string, string> producer = _old.Producer("open");
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new() { Value = "open" });
+        await MirrorUntilAsync("get-offsets --topic orders", "orders:0:1");
+
+        await _new.FailsAsync($"mirror promote {Source()} --timeout 0", "a transaction is open in orders-0");
+        CommandResult stopped = await _new.RunAsync("mirror stop --topics .*");
+        await _new.WriteAsync("orders", "here");
+
+        Assert.Contains("open at offset 0 is aborted", stopped.Output);
+        Assert.Equal("2=here", _new.Read("orders"));
+    }
+
+    [Fact]
+    public async Task A_topic_that_the_source_replaced_keeps_its_records_until_it_is_recovered()
+    {
+        await _old.WriteAsync("orders", "lost");
+        await MirrorUntilAsync("get-offsets --topic orders", "orders:0:1");
+        await _old.RunAsync("topics --delete --topic orders");
+        await _old.Node.CreateTopicAsync("orders");
+        await _old.WriteAsync("orders", "other", "more");
+
+        await MirrorUntilAsync("mirror describe", "created again");
+        await _new.FailsAsync($"mirror promote {Source()}", "Nothing was promoted");
+        await _new.FailsAsync($"mirror run {Source()} --recover orders", "orders was not deleted");
+        Assert.Equal("0=lost", _new.Read("orders"));
+
+        await using ToolRun recovery = new(_new.Line($"mirror run {Source()} --recover orders"), input: "orders\n");
+        await _new.UntilShownAsync("get-offsets --topic orders", "orders:0:2");
+        Assert.Equal("0=other 1=more", _new.Read("orders"));
+    }
+
+    [Fact]
+    public async Task A_topic_that_exists_is_neither_mirrored_nor_deleted()
+    {
+        await _new.Node.CreateTopicAsync("orders");
+
+        await _new.FailsAsync($"mirror run {Source()}", "exists here and is no copy of this source");
+        await _new.FailsAsync($"mirror run {Source()} --recover orders --force", "is not deleted");
+        await _old.FailsAsync($"mirror run {Source()}", "have the same id");
+    }
+
+    [Fact]
+    public async Task A_registry_without_a_topic_is_imported_with_its_ids()
+    {
+        using HttpClient old = new() { BaseAddress = new($"http://127.0.0.1:{_registryPorts.Old}") };
+        using HttpClient here = new() { BaseAddress = new($"http://127.0.0.1:{_registryPorts.New}") };
+        await SendAsync(HttpMethod.Post, "/subjects/z-value/versions", """{"schema":"\"int\""}""");
+        await SendAsync(HttpMethod.Post, "/subjects/z-value/versions", """{"schema":"\"long\""}""");
+        await SendAsync(HttpMethod.Post, "/subjects/a%2Fb/versions", """{"schema":"\"string\""}""");
+        await SendAsync(HttpMethod.Put, "/config/z-value", """{"compatibility":"FULL"}""");
+        await SendAsync(HttpMethod.Delete, "/subjects/z-value/versions/1", "");
+        string source = Source($"schema.registry.url={old.BaseAddress}\ntopics.exclude=_.*");
+        string config = _files.Write("new.properties", $"schema.registry.url={here.BaseAddress}");
+
+        await using ToolRun mirror = new(_new.Line($"mirror run {source} --command-config {config}"));
+        await UntilAsync(() => mirror.Output.Contains("were copied", StringComparison.Ordinal));
+
+        foreach (string path in (string[])["/schemas/ids/1", "/schemas/ids/3", "/subjects/z-value/versions", "/config/z-value"])
+        {
+            Assert.Equal(WithoutTime(await old.GetStringAsync(path)), WithoutTime(await here.GetStringAsync(path)));
+        }
+
+        Assert.Contains("READWRITE", await here.GetStringAsync("/mode/z-value?defaultToGlobal=true"));
+
+        static string WithoutTime(string json) => Regex.Replace(json, @"""ts"":\d+", "");
+
+        async Task SendAsync(HttpMethod method, string path, string body) =>
+            (await old.SendAsync(new(method, path) { Content = new StringContent(body, Encoding.UTF8, "application/json") }))
+            .EnsureSuccessStatusCode();
+    }
+
+    private async Task MirrorUntilAsync(string line, string text)
+    {
+        await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));
+        await _new.UntilShownAsync(line, text);
+    }
+
+    private string Source(string more = "") => $"--source {_files.Write("old.properties", $"bootstrap.servers={_old.Servers}\n{more}")}";
+}
