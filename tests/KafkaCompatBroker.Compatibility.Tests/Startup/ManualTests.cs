@@ -16,6 +16,8 @@ public sealed partial class ManualTests
     [InlineData("getting-started.md", "hello")]
     [InlineData("cluster.md", "first order")]
     [InlineData("security.md", "secret order")]
+    [InlineData("backups.md", "saved order")]
+    [InlineData("mirrors.md", "unread order")]
     public async Task The_commands_of_a_page_write_a_record_and_read_it_back(string page, string record)
     {
         string text = await File.ReadAllTextAsync(Path.Combine(Requirements.RepositoryRoot, "docs", page));
