@@ -20,13 +20,19 @@ from .wire import Client
 
 T = TypeVar("T")
 
-CLUSTER_ID = "C" + base64.urlsafe_b64encode(os.urandom(16)).decode()[1:22]
 PORTS_PER_NODE = 4
 SCRAM_USER = "ann:secret"
 SINGLE_REPLICA_INTERNAL_TOPICS = (
     "offsets.topic.replication.factor=1", "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
     "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1",
     "group.initial.rebalance.delay.ms=0")
+
+
+def new_cluster_id() -> str:
+    return "C" + base64.urlsafe_b64encode(os.urandom(16)).decode()[1:22]
+
+
+CLUSTER_ID = new_cluster_id()
 
 
 def wait_until(what: str, is_done: Callable[[], T], seconds: float = 120, interval: float = 0.01) -> T:
@@ -88,8 +94,8 @@ class Node:
         protocols = ",".join(f"{name}:{'PLAINTEXT' if name == 'CONTROLLER' else name}" for name in names)
         self.set(f"listeners={addresses}", f"listener.security.protocol.map={protocols}")
 
-    def format(self, *options: str) -> None:
-        if self._script(self.home, "kafka-storage.sh", ["format", "-t", CLUSTER_ID, "-c", self.file, *options]).wait() != 0:
+    def format(self, *options: str, cluster_id: str = CLUSTER_ID) -> None:
+        if self._script(self.home, "kafka-storage.sh", ["format", "-t", cluster_id, "-c", self.file, *options]).wait() != 0:
             raise BenchmarkError(f"{self.home} could not format a node: {self.log_tail()}")
 
     def spawn(self, home: str | pathlib.Path | None = None, **variables: str) -> None:
@@ -182,8 +188,9 @@ class Cluster:
         for node in self.nodes:
             node.listen(*listeners)
             node.set(*properties)
+        cluster_id = new_cluster_id()
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            list(pool.map(lambda node: node.format(*options), self.nodes))
+            list(pool.map(lambda node: node.format(*options, cluster_id=cluster_id), self.nodes))
 
     def start(self) -> float:
         """Returns the milliseconds until every node lists all brokers."""
