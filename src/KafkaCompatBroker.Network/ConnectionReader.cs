@@ -56,7 +56,7 @@ internal sealed class ConnectionReader(
 
     public void Start()
     {
-        // Never read on the accepting thread: it is one of .NET's socket threads, which cannot be replaced if a request blocks it.
+        // Never read on the accepting thread: a request that blocks it would keep other clients from connecting.
         if (TryWait()) Workers.Queue(this);
     }
 

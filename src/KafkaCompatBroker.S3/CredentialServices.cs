@@ -12,9 +12,8 @@ namespace KafkaCompatBroker.S3;
 /// </summary>
 internal static class CredentialServices
 {
-    // The SDK parses a response with blocking reads, which would wait for ever on the thread that polls the socket. Its registry belongs
-    // to the process, so these clients outlive any one store.
-    private static readonly PoolHttpClients Http = new(watchesProgress: false);
+    // The SDK's registry belongs to the process, so these clients outlive any one store.
+    private static readonly SdkHttpClients Http = new(watchesProgress: false);
 
     public static void Register(RegionEndpoint? region)
     {

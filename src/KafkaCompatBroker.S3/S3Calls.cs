@@ -16,7 +16,7 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
     private const string RegionOfOtherStores = "us-east-1";
 
     private readonly Lock _creation = new();
-    private readonly PoolHttpClients _http = new(watchesProgress: true);
+    private readonly SdkHttpClients _http = new(watchesProgress: true);
     private volatile AmazonS3Client? _client;
 
     public string Location { get; } = $"s3://{settings.Bucket}" + (settings.Endpoint is { } url ? $" at {url.Authority}" : "");

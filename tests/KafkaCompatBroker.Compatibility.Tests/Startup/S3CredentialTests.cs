@@ -7,8 +7,7 @@ using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 
 /// <summary>
-/// Runs the executable, because only it completes socket operations on the polling thread, and only its native form lacks reflection.
-/// One stand-in on loopback is STS, single sign-on and the store.
+/// Runs the executable, because its native form lacks reflection. One stand-in on loopback is STS, single sign-on and the store.
 /// </summary>
 public sealed class S3CredentialTests : IDisposable
 {
