@@ -119,7 +119,7 @@ public sealed class ControllerBalancer
         {
             RemoveRaftVoterRequest request =
                 new() { ClusterId = _cluster.ClusterId, VoterId = voter.Id, VoterDirectoryId = VoterRecords.ToUuid(voter.DirectoryId) };
-            RemoveRaftVoterResponse response = await new RemoveRaftVoterHandler(_log, _cluster).RemoveAsync(request, token).ToTask()
+            RemoveRaftVoterResponse response = await VoterChange.RemoveAsync(_log, _cluster, request, token).ToTask()
                 .WaitAsync(UnusedMax, Workers.Time, token).WithoutHostPool();
             BalancerLog.VoterRemoved(_logger, voter.Id, response.ErrorCode == ErrorCode.None ? "done" : $"{response.ErrorCode}");
             if (response.ErrorCode != ErrorCode.None) continue;

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
-using KafkaCompatBroker.Raft;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 
 namespace KafkaCompatBroker.Broker.Handlers.Cluster;
@@ -22,14 +21,5 @@ public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
         : new RemoveRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
 
     public ValueTask<RemoveRaftVoterResponse> HandleAsync(
-        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => RemoveAsync(request, token);
-
-    public ValueTask<RemoveRaftVoterResponse> RemoveAsync(RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RunAsync(
-        log,
-        cluster,
-        request.ClusterId,
-        requestId => VoterMessages.FromWire(request, requestId, cluster.NodeId),
-        response => VoterMessages.ToWire((RemoveVoterResponse)response),
-        (error, message) => new RemoveRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
-        token);
+        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RemoveAsync(log, cluster, request, token);
 }
