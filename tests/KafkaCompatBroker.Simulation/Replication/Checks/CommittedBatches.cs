@@ -14,7 +14,7 @@ internal sealed class CommittedBatches(TopicPartition name)
     /// <summary>The offsets of batches that were damaged on every replica. No other may be given up.</summary>
     public HashSet<long> WithoutCopy { get; } = [];
 
-    /// <summary>Where the gap before a batch of a mirror's source begins, by offset and checksum. It counts as a part of the batch.</summary>
+    /// <summary>Where the gap before a copied batch begins, by offset and checksum. It counts as a part of the batch.</summary>
     public Dictionary<(long BaseOffset, uint Crc), long> GapStarts { get; } = [];
 
     public long End => _byOffset.Count;
