@@ -93,7 +93,10 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         CreateTopicsResponse.CreatableTopicResult created = creation.Response.Topics[0];
         if (created.ErrorCode != ErrorCode.None) return Failed(wanted, new(created.ErrorCode, created.ErrorMessage));
 
-        MirrorNote note = new(source, nowMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "");
+        MirrorNote note = new(source, nowMs, CompleteAtMs: -1, IsStopped: false, wanted.Detail ?? "")
+        {
+            OwnProperties = wanted.OwnProperties ?? "",
+        };
         _records.Add(MirrorNotes.Record(created.TopicId, note));
         _records.AddRange(creation.Records);
         _created.Add(wanted.Name);
@@ -123,7 +126,12 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         if (Operation == MirrorOperation.AddPartitions) return AddPartitions(wanted, topic, note);
         MirrorNote next = Operation == MirrorOperation.Stop
             ? note with { IsStopped = true }
-            : note with { CompleteAtMs = Later(note.CompleteAtMs, wanted.CompleteAtMs), Detail = wanted.Detail ?? note.Detail };
+            : note with
+            {
+                CompleteAtMs = Later(note.CompleteAtMs, wanted.CompleteAtMs),
+                Detail = wanted.Detail ?? note.Detail,
+                OwnProperties = wanted.OwnProperties ?? note.OwnProperties,
+            };
         if (next != note)
         {
             if (CheckRoom(1) is { } full) return Failed(wanted, full);
@@ -154,7 +162,12 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
     private long Later(long notedMs, long wantedMs) => Math.Max(notedMs, Math.Min(wantedMs, nowMs));
 
     private static CommandError? CheckDetail(TopicData wanted) =>
-        wanted.Detail?.Length > MirrorNote.DetailLengthMax ? Invalid($"The detail is longer than {MirrorNote.DetailLengthMax}.") : null;
+        wanted.Detail?.Length > MirrorNote.DetailLengthMax ? Invalid($"The detail is longer than {MirrorNote.DetailLengthMax}.")
+        : wanted.OwnProperties is { } names && (names.Length > MirrorNote.DetailLengthMax || !names.All(IsOfNames))
+            ? Invalid("The own properties are too long, or are no names of properties.")
+        : null;
+
+    private static bool IsOfNames(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or ',';
 
     private static CommandError? CheckNew(TopicData wanted, MirrorSource source) =>
         TopicName.IsInternal(wanted.Name) || wanted.Name == RemoteLogRecords.Topic

@@ -29,6 +29,12 @@ internal sealed class TopicPattern
 
     public bool Matches(string topic) => _expression?.IsMatch(topic) ?? Array.Exists(_names, name => IsLike(name, topic));
 
+    /// <summary>The plain names that match none of some topics. An expression has none.</summary>
+    public IEnumerable<string> Unmatched(IReadOnlyCollection<string> topics) =>
+        _expression is null ? _names.Where(name => name.Length > 0 && !topics.Any(topic => IsLike(name, topic))) : [];
+
+    public override string ToString() => string.Join(',', _names);
+
     /// <summary>The comma of a count, as in a{1,2}, stays.</summary>
     private static string Alternatives(string pattern) => Regex.Replace(pattern, @",(?!\d*})", "|");
 

@@ -121,6 +121,10 @@ public sealed class BackupTests
         Assert.Contains("does not continue", exact.Problem);
     }
 
+    [Fact]
+    public void An_exact_point_names_a_topic_that_the_next_point_lacks() =>
+        Assert.Contains("no longer has", Between(500, PointOf(Stored(Batch(0, 4))), new("cluster", 2, [])).Problem);
+
     private static Point PointOf(PointPartition partition) => new("cluster", 1, [Orders with { Partitions = [partition] }]);
 
     private PointPartition Between(long timeMs, Point earlier, Point later) =>

@@ -99,10 +99,11 @@ public sealed class CopyCursorTests
     public void A_copy_that_may_have_missed_tombstones_fails_at_a_gap(long first, long step, bool fails)
     {
         byte[] next = Batch(new() { BaseOffset = first }, [first, first + step]);
-        CopyCursor cursor = Cursor(Batch(0, 4), UpTo20, new() { MayHaveMissedDeletes = true });
+        CopyCursor cursor = Cursor(Batch(0, 4), UpTo20);
 
-        Exception? failure = Record.Exception(() => cursor.Take(Fetch(UpTo20, Batch(0, 4), next)));
+        Exception? failure = Record.Exception(() => cursor.Take(Fetch(UpTo20, Batch(0, 4), next), mayHaveMissedDeletes: true));
 
+        Assert.Equal(fails, cursor.HasMetGap);
         Assert.Equal(fails, failure is CopyException { NeedsNewCopy: true });
         Assert.NotNull(Cursor(Batch(0, 4), UpTo20).Take(Fetch(UpTo20, Batch(0, 4), next)));
     }

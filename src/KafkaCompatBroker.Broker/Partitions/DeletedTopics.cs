@@ -23,6 +23,7 @@ internal static class DeletedTopics
             TopicId = topic.Id,
             Name = topic.Name,
             PartitionCount = topic.Partitions.Length,
+            ReplicationFactor = topic.Partitions.Select(static partition => partition.Replicas.Length).DefaultIfEmpty().Min(),
             DeletedAtMs = nowMs,
             DeadlineMs = nowMs + keepMs,
             Configs = before.Topic(topic.Id) is null ? [] : before.ConfigsOf(ConfigResource.Topic(topic.Name))

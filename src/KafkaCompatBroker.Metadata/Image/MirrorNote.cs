@@ -62,13 +62,16 @@ public sealed record MirrorNote(MirrorSource Source, long CreatedAtMs, long Comp
     private const string Copying = "Copying";
     private const string Stopped = "Stopped";
 
+    /// <summary>The names of the properties that do not follow the source, with commas.</summary>
+    public string OwnProperties { get; init; } = "";
+
     /// <summary>Why a topic refuses what only a mirror or a restore sends.</summary>
     public static string NotCopied(string topic) => $"Topic {topic} is not being copied: it is no copy, or the copying was stopped.";
 
     /// <summary>Null for a text that this release cannot read. A later release may append fields.</summary>
     public static MirrorNote? Parse(string text)
     {
-        if (text.Split(';') is not [var state, var kind, var cluster, var id, var topic, var created, var complete, var detail, ..]
+        if (text.Split(';') is not [var state, var kind, var cluster, var id, var topic, var created, var complete, var detail, .. var rest]
             || state is not (Copying or Stopped)
             || !Enum.TryParse(kind, out MirrorSourceKind sourceKind)
             || !Uuid.TryParse(id, out Uuid topicId)
@@ -79,11 +82,14 @@ public sealed record MirrorNote(MirrorSource Source, long CreatedAtMs, long Comp
         }
 
         var source = new MirrorSource(sourceKind, Uri.UnescapeDataString(cluster), topicId, topic);
-        return new MirrorNote(source, createdAtMs, completeAtMs, state == Stopped, Uri.UnescapeDataString(detail));
+        return new MirrorNote(source, createdAtMs, completeAtMs, state == Stopped, Uri.UnescapeDataString(detail))
+        {
+            OwnProperties = rest.FirstOrDefault() ?? "",
+        };
     }
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{(IsStopped ? Stopped : Copying)};{Source.Kind};{Uri.EscapeDataString(Source.ClusterId)};{Source.TopicId};{Source.Topic};"
-        + $"{CreatedAtMs};{CompleteAtMs};{Uri.EscapeDataString(Detail)}");
+        + $"{CreatedAtMs};{CompleteAtMs};{Uri.EscapeDataString(Detail)};{OwnProperties}");
 }

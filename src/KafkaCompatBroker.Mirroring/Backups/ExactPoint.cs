@@ -12,6 +12,12 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
     public Point Between(Point earlier, Point later)
     {
         Dictionary<string, PointTopic> topics = earlier.Topics.ToDictionary(static topic => topic.Name);
+        foreach (PointTopic gone in earlier.TopicsLackingIn(later))
+        {
+            const string Problem = "The next point no longer has the topic. Restore without --exact.";
+            topics[gone.Name] = gone with { Partitions = gone.Partitions.ToArray(static each => each with { Problem = Problem }) };
+        }
+
         foreach (PointTopic next in later.Topics)
         {
             PointTopic? topic = topics.GetValueOrDefault(next.Name);

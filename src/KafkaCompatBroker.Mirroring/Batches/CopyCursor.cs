@@ -11,12 +11,12 @@ public sealed class CopyCursor
 {
     private readonly CopyRules _rules;
     private readonly Func<byte[]> _readLastBatch;
-    private readonly long _gapsRefusedBelow;
     private BatchMark? _unproven;
     private long _start;
     private long _sourceStart;
     private long _next;
     private long _gapEnd;
+    private bool _refusesGaps;
 
     /// <param name="copied">What the destination has.</param>
     /// <param name="source">The source's log, read after <paramref name="copied"/>, which another command may be extending.</param>
@@ -44,11 +44,16 @@ public sealed class CopyCursor
         _sourceStart = rules.FollowsStart || isEmpty ? source.Start : _start;
         _next = Math.Max(End, source.Start);
         _gapEnd = _next >= Math.Min(source.End, rules.Limit) ? _next : 0;
-        _gapsRefusedBelow = rules.MayHaveMissedDeletes && !isEmpty ? source.End : 0;
     }
 
     /// <summary>The destination's end after all pieces so far.</summary>
     public long End { get; private set; }
+
+    /// <summary>Whether the destination has no record.</summary>
+    public bool IsEmpty => _start >= End;
+
+    /// <summary>Whether the source has lacked an offset that this cursor asked for.</summary>
+    public bool HasMetGap { get; private set; }
 
     public bool IsProven => _unproven is null;
 
@@ -61,9 +66,12 @@ public sealed class CopyCursor
     public int FetchBytes(int bytesMax) => _unproven is { } last && End >= _rules.Limit ? last.Bytes : bytesMax;
 
     /// <summary>Takes the response to a fetch at <see cref="FetchOffset"/>. Returns the next append, or null if there is none.</summary>
+    /// <param name="fetched">The response.</param>
+    /// <param name="mayHaveMissedDeletes">The topic is compacted, and the copy has been behind for longer than delete.retention.ms.</param>
     /// <exception cref="CopyException">The first new batch cannot be copied, or the source does not continue the copy.</exception>
-    public Piece? Take(Fetched fetched)
+    public Piece? Take(Fetched fetched, bool mayHaveMissedDeletes = false)
     {
+        _refusesGaps = mayHaveMissedDeletes && !IsEmpty;
         long expectedEnd = End;
         Memory<byte> batches;
         try
@@ -79,7 +87,7 @@ public sealed class CopyCursor
         if (fetched.IsGapToEnd) _gapEnd = Math.Min(fetched.Range.End, _rules.Limit);
         if (batches.IsEmpty && _gapEnd > End)
         {
-            if (_next < _gapsRefusedBelow) throw MissedDeletes();
+            if (_next < _gapEnd && MeetGap() is { } missed) throw missed;
             batches = BatchRewriting.Empty(_gapEnd);
             End = _next = _gapEnd;
         }
@@ -183,9 +191,13 @@ public sealed class CopyCursor
         : null;
 
     private CopyException? FindMissedDeletes(RecordBatchView batch) =>
-        _next < _gapsRefusedBelow && (batch.BaseOffset > _next || batch.RecordCount <= batch.LastOffsetDelta) ? MissedDeletes() : null;
+        batch.BaseOffset > _next || batch.RecordCount <= batch.LastOffsetDelta ? MeetGap() : null;
 
-    private CopyException MissedDeletes() => Broken(
-        $"The source has compacted its log from offset {_next} on, and the copy was behind for longer than delete.retention.ms: "
-        + "it may have missed tombstones or transaction markers.");
+    private CopyException? MeetGap()
+    {
+        HasMetGap = true;
+        return !_refusesGaps ? null : Broken(
+            $"The source has compacted its log from offset {_next} on, and the copy was behind for longer than delete.retention.ms: "
+            + "it may have missed tombstones or transaction markers. A new copy must be complete within that time.");
+    }
 }

@@ -23,9 +23,6 @@ public sealed record CopyRules
     public bool IsForCluster { get; init; }
 
     public bool FollowsStart { get; init; } = true;
-
-    /// <summary>The topic is compacted, and the copy has been incomplete for longer than delete.retention.ms.</summary>
-    public bool MayHaveMissedDeletes { get; init; }
 }
 
 /// <summary>What a source returned for a partition. The default is nothing.</summary>

@@ -16,13 +16,29 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
     /// <summary>The subjects of a registry that has no topic.</summary>
     public IReadOnlyList<Subject> Subjects { get; init; } = [];
 
+    /// <summary>In a backup: the text of --topics; null for a backup of the whole cluster.</summary>
+    public string? Selection { get; init; }
+
+    /// <summary>In a backup: the topics of earlier points that were deleted, or created again.</summary>
+    public IReadOnlyList<FormerTopic>? FormerTopics { get; init; }
+
     /// <summary>What could not be read, apart from partitions.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
     public IEnumerable<LogObject> AllObjects() => Topics.SelectMany(static topic => topic.AllObjects());
 
+    /// <summary>The topics that a later point does not have, or has only as new topics of the same names.</summary>
+    public PointTopic[] TopicsLackingIn(Point later)
+    {
+        Dictionary<string, PointTopic> topics = later.Topics.ToDictionary(static topic => topic.Name);
+        return [.. Topics.Where(topic => topics.GetValueOrDefault(topic.Name)?.Continues(topic.Name, topic.Id) != true)];
+    }
+
     public bool IsComplete() => Problems.Count == 0 && Topics.All(static topic => topic.IsComplete());
 }
+
+/// <summary>A topic that a backup no longer has, and the time of the last point that has it.</summary>
+public sealed record FormerTopic(string Name, long LastPointMs);
 
 /// <param name="Name">The name at the source.</param>
 /// <param name="Id">The id at the source; zero before Kafka 2.8.</param>
@@ -33,6 +49,9 @@ public sealed record PointTopic(string Name, Uuid Id, IReadOnlyList<PointPartiti
     public const string Schemas = "_schemas";
 
     public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>Zero if it is unknown.</summary>
+    public int ReplicationFactor { get; init; }
 
     public IEnumerable<LogObject> AllObjects() => Partitions.SelectMany(static partition => partition.Objects);
 

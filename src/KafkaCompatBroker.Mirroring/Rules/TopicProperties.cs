@@ -18,8 +18,11 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     /// <summary>Whether the source is the same cluster, so that properties about brokers and stores apply too.</summary>
     public bool IsSameCluster { get; init; }
 
+    /// <summary>Those that this command or an earlier one has set. They never follow the source again.</summary>
+    public IReadOnlyList<string> Own { get; private init; } = [.. overrides.Keys.Order(StringComparer.Ordinal)];
+
     /// <summary>A copy with a retention of its own may keep more than the source.</summary>
-    public bool FollowsStart => filter.HasProperty(RetentionMs) && !overrides.ContainsKey(RetentionMs);
+    public bool FollowsStart => IsCopied(RetentionMs) && IsCopied(RetentionBytes);
 
     /// <summary>Whether a property is copied even as the source's default, because another default would lose or refuse records.</summary>
     public static bool IsNeededAsDefault(string name) =>
@@ -29,11 +32,19 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
 
     /// <summary>Whether the source may have removed tombstones or markers that were written after a copy was last complete.</summary>
     public static bool MayHaveMissedDeletes(IReadOnlyDictionary<string, string> properties, long completeAtMs, long nowMs) =>
-        IsCompacted(properties) && nowMs - completeAtMs > (Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs);
+        nowMs > completeAtMs && IsCompacted(properties)
+        && nowMs - completeAtMs > (Number(properties, DeleteRetentionMs) ?? DeleteRetentionDefaultMs);
 
     /// <summary>The timestamp before which retention deletes records; null if it deletes none for their age.</summary>
     public static long? ExpiredBeforeMs(IReadOnlyDictionary<string, string> properties, long nowMs) =>
         HasPolicy(properties, "delete") && Number(properties, RetentionMs) is >= 0 and var retentionMs ? nowMs - retentionMs : null;
+
+    /// <summary>The rules for a mirror whose note names properties, with commas, that earlier commands have set.</summary>
+    public TopicProperties With(string own) => new(filter, overrides)
+    {
+        IsSameCluster = IsSameCluster,
+        Own = [.. Own.Union(own.Split(',', StringSplitOptions.RemoveEmptyEntries)).Order(StringComparer.Ordinal)],
+    };
 
     public bool IsOverridden(string name) => overrides.ContainsKey(name);
 
@@ -41,6 +52,8 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     {
         Dictionary<string, string> properties = source.Where(property => IsCopied(property.Key)).ToDictionary();
         foreach ((string name, string value) in overrides) properties[name] = value;
+        // A compacted topic cannot be tiered, and would be refused.
+        if (IsCompacted(properties)) properties.Remove("remote.storage.enable");
         return properties;
     }
 
@@ -71,6 +84,6 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private static bool IsAboutCluster(string name) => name == "min.insync.replicas"
         || name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
 
-    private bool IsCopied(string name) => filter.HasProperty(name) && ConfigDefinitions.Topic.Find(name) is not null
+    private bool IsCopied(string name) => filter.HasProperty(name) && !Own.Contains(name) && ConfigDefinitions.Topic.Find(name) is not null
         && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (IsSameCluster || !IsAboutCluster(name));
 }

@@ -83,6 +83,7 @@ public sealed class DeletedPart
         TopicId = topic.TopicId,
         Name = topic.Name,
         PartitionCount = topic.PartitionCount,
+        ReplicationFactor = topic.ReplicationFactor,
         DeletedAtMs = topic.DeletedAtMs,
         DeadlineMs = topic.DeadlineMs,
         Configs = topic.Configs,

@@ -10,11 +10,13 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 internal sealed class BackupExpiry(BackupStore store, CopyReport report)
 {
     /// <param name="oldestMs">The time of the oldest point to keep.</param>
+    /// <param name="selection">The --topics of this run. Points with another one are not deleted.</param>
     /// <param name="previous">The point that this run continued. Its objects stay, because another run may be continuing it too.</param>
-    public void Run(long oldestMs, Point? previous)
+    public void Run(long oldestMs, string? selection, Point? previous)
     {
         PointKey[] points = store.ListPoints();
-        PointKey[] expired = KeepRules.ExpiredPoints(points, key => TryRead(key)?.IsComplete() == true, oldestMs);
+        PointKey[] own = Array.FindAll(points, key => TryRead(key) is not { } point || point.Selection == selection);
+        PointKey[] expired = KeepRules.ExpiredPoints(own, key => TryRead(key)?.IsComplete() == true, oldestMs);
         foreach (PointKey point in expired) Delete(point.Key);
         HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
         foreach (PointKey key in points.Except(expired))

@@ -26,7 +26,7 @@ internal sealed class BackupInspection(ToolContext context, BackupStore store, C
             table.Add(
                 CopyReport.Time(key.TimeMs), TextTable.Cell(point?.Topics.Count), TextTable.Cell(point?.Groups.Count),
                 point is null ? TextTable.Unknown : BalanceClient.Size(Bytes(point)),
-                point is null ? "unreadable" : point.IsComplete() ? "complete" : "incomplete");
+                point is null ? "unreadable" : StateOf(point));
         }
 
         table.Write(context);
@@ -58,6 +58,9 @@ internal sealed class BackupInspection(ToolContext context, BackupStore store, C
             + "the next backup copies them anew."
             : $"The point {CopyReport.Time(point.TimeMs)} is intact: {Summary(point)}.");
     }
+
+    private static string StateOf(Point point) =>
+        (point.IsComplete() ? "complete" : "incomplete") + (point.Selection is null ? "" : $", of --topics {point.Selection}");
 
     private static long Bytes(Point point) => point.AllObjects().Sum(static stored => (long)stored.Bytes);
 

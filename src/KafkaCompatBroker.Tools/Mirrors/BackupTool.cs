@@ -21,6 +21,7 @@ internal static class BackupTool
 
     private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, or s3://BUCKET/PREFIX.");
     private static readonly Option Keep = new("keep", "AGE", "Deletes points older than this, such as 14d or 36h, but never the newest.");
+    private static readonly Option Force = new("force", null, "Adds a point although all topics of the previous one are gone.");
     private static readonly Option Record = new("record-time", null, "Notes the time of a complete backup in the cluster, for its metric.");
 
     public static int Run(ToolContext context, string[] arguments) => arguments switch
@@ -38,7 +39,7 @@ internal static class BackupTool
             context,
             CopyOptions.Parse("kafka-broker backup forget-time ends the metric and its alert.", rest, CopyOptions.Server, Option.Config)),
         _ => BackUp(context, CopyOptions.Parse(
-            About, arguments, To, Keep, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig, CopyOptions.Topics,
+            About, arguments, To, Keep, Force, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig, CopyOptions.Topics,
             CopyOptions.DryRun, CopyOptions.Rate)),
     };
 
@@ -53,14 +54,15 @@ internal static class BackupTool
             throw new ToolFailure($"--{Record.Name}: Apache Kafka and older releases cannot note the time of a backup.");
         }
 
-        (Point point, Point? previous) = new BackupRun(context, cluster, store, report, pace).Run(pattern);
+        BackupRun run = new(context, cluster, store, report, pace) { IsForced = given.Has(Force.Name) };
+        (Point point, Point? previous) = run.Run(pattern);
         if (given.Has(Record.Name) && point.IsComplete())
         {
             report.Try("The time was not recorded.", () => new MirrorTopics(cluster, report).Send(
                 new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = point.TimeMs }));
         }
 
-        if (keepMs is not null) new BackupExpiry(store, report).Run(context.NowMs - keepMs.Value, previous);
+        if (keepMs is not null) new BackupExpiry(store, report).Run(context.NowMs - keepMs.Value, point.Selection, previous);
     });
 
     private static int Inspect(ToolContext context, GivenOptions given, Action<BackupInspection, GivenOptions> command) =>

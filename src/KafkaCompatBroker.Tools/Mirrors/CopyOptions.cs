@@ -18,7 +18,7 @@ internal static class CopyOptions
     public static readonly Option StoreConfig = new("store-config", "FILE", "For a bucket: the storage.* properties of tiered storage.");
     public static readonly Option At = new("at", "TIME", "The newest point up to this time, such as 2026-03-01T09:00Z. UTC by default.");
     public static readonly Option Override = new("config", "NAME=VALUE", "A property of the copied topics, in place of the source's.");
-    public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the cluster's.");
+    public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the source's.");
 
     /// <exception cref="UsageException">An option is unknown, or a word is no option.</exception>
     public static GivenOptions Parse(string about, string[] arguments, params Option[] options)

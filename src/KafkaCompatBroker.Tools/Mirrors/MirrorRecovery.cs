@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -20,13 +21,14 @@ internal sealed class MirrorRecovery(ToolContext context, MirrorRounds rounds, M
             throw new ToolFailure($"--recover {topic}: that topic is no mirror of this source, so it is not deleted.");
         }
 
-        if (note.Detail == "")
+        if (!note.Detail.Contains(MirrorRounds.WayOut, StringComparison.Ordinal))
         {
-            report.Say($"{topic} is not deleted, because mirror describe shows no failure of it.");
+            report.Say($"{topic} is not deleted, because mirror describe shows no failure of it that needs a new copy.");
             return;
         }
 
-        if (!rounds.Reader.ReadTopics().Any(source => source.Name == topic && source.IsComplete()))
+        PointTopic[] listed = Array.FindAll(rounds.Reader.ReadTopics(), source => source.Name == topic);
+        if (rounds.Reader.Read(listed, awaitsTransactions: false).Topics is not [var read] || !read.IsComplete())
         {
             throw new ToolFailure(
                 $"--recover {topic}: it cannot be read at the source, so the copy may be the only one, and is not deleted.");

@@ -23,6 +23,9 @@ internal sealed class MirrorRounds : IDisposable
     // A partition without a leader holds back the offsets of all groups for this long.
     private const int PatienceMs = 10_000;
 
+    // Long enough for a commit that is under way. A longer transaction must not hold back the offsets of all groups.
+    private const int TransactionWaitMs = 2_000;
+
     // Each note is a record in the metadata log. With more topics than this, the time is noted once a minute.
     private const int TopicsNotedAlways = 100;
 
@@ -51,7 +54,11 @@ internal sealed class MirrorRounds : IDisposable
             throw new ToolFailure($"The source's file has {RegistryCopy.UrlProperty}. Set it in the file of --command-config too.");
         }
 
-        Reader = new(context, terms.Source, report, terms.Filter, terms.Pattern) { PatienceMs = PatienceMs };
+        Reader = new(context, terms.Source, report, terms.Filter, terms.Pattern)
+        {
+            PatienceMs = PatienceMs,
+            TransactionWaitMs = TransactionWaitMs,
+        };
         _copier = new(new ClusterSource(terms.Source, isEndless: true), new ClusterDestination(terms.Destination), pace, context.Time);
         Set = new(terms, Mirrors, _copier, report);
     }
@@ -79,7 +86,9 @@ internal sealed class MirrorRounds : IDisposable
     }
 
     /// <summary>Waits for the records of a point and applies the rest of it. What is missing is reported as a problem.</summary>
-    public void Apply(Point point)
+    /// <param name="point">The point.</param>
+    /// <param name="isLast">Whether no more records will be copied.</param>
+    public void Apply(Point point, bool isLast = false)
     {
         // Read after the ends, so that every record of the point has its schema.
         if (_isThoroughRound && _sourceRegistry is not null)
@@ -92,10 +101,12 @@ internal sealed class MirrorRounds : IDisposable
         {
             AwaitRecords(point);
             Dictionary<string, string?[]> problems = FindProblems(point);
-            Note(point.TimeMs, problems, SetOffsets(point.Groups, problems));
+            // A topic may have been promoted during the wait, and its groups may have gone on here.
+            foreach (var stopped in Mirrors.Describe().Topics.Where(static note => note.IsStopped)) problems.Remove(stopped.Name);
+            Note(point, problems, SetOffsets(point.Groups, problems));
         }
 
-        if (_isThoroughRound && (Set.Topics.Count > 0 || _report.IsDryRun)) CopySettings();
+        if (_isThoroughRound && (Set.Topics.Count > 0 || _report.IsDryRun)) CopySettings(isLast);
         _isThoroughRound = false;
     }
 
@@ -160,13 +171,17 @@ internal sealed class MirrorRounds : IDisposable
             {
                 _applied[group.Id] = offsets;
             }
+            else
+            {
+                held.AddRange(offsets.Select(offset => (offset.Topic, group.Id)).Distinct());
+            }
         }
 
         foreach (string gone in _applied.Keys.Except(groups.Select(static group => group.Id)).ToArray()) _applied.Remove(gone);
         return held.ToLookup(static each => each.Topic, static each => each.Group);
     }
 
-    private void Note(long timeMs, Dictionary<string, string?[]> problems, ILookup<string, string> heldGroups)
+    private void Note(Point point, Dictionary<string, string?[]> problems, ILookup<string, string> heldGroups)
     {
         List<AlterMirrorsRequest.TopicData> updates = [];
         foreach (MirroredTopic mirror in Set.Topics.Where(mirror => mirror.Problem is not null || problems.ContainsKey(mirror.Note.Name)))
@@ -174,21 +189,25 @@ internal sealed class MirrorRounds : IDisposable
             string name = mirror.Note.Name;
             string detail = mirror.Problem ?? string.Join(' ', CopyReport.Lines(problems[name]));
             if (heldGroups.Contains(name)) detail += $" The offsets of these groups are held back: {string.Join(", ", heldGroups[name])}";
+            if (point.Problems is [var first, ..]) detail += $" {first}";
             detail = detail[..Math.Min(detail.Length, DetailLengthMax)];
             bool isDue = detail == "" && (_isThoroughRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);
             if (!isDue && detail == mirror.Note.Detail) continue;
-            updates.Add(new() { Name = name, TopicId = mirror.Note.TopicId, Detail = detail, CompleteAtMs = detail == "" ? timeMs : -1 });
+            long completeAtMs = detail == "" ? point.TimeMs : -1;
+            updates.Add(new() { Name = name, TopicId = mirror.Note.TopicId, Detail = detail, CompleteAtMs = completeAtMs });
         }
 
         Mirrors.Alter(MirrorOperation.Update, updates);
     }
 
     /// <summary>Quotas and the properties of groups need rights that a mirror can do without.</summary>
-    private void CopySettings()
+    private void CopySettings(bool isLast)
     {
         SettingCalls source = new(_terms.Source);
         SettingsCopy copy = new(_terms.Destination, _report);
-        _report.Try("Quotas are not copied.", () => copy.AddQuotas(source.ReadQuotas()), isOptional: true);
+        // A default quota would throttle this command, which does the work of all the source's producers.
+        bool IsWanted(Quota quota) => isLast || quota.Entity.Any(static part => part.Name is not null);
+        _report.Try("Quotas are not copied.", () => copy.AddQuotas([.. source.ReadQuotas().Where(IsWanted)]), isOptional: true);
         _report.Try("Properties of groups are not copied.", () => copy.AddGroupProperties(source.ReadGroupProperties(_terms.Filter)),
             isOptional: true);
         if (!_terms.Filter.HasPrincipals) return;

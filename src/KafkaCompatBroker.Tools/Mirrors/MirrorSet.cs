@@ -15,7 +15,7 @@ internal sealed record MirrorTerms(ClusterAccess Source, ClusterAccess Destinati
 {
     public TopicPattern? Pattern { get; init; }
 
-    /// <summary>Of new topics; -1 for the cluster's default.</summary>
+    /// <summary>Of new topics; -1 for that of the source.</summary>
     public short ReplicationFactor { get; init; } = -1;
 }
 
@@ -29,6 +29,9 @@ internal sealed class MirroredTopic(MirrorData note)
 
     public string? Problem { get; set; }
 
+    /// <summary>What this command and the earlier ones have set for the topic.</summary>
+    public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
+
     public List<PartitionCopy> Copies { get; } = [];
 }
 
@@ -38,10 +41,13 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
     private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
     private readonly HashSet<string> _refused = [];
 
+    // One that is deleted here after its promotion must not come back.
+    private readonly HashSet<string> _stopped = [];
+
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
     /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
-    public int Stopped { get; private set; }
+    public int Stopped => _stopped.Count;
 
     /// <param name="source">The source's topics.</param>
     /// <param name="isThorough">Whether to compare properties, and to try again what was refused.</param>
@@ -50,9 +56,10 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
         if (isThorough) _refused.Clear();
         MirrorData[] all = mirrors.Describe().Topics;
         List<MirrorData> notes = [.. all.Where(IsOfSource)];
-        notes.AddRange(Create([.. source.ExceptBy(notes.Select(static note => note.Name), static topic => topic.Name)]));
+        _stopped.UnionWith(notes.Where(static note => note.IsStopped).Select(static note => note.Name));
+        notes.AddRange(Create([.. source.ExceptBy(notes.Select(static note => note.Name).Concat(_stopped), static topic => topic.Name)]));
         if (_refused.Count > 0 && !report.IsDryRun) report.HasProblems = true;
-        Stopped = notes.RemoveAll(static note => note.IsStopped);
+        notes.RemoveAll(static note => note.IsStopped);
         foreach (Uuid gone in _topics.Keys.Except(notes.Select(static note => note.TopicId)).ToArray())
         {
             _topics[gone].Copies.ForEach(static copy => copy.IsRemoved = true);
@@ -71,9 +78,14 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
         }
 
         MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];
+        NoteOwnProperties(healthy);
         if (isThorough) FollowProperties(healthy);
         FollowPartitions(healthy);
     }
+
+    /// <summary>The names of --topics that are no mirror of this source, and never were.</summary>
+    public IEnumerable<string> Unmatched() =>
+        terms.Pattern?.Unmatched([.. _topics.Values.Select(static mirror => mirror.Note.Name), .. _stopped]) ?? [];
 
     private bool IsOfSource(MirrorData note) =>
         note.SourceKind == (sbyte)MirrorSourceKind.Cluster && note.SourceClusterId == terms.Source.Id
@@ -100,12 +112,21 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
             AlterMirrorsRequest.TopicData creation =
                 MirrorTopics.Creation(
                     MirrorSourceKind.Cluster, terms.Source.Id, topic, topic.Name, terms.Properties.ForCopy(topic.Properties));
-            creation.ReplicationFactor = terms.ReplicationFactor;
+            creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
+            creation.OwnProperties = string.Join(',', terms.Properties.Own);
             return creation;
         }));
         _refused.ExceptWith(created.Select(static note => note.Name));
         return created;
     }
+
+    /// <summary>A later command without the same --config must not shorten the retention, and so delete what only the copy has.</summary>
+    private void NoteOwnProperties(MirroredTopic[] topics) => mirrors.Alter(
+        MirrorOperation.Update,
+        from mirror in topics
+        let own = string.Join(',', mirror.PropertiesUnder(terms).Own)
+        where own != mirror.Note.OwnProperties
+        select new AlterMirrorsRequest.TopicData { Name = mirror.Note.Name, TopicId = mirror.Note.TopicId, OwnProperties = own });
 
     private void FollowProperties(MirroredTopic[] topics)
     {
@@ -117,7 +138,8 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
             report.Try($"The properties of {name} were not copied.", () =>
             {
                 if (ours[name].Problem is { } problem) throw new ToolFailure(problem);
-                Dictionary<string, string?> changes = terms.Properties.Changes(mirror.Source!.Properties, ours[name].Properties);
+                Dictionary<string, string?> changes =
+                    mirror.PropertiesUnder(terms).Changes(mirror.Source!.Properties, ours[name].Properties);
                 if (changes.Count == 0) return;
                 report.Change(
                     $"{string.Join(", ", changes.Keys)} of {name}", "change",
@@ -139,11 +161,17 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
                 PartitionCount = mirror.Source!.Partitions.Count,
             });
         if (report.IsDryRun) return;
-        CopyRules rules = new() { IsForCluster = true, FollowsStart = terms.Properties.FollowsStart };
         List<PartitionCopy> added = [];
         foreach (MirroredTopic mirror in topics)
         {
             (MirrorData note, PointTopic source) = (mirror.Note, mirror.Source!);
+            CopyRules rules = new() { IsForCluster = true, FollowsStart = mirror.PropertiesUnder(terms).FollowsStart };
+            if (mirror.Copies is [var first, ..] && first.Rules != rules)
+            {
+                mirror.Copies.ForEach(static copy => copy.IsRemoved = true);
+                mirror.Copies.Clear();
+            }
+
             mirror.Copies.ForEach(copy => copy.Topic = source);
             int count = Math.Min(source.Partitions.Count, grown.GetValueOrDefault(note.Name)?.PartitionCount ?? note.PartitionCount);
             while (mirror.Copies.Count < count)

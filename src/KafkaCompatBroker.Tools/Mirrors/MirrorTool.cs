@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
@@ -114,7 +115,7 @@ internal static class MirrorTool
                 throw new ToolFailure($"No topic here is a mirror of the cluster {terms.Source.Id}. Begin with kafka-broker mirror run.");
             }
 
-            new Promotion(rounds, terms.Source, report).Run(deadlineMs);
+            new Promotion(rounds, terms, report).Run(deadlineMs);
         });
     });
 
@@ -173,6 +174,13 @@ internal static class MirrorTool
         MirrorTopics mirrors = new(cluster, report);
         MirrorData[] notes = Array.FindAll(mirrors.Describe().Topics, note => pattern.Matches(note.Name));
         if (notes.Length == 0) throw new ToolFailure("No copied topic matches --topics. kafka-broker mirror describe lists them.");
+        foreach (string name in pattern.Unmatched(notes.ToArray(static note => note.Name))) report.Problem($"{name} is no copied topic.");
+
+        // A restore can still be completed, so only its exact name gives that up.
+        MirrorData[] restores = Array.FindAll(notes, note => note is { IsStopped: false, SourceKind: not (sbyte)MirrorSourceKind.Cluster }
+            && !given.Items(CopyOptions.Topics.Name).Contains(note.Name));
+        foreach (MirrorData note in restores) report.Warn($"{note.Name} is being restored, and is stopped only by its exact name.");
+        notes = [.. notes.Except(restores)];
         HashSet<string> stopped = [.. mirrors.Stop(notes)];
         foreach (MirrorData note in notes.Where(note => stopped.Contains(note.Name)))
         {

@@ -1,30 +1,44 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
 /// <summary>mirror promote: waits until nothing uses the source, copies the rest, and makes the topics writable.</summary>
-internal sealed class Promotion(MirrorRounds rounds, ClusterAccess source, CopyReport report)
+internal sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport report)
 {
     private const int StandMs = 5_000;
     private const int PollMs = 500;
     private const int NamesShown = 5;
 
     private Dictionary<TopicPartition, long> _ends = [];
+    private GroupOffset[] _offsets = [];
     private string _lastWritten = "";
-    private long _standsSinceMs;
+    private long _writtenAtMs;
+    private long _committedAtMs;
 
     /// <param name="deadlineMs">When to give up waiting for the source.</param>
     public void Run(long deadlineMs)
     {
         if (AwaitStillSource(deadlineMs) is not { } point) return;
-        rounds.Apply(point);
+        rounds.Apply(point, isLast: true);
+        if (!report.IsDryRun) CompareStarts(point);
         RequireNoProblem();
         string[] stopped = rounds.Mirrors.Stop([.. rounds.Set.Topics.Select(static mirror => mirror.Note)]);
-        report.Say($"{(report.IsDryRun ? "Would promote" : "Promoted")} {CopyReport.Count(stopped.Length, "topic")}: "
-            + $"{string.Join(", ", stopped)}");
+        report.Say($"{(report.IsDryRun ? "Would promote" : "Promoted")} {CopyReport.Count(stopped.Length, "topic")}, "
+            + $"with the offsets of {CopyReport.Count(point.Groups.Count, "group")}: {string.Join(", ", stopped)}");
         if (report.IsDryRun) return;
+        CompareOffsets(point);
+        // Records that came after the point may have been copied too.
+        foreach (PartitionCopy copy in rounds.Set.Topics.SelectMany(static mirror => mirror.Copies))
+        {
+            _ends[copy.Key] = Math.Max(_ends.GetValueOrDefault(copy.Key), copy.End);
+        }
+
         PointTopic[] topics = [.. rounds.Reader.ReadTopics().IntersectBy(stopped, static topic => topic.Name)];
         Point after = rounds.Reader.Read(topics, awaitsTransactions: false);
         foreach (PointTopic topic in after.Topics) report.Problems(topic.Name, topic.Partitions.Select(static each => each.Problem));
@@ -50,6 +64,11 @@ internal sealed class Promotion(MirrorRounds rounds, ClusterAccess source, CopyR
         {
             // The last point is read after the source was found still, so it has the offsets that the last members committed.
             PointTopic[] topics = rounds.FollowTopics(isThorough: wasStill);
+            if (!report.IsDryRun)
+            {
+                foreach (string name in rounds.Set.Unmatched()) report.Problem($"{name} of --topics is no mirror of this source.");
+            }
+
             RequireNoProblem();
             if (topics.Length == 0)
             {
@@ -75,18 +94,62 @@ internal sealed class Promotion(MirrorRounds rounds, ClusterAccess source, CopyR
         Dictionary<TopicPartition, long> ends = Ends(point);
         string[] written =
             [.. ends.Where(each => each.Value != _ends.GetValueOrDefault(each.Key, -1)).Select(static each => each.Key.Topic).Distinct()];
-        if (written.Length > 0) (_standsSinceMs, _lastWritten) = (point.TimeMs, _ends.Count == 0 ? "" : Some(written));
+        if (written.Length > 0) (_writtenAtMs, _lastWritten) = (point.TimeMs, _ends.Count == 0 ? "" : Some(written));
         _ends = ends;
-        bool isStanding = point.TimeMs - _standsSinceMs >= StandMs;
-        if (!isStanding && _lastWritten != "") return $"at the source, producers have written to {_lastWritten} in the last 5 s";
+        // A consumer that assigns its partitions itself is no member.
+        GroupOffset[] offsets = [.. point.Groups.SelectMany(static group => group.Offsets)];
+        if (!offsets.ToHashSet().SetEquals(_offsets)) _committedAtMs = point.TimeMs;
+        _offsets = offsets;
+        bool isStanding = point.TimeMs - Math.Max(_writtenAtMs, _committedAtMs) >= StandMs;
+        if (point.TimeMs - _writtenAtMs < StandMs && _lastWritten != "")
+        {
+            return $"at the source, producers have written to {_lastWritten} in the last 5 s";
+        }
+
         if (rounds.Reader.FindOpenTransactions(ends) is { Count: > 0 } open)
         {
             return $"at the source, a transaction is open in {Some(open.Keys)}";
         }
 
-        string[] groups = GroupCalls.WithMembers(source, point.Groups.Select(static group => group.Id).ToHashSet());
+        string[] groups = GroupCalls.WithMembers(terms.Source, point.Groups.Select(static group => group.Id).ToHashSet());
         if (groups.Length > 0) return $"at the source, these groups have members: {Some(groups)}";
-        return isStanding ? null : "the source must have no new records for 5 s";
+        return isStanding ? null : "the source must have no new records or commits for 5 s";
+    }
+
+    /// <summary>A copy with a retention of its own may have deleted records that the source still has.</summary>
+    private void CompareStarts(Point point)
+    {
+        Dictionary<string, TopicProperties> own = rounds.Set.Topics.Select(mirror => (mirror.Note.Name, mirror.PropertiesUnder(terms)))
+            .Where(static each => !each.Item2.FollowsStart).ToDictionary();
+        if (own.Count == 0) return;
+        ClusterAccess cluster = terms.Destination;
+        Dictionary<TopicPartition, LedPartition> leaders = cluster.Admin.Retry("metadata", () => cluster.FindLeaders(own.Keys));
+        Dictionary<TopicPartition, ListedOffset> starts = cluster.ListOffsets(leaders.Values, OffsetListing.Earliest);
+        foreach (PointTopic topic in point.Topics.Where(topic => own.ContainsKey(topic.Name)))
+        {
+            bool isChosen = own[topic.Name].Own.Any(static name => name.StartsWith("retention.", StringComparison.Ordinal));
+            foreach ((int index, PointPartition partition) in topic.Partitions.Index())
+            {
+                if (starts.GetValueOrDefault(new(topic.Name, index)) is not { } start || start.Offset <= partition.Start) continue;
+                string text = $"{start.Partition}: the retention here has deleted the offsets {partition.Start} to {start.Offset - 1}, "
+                    + "which the source still has.";
+                if (isChosen) report.Warn(text);
+                else report.Problem(text);
+            }
+        }
+    }
+
+    /// <summary>Only the operator knows whether a group has read on here, or was reset at the source while no mirror ran.</summary>
+    private void CompareOffsets(Point point)
+    {
+        foreach (PointGroup group in point.Groups)
+        {
+            foreach ((GroupOffset ours, long theirs) in GroupCalls.Ahead(terms.Destination, group))
+            {
+                report.Warn($"{ours.Key()}: the group {group.Id} goes on at offset {ours.Offset}, and has {theirs} at the source. "
+                    + "If it was reset there, reset it here too, or it skips records.");
+            }
+        }
     }
 
     private void RequireNoProblem()

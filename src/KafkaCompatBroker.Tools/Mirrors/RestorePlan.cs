@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 
 /// <param name="Kind">A backup or a deleted topic.</param>
 /// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
-/// <param name="ReplicationFactor">Of the topics; -1 for the cluster's default.</param>
+/// <param name="ReplicationFactor">Of the topics; -1 for that of the source.</param>
 internal sealed record RestoreOrigin(MirrorSourceKind Kind, string Options, short ReplicationFactor);
 
 /// <summary>A topic of a point, and the topic that it is being restored into.</summary>
@@ -43,7 +43,7 @@ internal sealed class RestorePlan(
             bool isOwn = note is not null && MirrorTopics.IsOf(note, origin.Kind, point.ClusterId, topic);
             bool isSamePoint = isOwn && note!.Detail == origin.Options;
             string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
-            if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored from this point.");
+            if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored, and stays as it is, like its groups.");
             else if (isSamePoint) wanted[name] = Continue(name, topic);
             else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
             else if (existing.Contains(name) && IsWhole) present.Add(topic);
@@ -69,7 +69,8 @@ internal sealed class RestorePlan(
         CopyOptions.SayLeftOut(report, topic.Name, properties.LeftOut(topic.Properties));
         AlterMirrorsRequest.TopicData creation =
             MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
-        (creation.Detail, creation.ReplicationFactor) = (origin.Options, origin.ReplicationFactor);
+        creation.Detail = origin.Options;
+        creation.ReplicationFactor = mirrors.ReplicationFactor(topic, origin.ReplicationFactor);
         return creation;
     }
 
@@ -89,13 +90,17 @@ internal sealed class RestorePlan(
         long expired = topic.Partitions
             .SelectMany(partition => partition.Objects.TakeWhile(stored => stored.MaxTimestampMs >= 0 && stored.MaxTimestampMs < beforeMs))
             .Sum(static stored => (long)stored.Bytes);
-        if (expired == 0) return true;
-        if (expired == all && !properties.IsOverridden(TopicProperties.RetentionMs))
+        // A deleted topic has no objects, and its records are older than its deletion.
+        bool isAllExpired = origin.Kind == MirrorSourceKind.DeletedTopic
+            ? topic.Partitions.Any(partition => partition.Start < partition.End && partition.CompleteAtMs < beforeMs)
+            : expired > 0 && expired == all;
+        if (isAllExpired && !properties.IsOverridden(TopicProperties.RetentionMs))
         {
             report.Problem($"{topic.Name} is not restored, because retention would delete all its records. Add --config retention.ms=-1.");
             return false;
         }
 
+        if (expired == 0) return true;
         report.Warn($"{topic.Name}: retention will delete at least {BalanceClient.Size(expired)} of {BalanceClient.Size(all)} at once.");
         return true;
     }
@@ -115,7 +120,7 @@ internal sealed class RestorePlan(
             const string WayOut = "Delete it, or use --topics with --as.";
             if (hasLess) report.Problem($"{topic.Name} exists with less than the backup has. {WayOut}");
             else if (isSame) report.Say($"{topic.Name} exists, and is left as it is.");
-            else report.Warn($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
+            else report.Problem($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
             if (topic.Name == PointTopic.Schemas && point.ClusterId != cluster.Id)
             {
                 report.Warn("This cluster has schemas of its own, so the schema ids in restored records may mean other schemas here.");

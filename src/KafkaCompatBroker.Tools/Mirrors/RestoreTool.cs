@@ -20,9 +20,10 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     private static readonly Option As = new("as", "NAME", "Restores the one topic of --topics under this name.");
     private static readonly Option Exact =
         new("exact", null, "With --at: adds the records of the next point whose timestamps are not later.");
-    private static readonly Option Id = new("id", "TOPIC-ID", "With --deleted: which of several topics of one name; by default the last.");
+    private static readonly Option Id = new("id", "TOPIC-ID", "With --deleted: which of several topics of one name.");
     private static readonly Option Discard =
         new("discard", null, "With --deleted: removes the topics of --topics, by exact name, for good.");
+    private static readonly Option Force = new("force", null, "With --deleted: does without what brokers that are down have kept.");
     private static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
 
     private readonly MirrorTopics _mirrors = new(cluster, report);
@@ -37,11 +38,12 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     {
         GivenOptions given = CopyOptions.Parse(
             "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
-            CopyOptions.From, Deleted, As, Exact, Id, Discard, SkipGroups, CopyOptions.At, CopyOptions.Topics, CopyOptions.StoreConfig,
-            CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun, CopyOptions.Rate);
+            CopyOptions.From, Deleted, As, Exact, Id, Discard, Force, SkipGroups, CopyOptions.At, CopyOptions.Topics,
+            CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun,
+            CopyOptions.Rate);
         given.RequireOne(CopyOptions.From.Name, Deleted.Name);
         given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
-        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name);
+        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, Force.Name);
         given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name);
         if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
         if (!given.Has(CopyOptions.Topics.Name) && (given.Has(As.Name) || given.Has(Discard.Name) || given.Has(Id.Name)))
@@ -69,12 +71,12 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
             BackupStore.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
         PointKey[] points = store.ListPoints();
         long? atMs = CopyOptions.Time(given);
-        PointKey key = (atMs is null ? FindInterrupted(points) : null) ?? store.Choose(points, atMs);
+        PointKey key = (atMs is null ? FindInterrupted(points) : null) ?? Choose(store, points, atMs);
         Point point = store.Read(key);
         string options = $"--at {CopyReport.Time(key.TimeMs)}";
         if (given.Has(Exact.Name))
         {
-            PointKey next = Array.Find(points, later => later.TimeMs > atMs)
+            PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.Read(later).Selection == point.Selection)
                 ?? throw new ToolFailure(
                     $"--exact needs a later point, and the newest is of {CopyReport.Time(key.TimeMs)}. Make a backup first.");
             point = new ExactPoint(atMs!.Value, store.ReadVerified).Between(Wanted(point), Wanted(store.Read(next)));
@@ -82,13 +84,33 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         }
 
         point = Wanted(point);
-        RequireTopics(point.Topics.Count);
+        foreach (FormerTopic former in point.FormerTopics ?? [])
+        {
+            if (!IsWanted(former.Name) || former.LastPointMs < points[0].TimeMs) continue;
+            report.Warn($"A topic {former.Name} was deleted before this point. --at {CopyReport.Time(former.LastPointMs)} has it.");
+        }
+
+        RequireTopics(point.Topics.ToArray(static topic => topic.Name));
         report.Say($"From the point {CopyReport.Time(point.TimeMs)} of the cluster {point.ClusterId}.");
-        foreach (string problem in _pattern is null ? point.Problems : []) report.Problem($"The backup is incomplete. {problem}");
+        if (_pattern is null && point.Selection is not null) report.Warn($"It was made with --topics {point.Selection}, and has no ACLs.");
+        foreach (string problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem}");
         if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
         Restore(point, new BackupSource(store), new(MirrorSourceKind.Backup, options, CopyOptions.ReplicationFactor(given) ?? -1));
         if (_pattern is null) RestoreSettings(point.Settings);
     }
+
+    /// <summary>The newest point up to a time, but not one of --topics that lacks what is wanted while an older one may have it.</summary>
+    private PointKey Choose(BackupStore store, PointKey[] points, long? atMs)
+    {
+        PointKey newest = store.Choose(points, atMs);
+        return Array.FindLast(points, key => key.TimeMs <= newest.TimeMs && Covers(store.Read(key))) ?? newest;
+
+        bool Covers(Point point) => point.Selection is null || (_pattern is not null && Wanted(point).Topics is { Count: > 0 } topics
+            && !_pattern.Unmatched(topics.ToArray(static topic => topic.Name)).Any());
+    }
+
+    private bool Concerns(string problem) =>
+        problem.StartsWith(GroupCalls.OffsetsProblem, StringComparison.Ordinal) ? !given.Has(SkipGroups.Name) : _pattern is null;
 
     /// <summary>A repeated command continues with the point that it began with, even if a backup has been made since.</summary>
     private PointKey? FindInterrupted(PointKey[] points)
@@ -107,13 +129,27 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     {
         string[] names = given.Items(CopyOptions.Topics.Name);
         DeletedTopic[] kept = DeletedTopic.Describe(cluster, report, given.Has(Discard.Name) ? names.Contains : IsWanted);
+        string down =
+            string.Join(", ", from each in cluster.Admin.Describe(withFenced: true).Brokers where each.IsFenced select each.BrokerId);
+        if (down != "")
+        {
+            string text = $"These brokers are down, and may keep records and offsets: {down}.";
+            if (_pattern is null || given.Has(Force.Name)) report.Warn(text);
+            else if (given.Has(Discard.Name)) report.Problem($"{text} Repeat this when they are back.");
+            else throw new ToolFailure($"{text} Wait for them, or do without that with --force.");
+        }
+
         if (_pattern is null)
         {
             List(kept);
             return;
         }
 
-        if (given.Value(Id.Name) is { } id) kept = Array.FindAll(kept, topic => $"{topic.Id}" == id);
+        if (given.Value(Id.Name) is { } id && (kept = Array.FindAll(kept, topic => $"{topic.Id}" == id)).Length == 0)
+        {
+            throw new ToolFailure($"No topic of --topics has the id {id}. kafka-broker restore --deleted lists them.");
+        }
+
         if (given.Has(Discard.Name))
         {
             foreach (string name in names.Except(kept.Select(static topic => topic.Name)))
@@ -127,16 +163,20 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
             return;
         }
 
-        kept = [.. kept.DistinctBy(static topic => topic.Name)];
-        RequireTopics(kept.Length);
+        // A producer may have created the topic again, so the last one need not be the one that is missed.
+        if (kept.GroupBy(static topic => topic.Name).FirstOrDefault(static same => same.Count() > 1) is { } several)
+        {
+            List([.. several]);
+            throw new ToolFailure($"Several topics named {several.Key} are kept. Choose one with --id.");
+        }
+
+        RequireTopics(kept.ToArray(static topic => topic.Name));
         foreach (DeletedTopic topic in kept.Where(static topic => topic.HadRemotePart))
         {
             report.Problem($"{topic.Name} was tiered. Only its local part returns, because the remote part was deleted with it.");
         }
 
-        int replicas = kept.Max(static topic => topic.KeptReplicas);
-        short factor = CopyOptions.ReplicationFactor(given) ?? (short)(replicas > 1 ? replicas : -1);
-        RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted", factor);
+        RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted", CopyOptions.ReplicationFactor(given) ?? -1);
         Restore(DeletedTopic.ToPoint(cluster.Id, kept), new DeletedSource(cluster, kept), origin);
     }
 
@@ -200,10 +240,11 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
 
     private Point Wanted(Point point) => point with { Topics = [.. point.Topics.Where(topic => IsWanted(topic.Name))] };
 
-    private void RequireTopics(int count)
+    private void RequireTopics(string[] found)
     {
-        if (count > 0 || _pattern is null) return;
+        if (_pattern is null) return;
         string listing = given.Has(Deleted.Name) ? "kafka-broker restore --deleted" : "kafka-broker restore --dry-run without --topics";
-        throw new ToolFailure($"There is no topic {given.Value(CopyOptions.Topics.Name)} to restore. {listing} lists them.");
+        if (found.Length == 0) throw new ToolFailure($"There is no topic {_pattern} to restore. {listing} lists them.");
+        foreach (string name in _pattern.Unmatched(found)) report.Problem($"There is no topic {name} to restore. {listing} lists them.");
     }
 }

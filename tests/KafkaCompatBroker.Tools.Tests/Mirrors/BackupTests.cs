@@ -114,6 +114,7 @@ public sealed class BackupTests : IAsyncLifetime
         Assert.True(verified.ExitCode == 1 && verified.Errors.Contains(Path.GetFileName(path), StringComparison.Ordinal), $"{verified}");
         Assert.InRange(_new.Committed("shop", "orders"), -1, 1);
         await Assert.ThrowsAsync<ProduceException<string, string>>(() => _new.WriteAsync("orders", "too early"));
+        Assert.Contains("only by its exact name", (await _new.RunAsync("mirror stop --topics .*")).Errors);
         await File.WriteAllBytesAsync(path, good);
         await _new.RunAsync(Restore);
         Assert.Equal(("0=a 1=b", 2), (_new.Read("orders"), _new.Committed("shop", "orders")));
@@ -161,6 +162,34 @@ public sealed class BackupTests : IAsyncLifetime
         await _new.FailsAsync(Restore, "retention would delete all its records", new Later(TimeSpan.FromDays(8)));
         await _new.Node.CreateTopicAsync("orders", 2);
         await _new.FailsAsync(Restore, "orders exists with less than the backup has");
+    }
+
+    [Fact]
+    public async Task A_cluster_without_the_topics_hides_no_point_and_a_restore_names_the_last_that_has_one()
+    {
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        await _old.RunAsync("topics --delete --topic orders");
+
+        await _old.FailsAsync($"{Backup} --keep 0s", "has none of the topics");
+        await _old.RunAsync($"{Backup} --force");
+
+        await _old.FailsAsync($"{Restore} --topics orders", "A topic orders was deleted before this point. --at 20");
+    }
+
+    [Fact]
+    public async Task A_point_of_some_topics_neither_hides_nor_deletes_one_of_all_and_a_missing_name_is_an_error()
+    {
+        await _old.Node.CreateTopicAsync("other");
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+
+        await _old.RunAsync($"{Backup} --topics other --keep 0s");
+        await _old.FailsAsync($"{Backup} --topics other,ordres", "The topic ordres of --topics does not exist");
+        await _new.FailsAsync($"{Restore} --topics other,ordres --dry-run", "There is no topic ordres");
+        await _new.RunAsync(Restore);
+
+        Assert.Equal("0=a", _new.Read("orders"));
     }
 
     /// <summary>The folder is never written again: every release must restore it.</summary>

@@ -18,6 +18,9 @@ public sealed class DeletedTopicTests
 
         Assert.Equal(("0=first 4=second 6=again", 4), (cluster.Read("orders"), cluster.Committed("shop", "orders")));
         Assert.Contains("segment.ms=7200000", (await cluster.RunAsync("topics --describe --topic orders")).Output);
+        await cluster.RunAsync("topics --delete --topic orders");
+        await UntilAsync(async () => (await cluster.RunAsync("restore --deleted")).Output.Split("2 of 2").Length == 3);
+        await cluster.FailsAsync("restore --deleted --topics orders", "Choose one with --id");
         await cluster.FailsAsync("restore --deleted --discard --topics ord.*", "keeps ord.*");
         await cluster.RunAsync("restore --deleted --discard --topics orders");
         await cluster.FailsAsync("restore --deleted --topics orders --as copy", "There is no topic orders");

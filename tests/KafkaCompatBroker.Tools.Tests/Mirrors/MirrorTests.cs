@@ -127,6 +127,27 @@ public sealed class MirrorTests : IAsyncLifetime
             .EnsureSuccessStatusCode();
     }
 
+    [Fact]
+    public async Task A_retention_of_its_own_outlives_the_command_that_set_it()
+    {
+        await _old.WriteAsync("orders", "old", "new");
+        await using (ToolRun mirror = new(_new.Line($"mirror run {Source()} --config retention.ms=-1")))
+        {
+            await _new.UntilShownAsync("get-offsets --topic orders", "orders:0:2");
+        }
+
+        string plan = _files.Write("delete.json", """{"partitions":[{"topic":"orders","partition":0,"offset":1}]}""");
+        await _old.RunAsync($"delete-records --offset-json-file {plan}");
+        await _old.CommitAsync("shop", "orders", 1);
+        await _new.CommitAsync("shop", "orders", 2);
+        await _new.FailsAsync($"mirror promote {Source()} --topics ordres", "ordres of --topics is no mirror");
+        CommandResult promoted = await _new.RunAsync($"mirror promote {Source()}");
+
+        Assert.Equal("0=old 1=new", _new.Read("orders"));
+        Assert.Contains("retention.ms=-1", (await _new.RunAsync("topics --describe --topic orders")).Output);
+        Assert.Contains("goes on at offset 2, and has 1 at the source", promoted.Errors);
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));

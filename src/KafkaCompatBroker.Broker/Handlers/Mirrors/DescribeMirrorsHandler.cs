@@ -50,5 +50,6 @@ public sealed class DescribeMirrorsHandler(ClusterView cluster) : IRequestHandle
         CompleteAtMs = note.CompleteAtMs,
         IsStopped = note.IsStopped,
         Detail = note.Detail,
+        OwnProperties = note.OwnProperties,
     };
 }

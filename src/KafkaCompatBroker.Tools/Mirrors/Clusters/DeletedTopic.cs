@@ -25,8 +25,6 @@ internal sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRes
 
     public int KeptPartitions => _replicas.Count;
 
-    public int KeptReplicas => _replicas.Select(static replicas => replicas.Count()).DefaultIfEmpty().Max();
-
     public long SizeBytes => _replicas.Sum(static replicas => replicas.Max(static replica => replica.Log.SizeBytes));
 
     public bool HadRemotePart => _replicas.Any(replicas => BestReplicas(replicas.Key)[0].Log.HadRemotePart);
@@ -82,10 +80,14 @@ internal sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRes
     {
         PointPartition[] partitions = Enumerable.Range(0, Math.Max(1, PartitionCount)).ToArray(index => BestReplicas(index) switch
         {
-            [var best, ..] => new PointPartition(best.Log.LogStartOffset, best.Log.EndOffset),
+            [var best, ..] => new PointPartition(best.Log.LogStartOffset, best.Log.EndOffset) { CompleteAtMs = DeletedAtMs },
             _ => new(0, 0) { Problem = "No broker that runs has kept a replica." },
         });
         DescribeDeletedResponse.ConfigData[] configs = parts.Select(static part => part.Data.Configs).MaxBy(static all => all.Length)!;
-        return new(Name, Id, partitions) { Properties = configs.ToDictionary(static each => each.Name, static each => each.Value) };
+        return new(Name, Id, partitions)
+        {
+            Properties = configs.ToDictionary(static each => each.Name, static each => each.Value),
+            ReplicationFactor = parts.Max(static part => part.Data.ReplicationFactor),
+        };
     }
 }

@@ -9,6 +9,9 @@ namespace KafkaCompatBroker.Tools.Mirrors.Clusters;
 /// <summary>Reads and sets the offsets of groups, and the start offsets of share groups.</summary>
 internal static class GroupCalls
 {
+    /// <summary>The beginning of every problem that concerns offsets.</summary>
+    public const string OffsetsProblem = "The offsets of";
+
     private const string Share = "share";
 
     /// <summary>
@@ -29,7 +32,7 @@ internal static class GroupCalls
             }
             catch (ToolFailure refusal)
             {
-                problems.Add($"The offsets of the group {id} cannot be read; groups.exclude leaves it out. {refusal.Message}");
+                problems.Add($"{OffsetsProblem} the group {id} cannot be read; groups.exclude leaves it out. {refusal.Message}");
             }
         }
 
@@ -48,6 +51,13 @@ internal static class GroupCalls
             ? state : cluster.Admin.CallBroker<DescribeGroupsRequest, DescribeGroupsResponse>(
                 "describeGroups", each.Coordinator, new() { Groups = [each.Group.GroupId] }).Groups.FirstOrDefault()?.GroupState;
     }
+
+    /// <summary>The offsets of a group that are higher in a cluster than in a point, each with the point's.</summary>
+    public static IEnumerable<(GroupOffset Ours, long Theirs)> Ahead(ClusterAccess cluster, PointGroup group) =>
+        from ours in Read(cluster, @group.Id, @group.IsShareGroup)
+        join theirs in @group.Offsets on ours.Key() equals theirs.Key()
+        where ours.Offset > theirs.Offset
+        select (ours, theirs.Offset);
 
     /// <summary>Sets those offsets of a group that <see cref="OffsetChanges"/> chooses, and returns their number.</summary>
     /// <exception cref="ToolFailure">The cluster refuses it.</exception>

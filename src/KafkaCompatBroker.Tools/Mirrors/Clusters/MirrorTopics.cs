@@ -18,6 +18,7 @@ internal sealed class MirrorTopics
 
     private readonly ClusterAccess _cluster;
     private readonly CopyReport _report;
+    private int? _brokers;
 
     /// <exception cref="ToolFailure">The cluster cannot be a destination.</exception>
     public MirrorTopics(ClusterAccess cluster, CopyReport report)
@@ -42,6 +43,19 @@ internal sealed class MirrorTopics
 
     public static bool IsOf(MirrorData note, MirrorSourceKind kind, string clusterId, PointTopic source) =>
         note.SourceKind == (sbyte)kind && note.SourceClusterId == clusterId && source.Continues(note.SourceTopic, note.SourceTopicId);
+
+    /// <summary>The given factor, or else the source's as far as there are brokers. A single replica becomes the default, -1.</summary>
+    public short ReplicationFactor(PointTopic source, short given)
+    {
+        if (given > 0 || source.ReplicationFactor <= 1) return given;
+        _brokers ??= _cluster.Admin.Describe(withFenced: true).Brokers.Length;
+        if (source.ReplicationFactor > _brokers)
+        {
+            _report.Warn($"Topics with {source.ReplicationFactor} replicas get {_brokers}, because the cluster has no more brokers.");
+        }
+
+        return (short)Math.Min(source.ReplicationFactor, _brokers.Value);
+    }
 
     public DescribeMirrorsResponse Describe() => _cluster.Needing(
         "DESCRIBE on the cluster",

@@ -18,12 +18,16 @@ namespace KafkaCompatBroker.Tools.Mirrors.Clusters;
 internal sealed class PointReader(ToolContext context, ClusterAccess source, CopyReport report, CopyFilter filter, TopicPattern? pattern)
 {
     private const int PauseMs = 100;
-    private const int TransactionWaitMs = 60_000;
+    private const int MinuteMs = 60_000;
 
     private readonly Dictionary<(string Name, Uuid Id), DescribedProperties> _described = [];
+    private int _offlineCoordinators;
 
     /// <summary>How long a partition may be without a leader before the point goes on without it.</summary>
     public int PatienceMs { get; init; } = source.Admin.Settings.ApiTimeoutMs;
+
+    /// <summary>How long the point waits for the transactions that are open when it begins.</summary>
+    public int TransactionWaitMs { get; init; } = MinuteMs;
 
     /// <summary>
     /// The topics without their offsets. All partitions of one on which the user lacks a right have that as their problem.
@@ -32,9 +36,13 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
     public PointTopic[] ReadTopics(bool rereadsProperties = true)
     {
         if (rereadsProperties) _described.Clear();
+        MetadataResponse.MetadataResponseTopic[] all = source.ListTopics();
+        // No broker lists the groups of a partition without a leader. A user without DESCRIBE on that topic cannot find this out.
+        _offlineCoordinators = all.Where(static topic => topic.Name == TopicName.GroupMetadata)
+            .Sum(static topic => topic.Partitions.Count(static partition => partition.LeaderId < 0));
         MetadataResponse.MetadataResponseTopic[] listed =
         [
-            .. source.ListTopics().Where(topic => topic.Name is { } name && filter.HasTopic(name) && pattern?.Matches(name) != false)
+            .. all.Where(topic => topic.Name is { } name && filter.HasTopic(name) && pattern?.Matches(name) != false)
                 .DistinctBy(static topic => topic.Name).OrderBy(static topic => topic.Name, StringComparer.Ordinal),
         ];
         if (Array.Find(listed, static topic => !TopicName.IsValid(topic.Name!)) is { } illegal)
@@ -60,6 +68,8 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
             return new PointTopic(name, id, [.. Enumerable.Repeat(partition, Math.Max(1, topic.Partitions.Length))])
             {
                 Properties = described.Properties,
+                // A partition has more replicas while it is being moved.
+                ReplicationFactor = topic.Partitions.Select(static each => each.ReplicaNodes.Length).DefaultIfEmpty().Min(),
             };
         });
     }
@@ -70,6 +80,12 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
     public Point Read(IReadOnlyList<PointTopic> topics, bool awaitsTransactions = true)
     {
         List<string> problems = [];
+        if (_offlineCoordinators > 0)
+        {
+            problems.Add($"{GroupCalls.OffsetsProblem} some groups cannot be read: "
+                + $"{CopyReport.Count(_offlineCoordinators, "partition")} of {TopicName.GroupMetadata} without a leader.");
+        }
+
         Dictionary<string, int> counts = topics.ToDictionary(static topic => topic.Name, static topic => topic.Partitions.Count);
         PointGroup[] groups =
         [
@@ -121,7 +137,7 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
             open = FindOpenTransactions(open.Keys.ToDictionary(static partition => partition, partition => ends[partition]));
         }
 
-        foreach ((TopicPartition partition, long first) in open)
+        foreach ((TopicPartition partition, long first) in TransactionWaitMs < MinuteMs ? [] : open)
         {
             report.Warn($"{partition}: the transaction at offset {first} has been open for a minute. The copy goes on without its end.");
         }

@@ -13,6 +13,7 @@ internal sealed class CopyLane
     private readonly LaneReader _read;
     private readonly ILogDestination _destination;
     private readonly CopyPace _pace;
+    private readonly TimeProvider _time;
     private readonly Action<PartitionCopy> _release;
     private readonly CancellationToken _stop;
     private readonly BlockingCollection<PartitionCopy> _arriving = [];
@@ -25,11 +26,14 @@ internal sealed class CopyLane
     /// <param name="read">The source.</param>
     /// <param name="destination">The destination.</param>
     /// <param name="pace">Counts and limits the bytes.</param>
+    /// <param name="time">The clock.</param>
     /// <param name="release">Takes back a partition that is closed and has no append in flight.</param>
     /// <param name="stop">Ends the thread.</param>
-    public CopyLane(LaneReader read, ILogDestination destination, CopyPace pace, Action<PartitionCopy> release, CancellationToken stop)
+    public CopyLane(
+        LaneReader read, ILogDestination destination, CopyPace pace, TimeProvider time, Action<PartitionCopy> release,
+        CancellationToken stop)
     {
-        (_read, _destination, _pace, _release, _stop) = (read, destination, pace, release, stop);
+        (_read, _destination, _pace, _time, _release, _stop) = (read, destination, pace, time, release, stop);
         _thread = new Thread(Run) { IsBackground = true, Name = "copy-lane" };
         _thread.Start();
     }
@@ -61,9 +65,10 @@ internal sealed class CopyLane
     {
         Dictionary<PartitionCopy, Fetched> fetched = Read();
         Dictionary<PartitionCopy, Piece> pieces = [];
+        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (PartitionCopy copy in _copies)
         {
-            if (copy.IsOpen && Take(copy, fetched.GetValueOrDefault(copy)) is { } piece) pieces[copy] = piece;
+            if (copy.IsOpen && Take(copy, fetched.GetValueOrDefault(copy), nowMs) is { } piece) pieces[copy] = piece;
         }
 
         _appending.GetAwaiter().GetResult();
@@ -95,11 +100,11 @@ internal sealed class CopyLane
         }
     }
 
-    private static Piece? Take(PartitionCopy copy, Fetched fetched)
+    private static Piece? Take(PartitionCopy copy, Fetched fetched, long nowMs)
     {
         try
         {
-            return copy.Cursor.Take(fetched);
+            return copy.Take(fetched, nowMs);
         }
         catch (CopyException failure)
         {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Mirroring.Batches;
-using KafkaCompatBroker.Mirroring.Rules;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Copying;
 
@@ -85,14 +84,9 @@ internal sealed class LogCopier : IDisposable
 
     private bool TryOpen(PartitionCopy copy, CopiedLog copied, SourceLog source)
     {
-        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        CopyRules rules = copy.Rules with
-        {
-            MayHaveMissedDeletes = TopicProperties.MayHaveMissedDeletes(copy.Topic.Properties, copy.CompleteAtMs, nowMs),
-        };
         try
         {
-            copy.Open(source, new CopyCursor(copied, source.Range, rules, () => _destination.ReadLastBatch(copy, copied.Range.End)));
+            copy.Open(source, new CopyCursor(copied, source.Range, copy.Rules, () => _destination.ReadLastBatch(copy, copied.Range.End)));
             return true;
         }
         catch (CopyException failure)
@@ -103,7 +97,8 @@ internal sealed class LogCopier : IDisposable
     }
 
     private CopyLane Lane(int number) => _lanes.TryGetValue(number, out CopyLane? lane) ? lane
-        : _lanes[number] = new(_source.OpenLane(number, Pace.ReadBytes(_source.Lanes)), _destination, Pace, Release, _stop.Token);
+        : _lanes[number] =
+            new(_source.OpenLane(number, Pace.ReadBytes(_source.Lanes)), _destination, Pace, _time, Release, _stop.Token);
 
     private void Release(PartitionCopy copy)
     {

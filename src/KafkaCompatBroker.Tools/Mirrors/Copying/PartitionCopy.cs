@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
@@ -47,6 +48,9 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
 
     public bool IsDone { get; set; }
 
+    /// <summary>Whether the source has lacked an offset, as after compaction.</summary>
+    public bool HasMetGap { get; private set; }
+
     /// <summary>Set by the command when the partition is no longer wanted.</summary>
     public bool IsRemoved { get; set; }
 
@@ -66,6 +70,16 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     public int Interruptions { get; private set; }
 
     public void Open(SourceLog source, CopyCursor cursor) => (Source, Cursor, _isOpen) = (source, cursor, true);
+
+    /// <summary>An empty copy cannot have missed a tombstone, so its time begins with its first record.</summary>
+    /// <exception cref="CopyException">The response cannot be copied.</exception>
+    public Piece? Take(Fetched fetched, long nowMs)
+    {
+        if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
+        Piece? piece = Cursor.Take(fetched, TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs));
+        HasMetGap |= Cursor.HasMetGap;
+        return piece;
+    }
 
     public void Confirm(long end)
     {

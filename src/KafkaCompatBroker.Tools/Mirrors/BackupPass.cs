@@ -1,0 +1,167 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+using KafkaCompatBroker.Tools.Mirrors.Stores;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>Stores the records that a point has beyond an earlier one. A backup does that once, or again after compaction.</summary>
+internal sealed class BackupPass(
+    ToolContext context, ClusterAccess cluster, BackupStore store, CopyReport report, CopyPace pace, string run)
+{
+    private readonly Dictionary<TopicPartition, BackupLog> _logs = [];
+    private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
+    private readonly HashSet<TopicPartition> _replaced = [];
+    private BackupDestination? _destination;
+
+    /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
+    public HashSet<TopicPartition> Compacted { get; private set; } = [];
+
+    /// <summary>Returns the point with its objects. A dry run only says what it would copy.</summary>
+    public Point Run(Point point, Point? previous)
+    {
+        _logs.Clear();
+        _copies.Clear();
+        Dictionary<string, PointTopic> earlier = previous?.Topics.ToDictionary(static topic => topic.Name) ?? [];
+        point = point with { Topics = point.Topics.ToArray(topic => Prepare(topic, earlier.GetValueOrDefault(topic.Name), point.TimeMs)) };
+        RestartLogs(point);
+        if (report.IsDryRun)
+        {
+            long offsets =
+                _copies.Values.Sum(copy => Math.Max(0, copy.Rules.Limit - Math.Max(_logs[copy.Key].Copied.Range.End, StartOf(copy))));
+            report.Say($"Would copy {CopyReport.Count(offsets, "offset")} of {CopyReport.Count(point.Topics.Count, "topic")}.");
+            return point;
+        }
+
+        Copy();
+        Compacted =
+        [
+            .. from copy in _copies.Values
+               where copy is { IsDone: true, HasMetGap: true } && TopicProperties.IsCompacted(copy.Topic.Properties)
+               select copy.Key,
+        ];
+        return Finish(point);
+    }
+
+    /// <summary>The point of the last pass, with what all passes have found.</summary>
+    public Point Conclude(Point point) => point with
+    {
+        Topics = point.Topics.ToArray(topic =>
+        {
+            const string Problem = "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms.";
+            PointPartition[] partitions = topic.Partitions.ToArray((partition, index) => partition with
+            {
+                IsReplaced = _replaced.Contains(new(topic.Name, index)),
+                Problem = partition.Problem ?? (Compacted.Contains(new(topic.Name, index)) ? Problem : null),
+            });
+            report.Problems(topic.Name, partitions.Select(static partition => partition.Problem));
+            return topic with { Partitions = partitions };
+        }),
+    };
+
+    private static long StartOf(PartitionCopy copy) => copy.Topic.Partitions[copy.Index].Start;
+
+    /// <summary>Makes the logs and the copies of a topic. One that cannot be read keeps its earlier properties.</summary>
+    private PointTopic Prepare(PointTopic topic, PointTopic? earlier, long timeMs)
+    {
+        if (earlier is not null && !topic.Continues(earlier.Name, earlier.Id))
+        {
+            report.Warn($"{topic.Name} was deleted and created again. Earlier points keep the earlier topic.");
+            earlier = null;
+        }
+
+        foreach ((int index, PointPartition partition) in topic.Partitions.Index())
+        {
+            PointPartition? stored = earlier?.Partitions.ElementAtOrDefault(index);
+            _logs[new(topic.Name, index)] = new(stored);
+            if (partition.Problem is not null) continue;
+            _copies[new(topic.Name, index)] =
+                new(topic, index, new() { Limit = partition.End }) { CompleteAtMs = stored?.CompleteAtMs ?? timeMs };
+        }
+
+        return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
+    }
+
+    /// <summary>Begins new copies where the store has lost an object, and of compacted logs that have become much smaller.</summary>
+    private void RestartLogs(Point point)
+    {
+        Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
+        Dictionary<TopicPartition, long> sizes = ReadSizes(
+            _copies.Values.Where(copy => _logs[copy.Key].Objects.Count > 1 && TopicProperties.IsCompacted(copy.Topic.Properties)));
+        foreach (PartitionCopy copy in _copies.Values)
+        {
+            BackupLog log = _logs[copy.Key];
+            LogObject? missing = findMissing(log.Objects);
+            if (missing is not null)
+            {
+                report.Warn($"{copy.Key} is copied anew, because the object {missing.Key} is missing or has another size.");
+            }
+
+            if (missing is null && !(sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))) continue;
+            log.TryRestart(isReplaced: false);
+            copy.CompleteAtMs = point.TimeMs;
+        }
+    }
+
+    /// <summary>Lists the store, and returns a search for the first object that it lacks.</summary>
+    private Func<IEnumerable<LogObject>, LogObject?> ListObjects()
+    {
+        Dictionary<string, long> sizes = store.List(BackupKeys.Logs).ToDictionary(static each => each.Key, static each => each.SizeBytes);
+        return objects => objects.FirstOrDefault(stored => sizes.GetValueOrDefault(stored.Key) != stored.Bytes);
+    }
+
+    /// <summary>It only saves room, so a user without DESCRIBE on the cluster gets no sizes and no error.</summary>
+    private Dictionary<TopicPartition, long> ReadSizes(IEnumerable<PartitionCopy> copies)
+    {
+        DescribeLogDirsRequest request = new()
+        {
+            Topics = copies.Select(static copy => copy.Key)
+                .ByTopic(
+                    static (name, numbers) => new DescribeLogDirsRequest.DescribableLogDirTopic { Topic = name, Partitions = numbers }),
+        };
+        if (request.Topics.Length == 0 || !cluster.Serves(ApiKey.DescribeLogDirs)) return [];
+        var replicas =
+            from broker in cluster.Admin.CallAll<DescribeLogDirsRequest, DescribeLogDirsResponse>(
+                "describeLogDirs", request, static _ => default)
+            from directory in broker.Response.Results
+            from topic in directory.Topics
+            from partition in topic.Partitions
+            group partition.PartitionSize by new TopicPartition(topic.Name, partition.PartitionIndex);
+        return replicas.ToDictionary(static sizes => sizes.Key, static sizes => sizes.Max());
+    }
+
+    private void Copy()
+    {
+        // One for all passes, because it numbers the objects.
+        _destination ??= new(store, _logs, run, report);
+        using LogCopier copier = new(new ClusterSource(cluster, isEndless: false), _destination, pace, context.Time);
+        copier.Add(_copies.Values);
+        new CopyWait(context, report, pace, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
+            .Run(cluster.Admin.Settings.ApiTimeoutMs);
+    }
+
+    /// <summary>The point with the objects of this run, each of which a listing has shown.</summary>
+    private Point Finish(Point point)
+    {
+        Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
+        return point with { Topics = point.Topics.ToArray(FinishTopic) };
+
+        PointTopic FinishTopic(PointTopic topic)
+        {
+            PointPartition[] partitions = topic.Partitions.ToArray((read, index) =>
+            {
+                TopicPartition key = new(topic.Name, index);
+                PointPartition stored = _logs[key].Finish(read.Problem ?? CopyWait.FindProblem(_copies[key], read.End), point.TimeMs);
+                if (stored.IsReplaced) _replaced.Add(key);
+                return findMissing(stored.Objects) is { } lost ? stored with { Problem = $"The object {lost.Key} is missing." } : stored;
+            });
+            return topic with { Partitions = partitions };
+        }
+    }
+}
