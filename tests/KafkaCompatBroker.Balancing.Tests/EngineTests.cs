@@ -122,6 +122,18 @@ public sealed class EngineTests
     }
 
     [Fact]
+    public void The_only_replica_in_sync_may_not_stop_during_a_move()
+    {
+        BalancedCluster cluster = new(2);
+        cluster.Fixture.Create("moving", 1, 1);
+        int source = cluster.Image.Topic("moving")!.Partitions[0].Leader;
+
+        cluster.Reassign("moving", 0, [3 - source]);
+
+        Assert.Contains("moving", new StopSafety(cluster.Image, static _ => 1, cluster.Quorum, source).FindAvoidable()?.Reason);
+    }
+
+    [Fact]
     public void An_operators_layout_and_rate_stay_until_the_topic_is_adopted()
     {
         BalancedCluster cluster = WithOrders(3, ("balance.mode", "auto"));

@@ -67,7 +67,7 @@ public sealed class StopSafety(MetadataImage image, Func<TopicImage, int> minInS
         return new([], $"the controller quorum would lose its majority: {count} have all metadata and are not in maintenance");
 
         bool HasTooFew(PartitionImage partition, int needed) => partition.Isr.Count(other => !stopped.Contains(other))
-            < Math.Min(needed, partition.Replicas.Length - partition.AddingReplicas.Length - 1);
+            < Math.Min(needed, partition.Replicas.Length - 1);
     }
 
     /// <summary>Why a node in maintenance must not stop yet; null when it may.</summary>
