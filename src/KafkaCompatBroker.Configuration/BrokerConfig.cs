@@ -87,6 +87,12 @@ public sealed record BrokerConfig
         // No tool of Apache Kafka knows the added properties, so DescribeConfigs does not list them.
         Dictionary<string, string> given =
             new(properties.Where(static pair => !AddedProperties.Contains(pair.Key)), StringComparer.Ordinal);
+
+        // These come first, so that check lists their errors beside one that ends the reading below.
+        ObservationConfig observation = ObservationConfig.Read(properties);
+        DamageConfig damage = DamageConfig.Read(properties);
+        FailureConfig failures = FailureConfig.Read(properties);
+        TransportConfig transport = TransportConfig.Read(properties);
         RegistryConfig registry = RegistryConfig.Read(properties);
 
         // KIP-1232: broker.id is the old name.
@@ -115,10 +121,10 @@ public sealed record BrokerConfig
             IsController = isController,
             Listeners = ListenerConfig.Of(values, given),
             LogDirectories = directories,
-            Observation = ObservationConfig.Read(properties),
-            Damage = DamageConfig.Read(properties),
-            Failures = FailureConfig.Read(properties),
-            Transport = TransportConfig.Read(properties),
+            Observation = observation,
+            Damage = damage,
+            Failures = failures,
+            Transport = transport,
             Registry = registry,
             MetadataDirectory = values.Get(ControllerDefinitions.MetadataLogDir) is { Length: > 0 } own
                 ? DirectoryPath.Of(own) : directories[0],

@@ -50,8 +50,8 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         var (id, voters) = node.SnapshotIdentity(feed.Applied);
         _lastMs = nowMs;
         feed.SnapshotTaken();
+        if (!isRepair && snapshots.Ids.Contains(id)) return;
         if (isRepair) (_isRepairDue, _repair) = (false, id);
-        else if (snapshots.Ids.Contains(id)) return;
         var timestampMs = feed.TimestampMs;
         var kraftVersion = node.AreVotersRecorded ? MetadataBatches.DynamicVotersVersion : (short)0;
         var records = machine.SnapshotRecords();

@@ -40,8 +40,8 @@ internal sealed class PeriodicControllerTasks
 
         if (values.Get(ControllerDefinitions.AutoLeaderRebalanceEnable))
         {
-            Add(values.Get(ControllerDefinitions.LeaderImbalanceCheckIntervalSeconds) * 1000, static (active, _) =>
-                active.BalanceLeaders(ElectionsMax));
+            long seconds = Math.Min(values.Get(ControllerDefinitions.LeaderImbalanceCheckIntervalSeconds), int.MaxValue);
+            Add(seconds * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
         }
 
         Add(values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), static (active, nowMs) =>

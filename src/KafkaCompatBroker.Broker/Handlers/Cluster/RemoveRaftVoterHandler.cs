@@ -21,5 +21,6 @@ public sealed class RemoveRaftVoterHandler(MetadataLog log, ClusterView cluster)
         : new RemoveRaftVoterResponse { ErrorCode = ErrorCode.ClusterAuthorizationFailed, ErrorMessage = RefusalText };
 
     public ValueTask<RemoveRaftVoterResponse> HandleAsync(
-        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) => VoterChange.RemoveAsync(log, cluster, request, token);
+        RequestContext context, RemoveRaftVoterRequest request, CancellationToken token) =>
+        VoterChange.RemoveAsync(log, cluster, request, token);
 }
