@@ -125,6 +125,12 @@ public sealed class BackupTests
     public void An_exact_point_names_a_topic_that_the_next_point_lacks() =>
         Assert.Contains("no longer has", Between(500, PointOf(Stored(Batch(0, 4))), new("cluster", 2, [])).Problem);
 
+    [Theory]
+    [InlineData(24, false)]
+    [InlineData(25, true)]
+    public void Many_small_objects_are_worth_joining(int count, bool isFragmented) =>
+        Assert.Equal(isFragmented, new BackupLog(Stored([.. Offsets(1, count).Select(static at => Batch(at, at))])).IsFragmented);
+
     private static Point PointOf(PointPartition partition) => new("cluster", 1, [Orders with { Partitions = [partition] }]);
 
     private PointPartition Between(long timeMs, Point earlier, Point later) =>

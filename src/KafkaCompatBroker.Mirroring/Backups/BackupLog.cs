@@ -7,6 +7,9 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 /// <param name="earlier">The partition in the previous point; null if it is new.</param>
 public sealed class BackupLog(PointPartition? earlier)
 {
+    private const int FewObjects = 24;
+    private const int SmallObjectBytes = 256 * 1024;
+
     private readonly List<LogObject> _objects = [.. earlier?.Objects ?? []];
     private bool _isRestarted;
     private bool _isReplaced;
@@ -14,6 +17,9 @@ public sealed class BackupLog(PointPartition? earlier)
     public CopiedLog Copied { get; private set; } = new(new(earlier?.Start ?? 0, earlier?.End ?? 0), earlier?.LastBatch);
 
     public IReadOnlyList<LogObject> Objects => _objects;
+
+    /// <summary>Whether many runs have each added little. A new copy joins those objects, which every point has to name.</summary>
+    public bool IsFragmented => _objects.Count > FewObjects && _objects.Average(static each => each.Bytes) < SmallObjectBytes;
 
     /// <summary>Whether the objects of a compacted partition have grown to more than twice what the source still has.</summary>
     public bool IsWorthRestarting(long sourceBytes) =>

@@ -88,7 +88,7 @@ internal sealed class BackupPass(
         return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
     }
 
-    /// <summary>Begins new copies where the store has lost an object, and of compacted logs that have become much smaller.</summary>
+    /// <summary>Begins new copies where the store has lost an object, and of logs whose objects are too big or too many.</summary>
     private void RestartLogs(Point point)
     {
         Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
@@ -103,7 +103,9 @@ internal sealed class BackupPass(
                 report.Warn($"{copy.Key} is copied anew, because the object {missing.Key} is missing or has another size.");
             }
 
-            if (missing is null && !(sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))) continue;
+            bool isWasteful = (sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))
+                || (log.IsFragmented && copy.Rules.Limit > log.Copied.Range.End);
+            if (missing is null && !isWasteful) continue;
             log.TryRestart(isReplaced: false);
             copy.CompleteAtMs = point.TimeMs;
         }

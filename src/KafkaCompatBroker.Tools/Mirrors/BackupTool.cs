@@ -1,6 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
@@ -55,7 +56,20 @@ internal static class BackupTool
         }
 
         BackupRun run = new(context, cluster, store, report, pace) { IsForced = given.Has(Force.Name) };
-        (Point point, Point? previous) = run.Run(pattern);
+        Point point;
+        Point? previous;
+        try
+        {
+            (point, previous) = run.Run(pattern);
+        }
+        catch (ObjectStoreException) when (keepMs is not null)
+        {
+            // The store may be full, and then only this makes room for the next run.
+            BackupExpiry expiry = new(store, report);
+            report.Try("No old point was deleted.", () => expiry.Run(context.NowMs - keepMs.Value, pattern?.ToString(), previous: null));
+            throw;
+        }
+
         if (given.Has(Record.Name) && point.IsComplete())
         {
             report.Try("The time was not recorded.", () => new MirrorTopics(cluster, report).Send(

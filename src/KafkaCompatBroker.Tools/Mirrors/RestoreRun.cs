@@ -82,7 +82,8 @@ internal sealed class RestoreRun(ToolContext context, ClusterAccess cluster, Mir
         ];
         if (offsets.Length == 0) return false;
         string failure = $"The offsets of the group {group.Id} were not set; --skip-groups restores without them.";
-        if (report.Try(failure, () => GroupCalls.Apply(cluster, group with { Offsets = offsets }, []))) return true;
+        // A higher offset is set back too: a consumer that kept running may have begun at the end of a partition that was being filled.
+        if (report.Try(failure, () => GroupCalls.Apply(cluster, group with { Offsets = offsets }, earlier: null))) return true;
         _unfinished.UnionWith(offsets.Select(static offset => offset.Topic));
         return false;
     }

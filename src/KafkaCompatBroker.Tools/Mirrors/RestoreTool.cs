@@ -23,7 +23,7 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     private static readonly Option Id = new("id", "TOPIC-ID", "With --deleted: which of several topics of one name.");
     private static readonly Option Discard =
         new("discard", null, "With --deleted: removes the topics of --topics, by exact name, for good.");
-    private static readonly Option Force = new("force", null, "With --deleted: does without what brokers that are down have kept.");
+    private static readonly Option Force = new("force", null, "With --deleted: goes on while a broker is down or short of room.");
     private static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
 
     private readonly MirrorTopics _mirrors = new(cluster, report);
@@ -174,6 +174,13 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         foreach (DeletedTopic topic in kept.Where(static topic => topic.HadRemotePart))
         {
             report.Problem($"{topic.Name} was tiered. Only its local part returns, because the remote part was deleted with it.");
+        }
+
+        if (!given.Has(Force.Name))
+        {
+            HashSet<Uuid> begun = [.. _mirrors.Describe().Topics.Where(note => note.Name == (_newName ?? note.SourceTopic))
+                .Select(static note => note.SourceTopicId)];
+            RestoreRoom.Require(cluster, Array.FindAll(kept, topic => !begun.Contains(topic.Id)), CopyOptions.ReplicationFactor(given));
         }
 
         RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted", CopyOptions.ReplicationFactor(given) ?? -1);

@@ -25,6 +25,8 @@ internal sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRes
 
     public int KeptPartitions => _replicas.Count;
 
+    public int ReplicationFactor => parts.Max(static part => part.Data.ReplicationFactor);
+
     public long SizeBytes => _replicas.Sum(static replicas => replicas.Max(static replica => replica.Log.SizeBytes));
 
     public bool HadRemotePart => _replicas.Any(replicas => BestReplicas(replicas.Key)[0].Log.HadRemotePart);
@@ -87,7 +89,7 @@ internal sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRes
         return new(Name, Id, partitions)
         {
             Properties = configs.ToDictionary(static each => each.Name, static each => each.Value),
-            ReplicationFactor = parts.Max(static part => part.Data.ReplicationFactor),
+            ReplicationFactor = ReplicationFactor,
         };
     }
 }

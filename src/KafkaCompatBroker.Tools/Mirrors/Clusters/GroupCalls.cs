@@ -60,10 +60,14 @@ internal static class GroupCalls
         select (ours, theirs.Offset);
 
     /// <summary>Sets those offsets of a group that <see cref="OffsetChanges"/> chooses, and returns their number.</summary>
+    /// <param name="cluster">The destination.</param>
+    /// <param name="group">The group at the source.</param>
+    /// <param name="earlier">Its offsets when they were last applied; null sets every offset that differs.</param>
     /// <exception cref="ToolFailure">The cluster refuses it.</exception>
-    public static int Apply(ClusterAccess cluster, PointGroup group, IEnumerable<GroupOffset> earlier)
+    public static int Apply(ClusterAccess cluster, PointGroup group, IEnumerable<GroupOffset>? earlier)
     {
-        GroupOffset[] changes = OffsetChanges.Plan(group.Offsets, earlier, Read(cluster, group.Id, group.IsShareGroup));
+        GroupOffset[] ours = Read(cluster, group.Id, group.IsShareGroup);
+        GroupOffset[] changes = earlier is null ? [.. group.Offsets.Except(ours)] : OffsetChanges.Plan(group.Offsets, earlier, ours);
         if (changes.Length == 0) return 0;
         return cluster.Needing($"READ on the group {group.Id} and on its topics", () => cluster.Admin.Retry("commitOffsets", () =>
         {
