@@ -34,7 +34,9 @@ public abstract class HeartbeatMember : GroupMember
         if (_isFenced)
         {
             Revoke(Assigned);
-            (Epoch, _target, _isFenced) = (0, null, false);
+            Epoch = 0;
+            _target = null;
+            _isFenced = false;
         }
 
         if (_target is not null) Reconcile(topics, _target);

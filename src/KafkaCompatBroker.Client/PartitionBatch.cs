@@ -40,7 +40,8 @@ internal sealed class PartitionBatch(int partition, SenderSettings settings, (lo
 
     public void Clear()
     {
-        (Count, Bytes) = (0, 0);
+        Count = 0;
+        Bytes = 0;
         _built = default;
     }
 

@@ -220,13 +220,15 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
     private void Count(IEnumerable<PartitionBatch> batches, long sentAt)
     {
-        (long bytes, long records) = (0, 0);
+        long bytes = 0;
+        long records = 0;
         foreach (PartitionBatch batch in batches)
         {
             Statistics.BatchBytes.Add(batch.Built.Length);
             Statistics.CompressionRate.Add((double)batch.Built.Length / batch.Bytes);
             Statistics.QueueMs.Add(Stopwatch.GetElapsedTime(batch.StartedAt, sentAt).TotalMilliseconds);
-            (bytes, records) = (bytes + batch.Built.Length, records + batch.Count);
+            bytes += batch.Built.Length;
+            records += batch.Count;
         }
 
         Statistics.RequestBytes.Add(bytes);
@@ -249,10 +251,12 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             Statistics.SplitBatches++;
             foreach (PartitionBatch half in batch.Split())
             {
-                (half.Producer, half.Sequence) = (batch.Producer, batch.Sequence);
+                half.Producer = batch.Producer;
+                half.Sequence = batch.Sequence;
                 half.Rebuild();
                 Deliver([half]);
-                (batch.Producer, batch.Sequence) = (half.Producer, half.Sequence);
+                batch.Producer = half.Producer;
+                batch.Sequence = half.Sequence;
             }
 
             return true;
@@ -263,7 +267,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         {
             // The leader lacks the earlier batches, for example after the topic was recreated. It has not appended this one.
             TakeNextEpoch();
-            (batch.Producer, batch.Sequence) = (_producer, 0);
+            batch.Producer = _producer;
+            batch.Sequence = 0;
             batch.Rebuild();
             return false;
         }

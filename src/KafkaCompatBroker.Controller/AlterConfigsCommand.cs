@@ -335,7 +335,8 @@ internal static class AlterConfigsCommand
     // Another node has its own properties file, and validates a change against it before forwarding the request.
     private static ConfigValues? KnownValuesOf(ControllerContext context, ConfigResource resource)
     {
-        (int id, bool isOneBroker) = (context.Settings.NodeId, resource.Name.Length > 0);
+        int id = context.Settings.NodeId;
+        bool isOneBroker = resource.Name.Length > 0;
         bool isKnown = isOneBroker ? resource == ConfigResource.Broker(id) : context.Image.Brokers.ContainsKey(id);
         return isKnown ? context.Resolver.BrokerValues(context.Dynamic.AtLevel(isOneBroker)) : null;
     }

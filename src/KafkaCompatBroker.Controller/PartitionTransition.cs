@@ -134,7 +134,13 @@ internal sealed class PartitionTransition(ControllerContext context, TopicImage 
         int[] isr = [.. TargetIsr.Where(id => !TargetRemoving.Contains(id))];
         bool isReady = isr.Length > 0 && TargetAdding.All(isr.Contains)
             && (TargetAdding.Length >= TargetRemoving.Length || replicas.All(isr.Contains));
-        if (isReady) (TargetReplicas, TargetIsr, TargetRemoving, TargetAdding) = (replicas, isr, [], []);
+        if (isReady)
+        {
+            TargetReplicas = replicas;
+            TargetIsr = isr;
+            TargetRemoving = [];
+            TargetAdding = [];
+        }
     }
 
     private static bool Set(int[] wanted, int[] present, Action<int[]> set)

@@ -39,7 +39,11 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
     public void Write(in CoordinatorRecord record) => (_records ??= []).Add(record);
 
     /// <summary>Makes every record of this step part of a transaction.</summary>
-    public void MarkTransactional(long producerId, short producerEpoch) => (ProducerId, ProducerEpoch) = (producerId, producerEpoch);
+    public void MarkTransactional(long producerId, short producerEpoch)
+    {
+        ProducerId = producerId;
+        ProducerEpoch = producerEpoch;
+    }
 
     /// <summary>Sets the response to a pending request.</summary>
     public void Respond<TResponse>(Reply<TResponse> reply, TResponse response)

@@ -72,7 +72,8 @@ internal sealed class InitialTopics
 
     private static CreatableTopic? Parse(string[] fields)
     {
-        (int partitions, short replicas) = (-1, -1);
+        int partitions = -1;
+        short replicas = -1;
         string? policy = fields.ElementAtOrDefault(3);
         bool isValid = fields.Length <= 4 && TopicName.FindProblem(fields[0]) is null
             && (fields.Length < 2 || (int.TryParse(fields[1], CultureInfo.InvariantCulture, out partitions) && partitions > 0))

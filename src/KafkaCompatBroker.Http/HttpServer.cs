@@ -137,7 +137,12 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         long second = time.GetTimestamp() / time.TimestampFrequency;
         lock (_rateGate)
         {
-            if (second != _second) (_second, _requestsInSecond) = (second, 0);
+            if (second != _second)
+            {
+                _second = second;
+                _requestsInSecond = 0;
+            }
+
             return ++_requestsInSecond > HttpLimits.RequestsPerSecondMax;
         }
     }

@@ -77,7 +77,8 @@ internal sealed class RequestParser
         else if (status != ChunkStatus.Incomplete)
         {
             Refusal = status == ChunkStatus.TooLarge ? BodyTooLarge() : Refuse(400, "A chunk of the body is malformed.");
-            (Head, _requestBytes) = (null, _headBytes);
+            Head = null;
+            _requestBytes = _headBytes;
         }
     }
 

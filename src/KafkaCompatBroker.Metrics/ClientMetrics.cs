@@ -46,7 +46,8 @@ internal sealed class ClientMetrics(Meter meter, TimeProvider time) : IClientMet
                 return;
             }
 
-            (_clients[client.InstanceId], _bytes) = (now, bytes);
+            _clients[client.InstanceId] = now;
+            _bytes = bytes;
             news.AddRange(values.Where(value => _instruments.Count < InstrumentsMax && _instruments.Add(Plain(value.Name))));
         }
 

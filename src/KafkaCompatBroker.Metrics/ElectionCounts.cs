@@ -34,7 +34,8 @@ internal sealed class ElectionCounts
     {
         for (int index = 0; index < before.Partitions.Length && index < after.Partitions.Length; index++)
         {
-            (PartitionImage old, PartitionImage now) = (before.Partitions[index], after.Partitions[index]);
+            PartitionImage old = before.Partitions[index];
+            PartitionImage now = after.Partitions[index];
             if (now.Leader != old.Leader && now.Leader != PartitionImage.NoLeader) Interlocked.Increment(ref _all);
             if (IsUnclean(old, now)) Interlocked.Increment(ref _unclean);
         }

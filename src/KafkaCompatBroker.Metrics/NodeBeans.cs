@@ -55,14 +55,16 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
 
     private void Add(Dictionary<string, Bean> beans, MetricSample sample)
     {
-        (string name, string attribute) = (sample.Metric.Bean!, sample.Metric.Attribute);
+        string name = sample.Metric.Bean!;
+        string attribute = sample.Metric.Attribute;
         object value = attribute is "Value" or "Count" && double.IsInteger(sample.Value) ? (object)(long)sample.Value : sample.Value;
         foreach ((string label, string text) in sample.Labels)
         {
             // Exporters make labels of percentiles, and of attributes that are texts.
             if (label == "quantile")
             {
-                (attribute, value) = ($"{text["0.".Length..]}thPercentile", sample.Value);
+                attribute = $"{text["0.".Length..]}thPercentile";
+                value = sample.Value;
             }
             else if (label.Replace('_', '-') == attribute)
             {
@@ -99,7 +101,9 @@ internal sealed class NodeBeans(NodeMetrics metrics, TimeProvider time)
         _last[bean.Name] = new(nowTicks, count, rates);
         string meter = bean.Name.Split(',')[1];
         string events = Array.Find(Events, word => meter.Contains(word, StringComparison.OrdinalIgnoreCase)) ?? "requests";
-        (bean.Attributes["MeanRate"], bean.Attributes["RateUnit"], bean.Attributes["EventType"]) = (mean, "SECONDS", events);
+        bean.Attributes["MeanRate"] = mean;
+        bean.Attributes["RateUnit"] = "SECONDS";
+        bean.Attributes["EventType"] = events;
         for (int index = 0; index < rates.Length; index++) bean.Attributes[Rates[index].Name] = rates[index];
 
         double Seconds(long sinceTicks) => Math.Max(0.001, time.GetElapsedTime(sinceTicks, nowTicks).TotalSeconds);

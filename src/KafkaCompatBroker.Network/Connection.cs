@@ -218,7 +218,12 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
         ConnectionOrigin unused = auxiliary;
         lock (_gate)
         {
-            if (!_isClosed) (unused, Origin, Authentication) = (Origin, auxiliary, authentication);
+            if (!_isClosed)
+            {
+                unused = Origin;
+                Origin = auxiliary;
+                Authentication = authentication;
+            }
         }
         limits.Release(unused);
         Authentication?.Begin();

@@ -51,7 +51,13 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
     {
         Dictionary<IPAddress, int> overrides = ByAddress(options.ConnectionsPerAddressOverrides);
         Dictionary<IPAddress, int> rates = ByAddress(options.ConnectionsPerSecondByAddress);
-        lock (_gate) (_options, _overrides, _ratesOfAddresses) = (options, overrides, rates);
+        lock (_gate)
+        {
+            _options = options;
+            _overrides = overrides;
+            _ratesOfAddresses = rates;
+        }
+
         Released?.Invoke();
     }
 
@@ -206,7 +212,12 @@ internal sealed class ConnectionLimits(NetworkOptions initial)
 
         public bool HasRoom(long nowMs, int perSecondMax)
         {
-            if (nowMs / 1000 != _second) (_second, _count) = (nowMs / 1000, 0);
+            if (nowMs / 1000 != _second)
+            {
+                _second = nowMs / 1000;
+                _count = 0;
+            }
+
             return _count < perSecondMax;
         }
 

@@ -127,7 +127,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         if (capacity >= target && _buffer.IsExclusive)
         {
             _buffer.Bytes.AsSpan(_start, BufferedBytes).CopyTo(_buffer.Bytes);
-            (_start, _end) = (0, BufferedBytes);
+            _end = BufferedBytes;
+            _start = 0;
             return true;
         }
         if (target <= BaseBytes)

@@ -48,7 +48,8 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
     public bool SendWaiting(ReadOnlyMemory<byte> piece, out int bytes, out TransferStatus status)
     {
         if (!IsHeld) return inner.SendWaiting(piece, out bytes, out status);
-        (bytes, status) = (0, TransferStatus.WouldBlock);
+        bytes = 0;
+        status = TransferStatus.WouldBlock;
         _ = SendLaterAsync(piece);
         return false;
     }

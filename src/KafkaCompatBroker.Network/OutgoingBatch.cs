@@ -152,7 +152,8 @@ internal sealed class OutgoingBatch
             }
             else if (taken > BulkWork.PieceBytes && IsOutsideNetworkThread)
             {
-                (taken, _endsInPart) = (BulkWork.PieceBytes, true);
+                taken = BulkWork.PieceBytes;
+                _endsInPart = true;
             }
 
             _pieces[_pieceCount++] = rest[..taken];

@@ -31,7 +31,8 @@ internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> w
     /// <inheritdoc cref="ITransport.SendWaiting"/>
     public bool SendWaiting(ReadOnlyMemory<byte> piece, ITransportEvents events, out int bytes, out TransferStatus status)
     {
-        (bytes, status) = (0, TransferStatus.WouldBlock);
+        bytes = 0;
+        status = TransferStatus.WouldBlock;
         if (_flush is null) status = Send([piece], out bytes);
         if (status != TransferStatus.WouldBlock) return true;
         ReportLater(_flush!, events);
@@ -71,7 +72,8 @@ internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> w
     private TransferStatus EndFlush(out int bytes)
     {
         bool isSent = _flush is { IsCompletedSuccessfully: true, Result: true };
-        (_flush, bytes) = (null, isSent ? _flushedBytes : 0);
+        _flush = null;
+        bytes = isSent ? _flushedBytes : 0;
         return isSent ? TransferStatus.Done : TransferStatus.Closed;
     }
 }

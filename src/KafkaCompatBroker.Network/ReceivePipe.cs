@@ -53,7 +53,8 @@ internal sealed class ReceivePipe(IPipeSocket socket)
 
     private bool Take(ReadResult result)
     {
-        (_unread, _isCompleted) = (result.Buffer, result.IsCompleted);
+        _unread = result.Buffer;
+        _isCompleted = result.IsCompleted;
         if (!_unread.IsEmpty) return true;
         ReturnSegment();
         return _isCompleted;

@@ -122,7 +122,11 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
             ready = _readyHead;
             _readyHead = _readyTail = null;
             // A sender in the middle of a send still reads its batch; it releases the batch when it sees the close.
-            if (!_isSending) (batch, _batch) = (_batch, null);
+            if (!_isSending)
+            {
+                batch = _batch;
+                _batch = null;
+            }
         }
         foreach (ResponseFrame frame in abandoned) frame.Release();
         for (; ready is not null; ready = ready.Next) ready.Release();
@@ -245,7 +249,8 @@ internal sealed class ResponseQueue(ITransport transport, IResponseQueueOwner ow
         lock (_gate)
         {
             if (!_isClosed && _readyHead is not null) return false;
-            (batch, _batch) = (_batch, null);
+            batch = _batch;
+            _batch = null;
             _isSending = false;
             close = _isClosed ? null : CloseNow;
         }

@@ -80,7 +80,8 @@ public sealed class TcpListenerLoop
         {
             if (_isStopped) return;
             _isStopped = true;
-            (held, _held) = (_held, null);
+            held = _held;
+            _held = null;
         }
         held?.Dispose();
         SocketCalls.Close(_socket);
@@ -215,7 +216,11 @@ public sealed class TcpListenerLoop
 
     private void WaitForRoom()
     {
-        lock (_gate) (_isWaiting, _waitingSinceMs) = (true, _services.NowMs());
+        lock (_gate)
+        {
+            _isWaiting = true;
+            _waitingSinceMs = _services.NowMs();
+        }
     }
 
     private void Drop(Socket socket)

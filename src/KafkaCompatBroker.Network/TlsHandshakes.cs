@@ -61,7 +61,9 @@ internal sealed class TlsHandshakes(UnauthenticatedLimits limits)
         {
             if (!_admitted.Contains(handshake) || handshake.Connection is null) return;
             _incomplete--;
-            (handshake.IsComplete, handshake.IsWaitingForPeer, handshake.EvictableAtMs) = (true, true, nowMs + limits.GraceMs);
+            handshake.IsComplete = true;
+            handshake.IsWaitingForPeer = true;
+            handshake.EvictableAtMs = nowMs + limits.GraceMs;
         }
 
         Advance(nowMs, isHealthy: true);
@@ -110,7 +112,8 @@ internal sealed class TlsHandshakes(UnauthenticatedLimits limits)
                     .Where(other => other.IsWaitingForPeer && other.EvictableAtMs <= nowMs && !(needsIncomplete && other.IsComplete))
                     .MinBy(static other => (other.Connection is not null, -other.Address.Admitted, other.EvictableAtMs));
                 if (victim is null) return null;
-                (evicted, isHealthy) = (victim.Connection, false);
+                evicted = victim.Connection;
+                isHealthy = false;
                 RemoveLocked(victim);
             }
 

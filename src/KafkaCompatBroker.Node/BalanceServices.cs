@@ -65,7 +65,8 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
 
         public ValueTask WriteAsync(MetricsWriter writer)
         {
-            (BalanceProgress progress, MetadataImage image) = (balancer.Progress ?? new(0, 0, 0, 0, 0), cluster.Image);
+            BalanceProgress progress = balancer.Progress ?? new(0, 0, 0, 0, 0);
+            MetadataImage image = cluster.Image;
             Add("moves_running", "Reassignments of the balancer that are in progress.", progress.MovesRunning);
             Add("moves_left", "Steps of the balancer that are running or planned.", progress.MovesLeft);
             Add("bytes_left", "Bytes that those steps still have to copy.", progress.BytesLeft);

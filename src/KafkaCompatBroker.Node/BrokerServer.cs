@@ -66,7 +66,8 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private BrokerServer(BrokerConfig config, ILoggerFactory loggers, TimeProvider time, Func<S3Settings, IObjectStore>? openBucket)
     {
-        (_config, _openBucket) = (config, openBucket);
+        _config = config;
+        _openBucket = openBucket;
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
         _warnings = new RecentWarnings(loggers, time);
         _loggers = new LeveledLoggers(_warnings, _loggerLevels, time);

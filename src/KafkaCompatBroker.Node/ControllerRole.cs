@@ -26,7 +26,8 @@ internal sealed class ControllerRole
         NodeContext node, ClusterView cluster, MetadataLog metadataLog, QuorumEndpoints endpoints, ClientQuotas quotas,
         HandlerTable controllers)
     {
-        (_node, _cluster) = (node, cluster);
+        _node = node;
+        _cluster = cluster;
         MetadataPublisher publisher = cluster.Publisher;
         ControllerSettings settings = new(cluster.NodeId, cluster.ClusterId, node.Config.Resolver)
         {

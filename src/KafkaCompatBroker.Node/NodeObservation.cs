@@ -30,7 +30,10 @@ internal sealed class NodeObservation : IDisposable
 
     public NodeObservation(ObservationConfig config, NodeServices services, TimeProvider time, LeveledLoggers loggers)
     {
-        (_config, _services, _time, _loggers) = (config, services, time, loggers);
+        _config = config;
+        _services = services;
+        _time = time;
+        _loggers = loggers;
         Clients = new(Meter, time);
         Requests = new(Meter, new RequestTrace(_spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()));
     }

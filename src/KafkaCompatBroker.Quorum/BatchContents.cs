@@ -83,7 +83,12 @@ internal sealed record BatchContents(
 
         public ReadOnlyMemory<byte> Add(ReadOnlySpan<byte> value)
         {
-            if (value.Length > _room.Length - _used) (_room, _used) = (new byte[Math.Max(value.Length, expectedBytes)], 0);
+            if (value.Length > _room.Length - _used)
+            {
+                _room = new byte[Math.Max(value.Length, expectedBytes)];
+                _used = 0;
+            }
+
             Memory<byte> copy = _room.AsMemory(_used, value.Length);
             value.CopyTo(copy.Span);
             _used += value.Length;

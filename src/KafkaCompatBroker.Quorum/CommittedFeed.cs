@@ -32,8 +32,11 @@ internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine ma
     public void Load(Snapshot snapshot)
     {
         machine.Load(snapshot.Id.Offset - 1, snapshot.Id.Epoch, snapshot.Records);
-        (Applied, Epoch, TimestampMs) = (snapshot.Id.Offset, snapshot.Id.Epoch, snapshot.LastContainedTimestampMs);
-        (_transaction, BytesSinceSnapshot) = (null, 0);
+        Applied = snapshot.Id.Offset;
+        Epoch = snapshot.Id.Epoch;
+        TimestampMs = snapshot.LastContainedTimestampMs;
+        _transaction = null;
+        BytesSinceSnapshot = 0;
     }
 
     public void Proposed(long baseOffset, int epoch, ProposedBatch batch, WaitingAppend? completes) =>
@@ -79,7 +82,9 @@ internal sealed class CommittedFeed(RaftLogAdapter log, IMetadataStateMachine ma
 
     private void Apply(long nextOffset, int epoch, long timestampMs, int sizeBytes, IReadOnlyList<IMessage> records)
     {
-        (Applied, Epoch, TimestampMs) = (nextOffset, epoch, timestampMs);
+        Applied = nextOffset;
+        Epoch = epoch;
+        TimestampMs = timestampMs;
         BytesSinceSnapshot += sizeBytes;
         machine.Committed(nextOffset - 1, epoch, Visible(records));
     }

@@ -25,7 +25,11 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
 
     private MetadataLog(MetadataLogOptions options, MetadataLogFiles files, bool wasDamaged, TimeProvider time, ILogger logger)
     {
-        (_options, _files, _wasDamaged, _time, _logger) = (options, files, wasDamaged, time, logger);
+        _options = options;
+        _files = files;
+        _wasDamaged = wasDamaged;
+        _time = time;
+        _logger = logger;
         BootstrapRecords = files.Snapshots.ReadBootstrapRecords();
     }
 

@@ -33,7 +33,8 @@ public sealed class QuorumEndpoints
     public QuorumEndpoints(
         VoterSet voters, IReadOnlyList<string> bootstrapServers, string listener, NodeSecurity security, NetworkLink? link)
     {
-        (Security, Link) = (security, link);
+        Security = security;
+        Link = link;
         _listener = listener;
         _bootstrapServers = bootstrapServers.Count;
         Learn(voters);

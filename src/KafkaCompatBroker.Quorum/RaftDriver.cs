@@ -53,7 +53,12 @@ internal sealed class RaftDriver
         MetadataLogOptions options, MetadataLogFiles files, IMetadataStateMachine machine, Action<Exception> failed, TimeProvider time,
         ILogger logger)
     {
-        (_options, _files, _machine, _failed, _clock, _logger) = (options, files, machine, failed, new QuorumClock(time), logger);
+        _options = options;
+        _files = files;
+        _machine = machine;
+        _failed = failed;
+        _clock = new QuorumClock(time);
+        _logger = logger;
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);

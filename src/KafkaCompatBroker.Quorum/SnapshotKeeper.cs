@@ -51,7 +51,12 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
         _lastMs = nowMs;
         feed.SnapshotTaken();
         if (!isRepair && snapshots.Ids.Contains(id)) return;
-        if (isRepair) (_isRepairDue, _repair) = (false, id);
+        if (isRepair)
+        {
+            _isRepairDue = false;
+            _repair = id;
+        }
+
         var timestampMs = feed.TimestampMs;
         var kraftVersion = node.AreVotersRecorded ? MetadataBatches.DynamicVotersVersion : (short)0;
         var records = machine.SnapshotRecords();

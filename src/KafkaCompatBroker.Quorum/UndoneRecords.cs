@@ -23,7 +23,8 @@ public sealed class UndoneRecords
 
     internal UndoneRecords(IFileStore store)
     {
-        (_store, _path) = (store, Path.Combine(store.Root, FileName));
+        _store = store;
+        _path = Path.Combine(store.Root, FileName);
         if (store.ReadAll(_path) is not { } text) return;
         Count = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? Math.Min(count, CountMax) : CountMax;
     }

@@ -27,9 +27,17 @@ internal sealed class RaftState
         _random = random;
         Requests = new RequestTracker(options.RequestTimeoutMs, options.RetryBackoffMs);
         _persisted = saved ?? new QuorumStateRecord(0, QuorumStateRecord.NoLeader, null);
-        (Epoch, LeaderId, Voted) = (_persisted.LeaderEpoch, _persisted.LeaderId, _persisted.Voted);
+        Epoch = _persisted.LeaderEpoch;
+        LeaderId = _persisted.LeaderId;
+        Voted = _persisted.Voted;
         int logEpoch = (log.LostEnd ?? log.End).Epoch;
-        if (logEpoch > Epoch) (Epoch, LeaderId, Voted) = (logEpoch, QuorumStateRecord.NoLeader, null);
+        if (logEpoch > Epoch)
+        {
+            Epoch = logEpoch;
+            LeaderId = QuorumStateRecord.NoLeader;
+            Voted = null;
+        }
+
         _announced = new Leadership(-1, QuorumStateRecord.NoLeader);
         _announcedHighWatermark = -1;
     }
@@ -103,7 +111,8 @@ internal sealed class RaftState
         }
 
         if (leaderId == Options.Local.Id) throw new InvalidOperationException("A node does not follow itself.");
-        (LeaderId, _contests) = (leaderId, 0);
+        LeaderId = leaderId;
+        _contests = 0;
         Become(new Follower(this, leaderId, nowMs));
         Role.Tick(nowMs);
     }
@@ -127,7 +136,9 @@ internal sealed class RaftState
 
     public void BecomeLeader(IReadOnlyList<int> grantingVoters, long nowMs)
     {
-        (LeaderId, Voted, _contests) = (Options.Local.Id, null, 0);
+        LeaderId = Options.Local.Id;
+        Voted = null;
+        _contests = 0;
         var leader = new Leader(this, nowMs);
         Become(leader);
         leader.Start(grantingVoters, nowMs);
@@ -169,7 +180,9 @@ internal sealed class RaftState
             HighWatermark = Log.HighWatermark != _announcedHighWatermark ? Log.HighWatermark : null,
             Leadership = leadership != _announced ? leadership : null,
         };
-        (_persisted, _announced, _announcedHighWatermark) = (record, leadership, Log.HighWatermark);
+        _persisted = record;
+        _announced = leadership;
+        _announcedHighWatermark = Log.HighWatermark;
         _messages = [];
         _chunks = [];
         return ready;
@@ -179,7 +192,9 @@ internal sealed class RaftState
     {
         if (epoch < Epoch) throw new InvalidOperationException($"Epoch {epoch} after {Epoch}.");
         if (epoch == Epoch) return;
-        (Epoch, LeaderId, Voted) = (epoch, QuorumStateRecord.NoLeader, null);
+        Epoch = epoch;
+        LeaderId = QuorumStateRecord.NoLeader;
+        Voted = null;
     }
 
     private void Become(Role role)

@@ -57,7 +57,8 @@ public static class RegistryJson
 
         RegistryRequestException Error(JsonElement json)
         {
-            (int code, string message) = (json.GetProperty("error_code").GetInt32(), Text(json, "message"));
+            int code = json.GetProperty("error_code").GetInt32();
+            string message = Text(json, "message");
             return new(response.Status, code, $"{message[..Math.Min(message.Length, MessageLengthMax)]}; error code: {code}");
         }
     }

@@ -24,7 +24,9 @@ internal sealed class Chain<TLink>
     public void Insert(TLink link, TLink? previous)
     {
         TLink? next = previous is null ? First : previous.Next;
-        (link.Previous, link.Next, link.IsChained) = (previous, next, true);
+        link.Previous = previous;
+        link.Next = next;
+        link.IsChained = true;
         Count++;
         if (previous is null)
         {
@@ -68,7 +70,9 @@ internal sealed class Chain<TLink>
             link.Next.Previous = link.Previous;
         }
 
-        (link.Previous, link.Next, link.IsChained) = (null, null, false);
+        link.Previous = null;
+        link.Next = null;
+        link.IsChained = false;
         Count--;
         return true;
     }

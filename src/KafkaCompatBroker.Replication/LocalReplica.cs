@@ -165,7 +165,11 @@ public sealed class LocalReplica(int localId)
     /// <summary>Keeps the high watermark below records that <c>flush.messages</c> requires to be flushed first.</summary>
     /// <param name="recoveryPoint">Everything below this offset is flushed.</param>
     /// <param name="logEndOffset">Everything below this offset must be flushed.</param>
-    public void RequireSync(long recoveryPoint, long logEndOffset) => (_syncedEndOffset, _syncTargetOffset) = (recoveryPoint, logEndOffset);
+    public void RequireSync(long recoveryPoint, long logEndOffset)
+    {
+        _syncedEndOffset = recoveryPoint;
+        _syncTargetOffset = logEndOffset;
+    }
 
     /// <summary>Notes the end of a sync.</summary>
     /// <param name="recoveryPoint">Everything below this offset is flushed.</param>

@@ -92,7 +92,8 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
 
     private void StartAnew()
     {
-        (_sourcesTried, _resumesAt) = (0, long.MaxValue);
+        _sourcesTried = 0;
+        _resumesAt = long.MaxValue;
         Unavailable.Clear();
     }
 

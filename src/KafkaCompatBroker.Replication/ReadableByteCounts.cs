@@ -53,7 +53,12 @@ internal struct ReadableByteCounts
             _highWatermark += above.Dequeue().Bytes;
         }
 
-        if (_aboveHighWatermark is { Count: 0 }) (_highWatermark, _aboveEntries) = (_highWatermark + _aboveEntries, 0);
+        if (_aboveHighWatermark is { Count: 0 })
+        {
+            _highWatermark += _aboveEntries;
+            _aboveEntries = 0;
+        }
+
         if (_highWatermark == before) _highWatermark++;
     }
 

@@ -72,8 +72,11 @@ public sealed class ReplicaProgress(int replicaId)
     /// <summary>
     /// Clamps timestamps to now. Otherwise, after the clock is set back, a lagging follower would stay in the ISR for that much longer.
     /// </summary>
-    internal void ClampTimestamps(long nowMs) =>
-        (LastCaughtUpMs, _lastFetchMs) = (Math.Min(LastCaughtUpMs, nowMs), Math.Min(_lastFetchMs, nowMs));
+    internal void ClampTimestamps(long nowMs)
+    {
+        LastCaughtUpMs = Math.Min(LastCaughtUpMs, nowMs);
+        _lastFetchMs = Math.Min(_lastFetchMs, nowMs);
+    }
 
     /// <summary>Whether the follower held everything within the last <paramref name="lagTimeMaxMs"/> milliseconds.</summary>
     /// <param name="leaderLogEndOffset">The leader's log end offset.</param>

@@ -17,7 +17,11 @@ public sealed class NodeSecurity
     private readonly TlsClient? _tls;
     private readonly SaslClientFactory? _createSaslClient;
 
-    private NodeSecurity(TlsClient? tls, SaslClientFactory? createSaslClient) => (_tls, _createSaslClient) = (tls, createSaslClient);
+    private NodeSecurity(TlsClient? tls, SaslClientFactory? createSaslClient)
+    {
+        _tls = tls;
+        _createSaslClient = createSaslClient;
+    }
 
     private delegate Task<ISaslClient> SaslClientFactory(string host, CancellationToken token);
 

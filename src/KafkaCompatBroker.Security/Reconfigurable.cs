@@ -22,7 +22,10 @@ internal sealed class Reconfigurable<T>
     /// <exception cref="BrokerConfigException">The first value cannot be built.</exception>
     public Reconfigurable(ListenerProperties properties, string[] nameParts, Func<T> build, Action<string> warn)
     {
-        (_properties, _nameParts, _build, _warn) = (properties, nameParts, build, warn);
+        _properties = properties;
+        _nameParts = nameParts;
+        _build = build;
+        _warn = warn;
         _built = new Built(properties.DynamicValues(nameParts), build());
     }
 

@@ -23,7 +23,9 @@ internal sealed class AppendedBatch
     /// <summary>The batch with which the log ends. Called under the log's lock.</summary>
     public AppendedBatch(LogState log, in BatchValidation batch, int leaderEpoch)
     {
-        (_baseOffset, _nextOffset, _truncations) = (log.LogEndOffset - batch.RecordCount, log.LogEndOffset, log.Truncations);
+        _baseOffset = log.LogEndOffset - batch.RecordCount;
+        _nextOffset = log.LogEndOffset;
+        _truncations = log.Truncations;
         Segment segment = log.Segments.Active;
         int length = batch.Bytes.Length;
         _slice = new LogSlice(ReadStatus.Ok, default, SegmentLease.None, segment.BaseOffset, segment.SizeBytes - length)
@@ -64,7 +66,8 @@ internal sealed class AppendedBatch
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
-            (file, lease) = (null!, SegmentLease.None);
+            file = null!;
+            lease = SegmentLease.None;
             return false;
         }
     }

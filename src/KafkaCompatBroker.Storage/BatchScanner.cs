@@ -91,7 +91,9 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             }
 
             // The visitor may wait, and a mapped batch must not be touched after a wait.
-            (long next, int epoch, int size) = (batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
+            long next = batch.NextOffset;
+            int epoch = batch.PartitionLeaderEpoch;
+            int size = batch.SizeInBytes;
             _isHistoryContradicted = ContradictsHistory(batch.BaseOffset, epoch);
             _hasSeenGap |= batch.BaseOffset > NextOffset;
             visit(batch, Position);
@@ -109,7 +111,8 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
         int end = _doubtfulEnd > Position ? FindIntact(_doubtfulEnd) : FindEndOfDamage();
         long next = _bytes.TryPeek(end, out BatchHeader header, out _) ? header.BaseOffset : Math.Max(NextOffset, endOffset);
         var range = new DamagedRange(Position, end, NextOffset, next);
-        (Position, NextOffset) = (end, next);
+        Position = end;
+        NextOffset = next;
         return range;
     }
 

@@ -42,7 +42,8 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
             if (_probe.IsCompleted && Stopwatch.GetElapsedTime(_endedTicks) > ValidFor)
             {
                 TaskCompletionSource done = new();
-                (_probe, _startedTicks) = (done.Task, Stopwatch.GetTimestamp());
+                _probe = done.Task;
+                _startedTicks = Stopwatch.GetTimestamp();
                 disk.Start(() => Run(done));
             }
 

@@ -103,7 +103,8 @@ internal sealed class LogFlusher
         if (endOffset < _recoveryPoint)
         {
             Volatile.Write(ref _recoveryPoint, endOffset);
-            (_isCheckpointAhead, _isCheckpointBeyondEnd) = (true, true);
+            _isCheckpointAhead = true;
+            _isCheckpointBeyondEnd = true;
         }
     }
 

@@ -48,7 +48,11 @@ public readonly ref struct PendingCall
     private readonly PendingCalls _calls;
     private readonly int _counter;
 
-    internal PendingCall(PendingCalls calls) => (_calls, _counter) = (calls, calls.Begin());
+    internal PendingCall(PendingCalls calls)
+    {
+        _calls = calls;
+        _counter = calls.Begin();
+    }
 
     public void Dispose() => _calls.End(_counter);
 }

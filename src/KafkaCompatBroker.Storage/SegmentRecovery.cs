@@ -85,7 +85,11 @@ internal sealed class SegmentRecovery(
             if (!MayHaveGaps && BatchHeaderRepair.TryRead(file.ReadInto, range) is { } batch)
             {
                 long next = range.FirstOffset + BatchHeaderRepair.OffsetCount(batch);
-                if (isTail) (range, isTail) = (range with { NextOffset = next }, false);
+                if (isTail)
+                {
+                    range = range with { NextOffset = next };
+                    isTail = false;
+                }
 
                 // Only a power loss leaves a valid checksum behind a header that was never written.
                 if (range.NextOffset == next && environment.Run.HasKernelSurvived()) keptEnd = long.MaxValue;

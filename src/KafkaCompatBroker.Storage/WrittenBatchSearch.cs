@@ -20,7 +20,9 @@ internal sealed class WrittenBatchSearch(SegmentList segments, BatchIdentity wan
 
     public WrittenBatch? Find(long logStartOffset, long logEndOffset)
     {
-        (long floor, long ceiling, long step) = (logStartOffset, logEndOffset, FirstStepOffsets);
+        long floor = logStartOffset;
+        long ceiling = logEndOffset;
+        long step = FirstStepOffsets;
         while (floor < ceiling && _readBytes < ReadBytesMax)
         {
             long from = ceiling - Math.Min(step, (ceiling - floor + 1) / 2);

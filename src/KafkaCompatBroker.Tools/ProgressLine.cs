@@ -17,7 +17,8 @@ internal sealed class ProgressLine(ToolContext context, bool isWanted) : IDispos
     public void Show(string text)
     {
         context.Error.Write(Wipe + text);
-        (_isShown, _nextMs) = (true, context.NowMs + EveryMs);
+        _isShown = true;
+        _nextMs = context.NowMs + EveryMs;
     }
 
     public void Dispose()

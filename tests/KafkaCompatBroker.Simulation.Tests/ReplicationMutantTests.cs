@@ -86,7 +86,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
         .. Mutant.In("Replication",
         [
-            new("commits_before_the_sync", Replica, "= (recoveryPoint, logEndOffset);", "= (long.MaxValue, logEndOffset);"),
+            new("commits_before_the_sync", Replica, "_syncedEndOffset = recoveryPoint;", "_syncedEndOffset = long.MaxValue;"),
             new("stays_withdrawn_for_ever", "ReplicaWithdrawal.cs", "Faults &= ~faults", "_ = faults"),
         ]),
         .. Mutant.In("Storage",

@@ -93,7 +93,8 @@ public static class BalanceReport
     private static DescribeBalanceResponse.NodeData DescribeNode(
         BalanceEngine engine, BalanceView view, QuorumState quorum, int id, ClusterSurvey.NodeCounts counts)
     {
-        (BrokerImage? broker, NodeIntent intent) = (view.Image.Brokers.GetValueOrDefault(id), view.Image.IntentOf(id));
+        BrokerImage? broker = view.Image.Brokers.GetValueOrDefault(id);
+        NodeIntent intent = view.Image.IntentOf(id);
         string condition = broker is null ? "unregistered" : broker.IsActive ? "up" : !broker.IsFenced ? "stopping"
             : view.Repairs && engine.Brokers.Lost.Contains(id) ? "lost" : "down";
         string request = intent switch

@@ -110,7 +110,11 @@ public sealed class BalanceEngine
     }
 
     /// <summary>Makes the next round plan, because a command has changed the notes.</summary>
-    internal void Accept(BalancePlan preview) => (_plannedFor, Plan) = (null, preview);
+    internal void Accept(BalancePlan preview)
+    {
+        _plannedFor = null;
+        Plan = preview;
+    }
 
     internal long BytesPerSecond(BalanceView view) => RateFactor * view.Setting(BalanceDefinitions.BytesPerSecond);
 

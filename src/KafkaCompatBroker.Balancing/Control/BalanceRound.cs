@@ -7,8 +7,15 @@ namespace KafkaCompatBroker.Balancing.Control;
 public sealed class BalanceRound
 {
     internal BalanceRound(
-        BalanceView view, ClusterSurvey survey, DiskReports disks, List<Move> wave, IReadOnlyCollection<int> voters, long nowMs) =>
-        (View, Survey, Disks, Wave, Voters, NowMs) = (view, survey, disks, wave, voters, nowMs);
+        BalanceView view, ClusterSurvey survey, DiskReports disks, List<Move> wave, IReadOnlyCollection<int> voters, long nowMs)
+    {
+        View = view;
+        Survey = survey;
+        Disks = disks;
+        Wave = wave;
+        Voters = voters;
+        NowMs = nowMs;
+    }
 
     /// <summary>Decommissioned brokers that are empty and still have to leave the quorum.</summary>
     public IEnumerable<int> VotersToRemove => Voters.Where(id => View.Image.IntentOf(id) == NodeIntent.Decommission && IsEmpty(id));

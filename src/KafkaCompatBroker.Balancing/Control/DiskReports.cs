@@ -75,7 +75,8 @@ public sealed class DiskReports
     /// <summary>The size of a partition's largest replica; an average if no report names it.</summary>
     public long SizeOf(string topic, int partition, int[] replicas)
     {
-        (long largest, long average) = (-1, 0);
+        long largest = -1;
+        long average = 0;
         foreach (int id in replicas)
         {
             if (_sizes.TryGetValue((id, topic, partition), out long size))

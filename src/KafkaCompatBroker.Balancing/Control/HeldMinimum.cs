@@ -16,7 +16,8 @@ internal static class HeldMinimum
 
     public static void Hold(BalanceView view, ConfigEdits edits, TopicImage topic, List<IMessage> records)
     {
-        (string name, ConfigResource resource) = (BalanceNotes.Of(BalanceNotes.Minimum, topic.Id), ConfigResource.Topic(topic.Name));
+        string name = BalanceNotes.Of(BalanceNotes.Minimum, topic.Id);
+        ConfigResource resource = ConfigResource.Topic(topic.Name);
         if (!MayChange(topic)) return;
         string? current = edits[resource, Property];
         string? original = view.Notes.Minimums.GetValueOrDefault(topic.Id) is { } earlier && earlier.Held == current

@@ -62,7 +62,12 @@ internal sealed class MoveHistory
             view.Running.Where(own => view.Image.IsActive(own.Move.To) && disks.Has(own.Move.To)).Sum(own => BytesLeft(own, disks));
         if (ended.Length > 0 || bytesLeft == 0 || bytesLeft < _check.BytesLeft) _check = (bytesLeft, nowMs, 0);
         else if (nowMs - _check.AtMs >= ProgressCheckMs) _check = (bytesLeft, nowMs, _check.Count + 1);
-        if (_check.Count == ChecksWithoutProgressMax) (RateFactor, _check.Count) = (Math.Min(2 * RateFactor, RateFactorMax), 0);
+        if (_check.Count == ChecksWithoutProgressMax)
+        {
+            RateFactor = Math.Min(2 * RateFactor, RateFactorMax);
+            _check.Count = 0;
+        }
+
         if (running.Count == 0) RateFactor = 1;
         _running = running;
         return ended.Length > 0 && running.Count == 0;

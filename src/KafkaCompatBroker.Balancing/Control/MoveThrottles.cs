@@ -16,7 +16,8 @@ internal static class MoveThrottles
     /// <summary>Adds the entries of a move that are missing, and writes its note.</summary>
     public static void Add(ConfigEdits edits, OwnMove own)
     {
-        (Move move, string[][] added) = (own.Move, [.. own.Throttled]);
+        Move move = own.Move;
+        string[][] added = [.. own.Throttled];
         int[][] brokers = move.To == Move.NoBroker ? [[], []] : [[.. own.Partition!.Replicas.Where(id => id != move.To)], [move.To]];
         for (int side = 0; side < Lists.Length; side++)
         {

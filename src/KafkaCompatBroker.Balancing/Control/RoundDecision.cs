@@ -70,7 +70,8 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
 
     private bool TryCancel(OwnMove own)
     {
-        (Move move, PartitionImage partition) = (own.Move, own.Partition!);
+        Move move = own.Move;
+        PartitionImage partition = own.Partition!;
         string? reason = WhyCancel(move);
         if (reason is null || partition.Leader == PartitionImage.NoLeader || partition.Leader == move.To) return false;
         PartitionTransition transition = view.Transition(own.Topic, move.Partition);

@@ -30,7 +30,8 @@ public readonly record struct Move(string Topic, int Partition, BalanceGoal Goal
     /// <summary>The replicas after this step. A new replica takes the position of the one that it replaces.</summary>
     public int[] Apply(int[] replicas)
     {
-        (int from, int to) = (From, To);
+        int from = From;
+        int to = To;
         return Goal == BalanceGoal.EvenLeaders ? [to, .. replicas.Where(id => id != to)]
             : from == NoBroker ? [.. replicas, to]
             : to == NoBroker ? [.. replicas.Where(id => id != from)]

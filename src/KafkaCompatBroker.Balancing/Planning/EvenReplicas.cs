@@ -118,7 +118,11 @@ internal sealed class EvenReplicas
                 long difference = larger.Bytes - smaller.Bytes;
                 if (difference < idealBytes / 10 || difference > bytesMax || !smaller.CanMove(to, from)) continue;
                 double gainPerByte = Math.Min(difference, idealBytes) / (larger.Bytes + smaller.Bytes);
-                if (gainPerByte > bestGainPerByte) (best, bestGainPerByte) = ((larger, smaller), gainPerByte);
+                if (gainPerByte > bestGainPerByte)
+                {
+                    best = (larger, smaller);
+                    bestGainPerByte = gainPerByte;
+                }
             }
         }
 

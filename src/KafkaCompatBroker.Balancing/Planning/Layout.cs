@@ -35,7 +35,8 @@ internal sealed class Layout
         if (from is not null && to is not null) replicas[Array.IndexOf(replicas, from)] = to;
         Assign(partition, replicas);
         if (to is not null) to.PeakBytes += partition.Bytes;
-        (int fromId, int toId) = (from?.Id ?? Planning.Move.NoBroker, to?.Id ?? Planning.Move.NoBroker);
+        int fromId = from?.Id ?? Planning.Move.NoBroker;
+        int toId = to?.Id ?? Planning.Move.NoBroker;
         partition.Settled = [.. partition.Settled, fromId, toId];
         Moves.Add(new Move(partition.Topic.Load.Name, partition.Index, goal, fromId, toId, to is null ? 0 : partition.Bytes));
     }

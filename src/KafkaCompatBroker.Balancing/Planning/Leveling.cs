@@ -41,11 +41,13 @@ internal sealed class Leveling(PlannedNode[] nodes, int nodeCount)
     /// <summary>Whether two brokers differ by more than one in a count.</summary>
     public bool IsUneven(Func<PlannedNode, int> count)
     {
-        (int least, int most) = (int.MaxValue, 0);
+        int least = int.MaxValue;
+        int most = 0;
         foreach (PlannedNode node in nodes)
         {
             int value = count(node);
-            (least, most) = (Math.Min(least, value), Math.Max(most, value));
+            least = Math.Min(least, value);
+            most = Math.Max(most, value);
         }
 
         return most - least > 1;
@@ -62,7 +64,8 @@ internal sealed class Leveling(PlannedNode[] nodes, int nodeCount)
         foreach (PlannedNode node in nodes) _amounts[node.Index] = amountOf(node);
         while (MoveOnce(ascending, isUneven, tryMove) is var (from, to))
         {
-            (_amounts[from.Index], _amounts[to.Index]) = (amountOf(from), amountOf(to));
+            _amounts[from.Index] = amountOf(from);
+            _amounts[to.Index] = amountOf(to);
         }
     }
 
@@ -72,14 +75,19 @@ internal sealed class Leveling(PlannedNode[] nodes, int nodeCount)
         List<PlannedPartition> held = _held[from.Index];
         bool isSampled = held.Count > SearchedWholeMax;
         int cursor = isSampled ? _cursors.GetValueOrDefault(Pair(from, to)) : 0;
-        (PlannedPartition? best, double least) = (null, double.PositiveInfinity);
+        PlannedPartition? best = null;
+        double least = double.PositiveInfinity;
         for (int seen = 0, found = 0; seen < held.Count && least > 0 && !(isSampled && found == SampleSize); seen++)
         {
             PlannedPartition partition = held[cursor];
             cursor = cursor + 1 == held.Count ? 0 : cursor + 1;
             double cost = costOf(partition);
             if (double.IsFinite(cost)) found++;
-            if (cost < least) (best, least) = (partition, cost);
+            if (cost < least)
+            {
+                best = partition;
+                least = cost;
+            }
         }
 
         if (isSampled) _cursors[Pair(from, to)] = cursor;
@@ -96,7 +104,8 @@ internal sealed class Leveling(PlannedNode[] nodes, int nodeCount)
         {
             for (int low = 0; low < high && isUneven(ascending[high], ascending[low]); low++)
             {
-                (PlannedNode from, PlannedNode to) = (ascending[high], ascending[low]);
+                PlannedNode from = ascending[high];
+                PlannedNode to = ascending[low];
                 if (_exhaustedPairs.Contains(Pair(from, to))) continue;
                 if (tryMove(from, to)) return (from, to);
                 _exhaustedPairs.Add(Pair(from, to));

@@ -140,7 +140,11 @@ internal sealed class RequiredMoves(Layout layout)
         {
             if (!node.IsUp || partition.IsOn(node) || !node.HasRoomFor(partition.Bytes) || !isSuitable(node)) continue;
             (int, long, int) load = (partition.Topic.ReplicasOn(node), partition.Bytes > 0 ? node.Bytes : 0, node.Replicas);
-            if (best is null || load.CompareTo(least) < 0) (best, least) = (node, load);
+            if (best is null || load.CompareTo(least) < 0)
+            {
+                best = node;
+                least = load;
+            }
         }
 
         return best;

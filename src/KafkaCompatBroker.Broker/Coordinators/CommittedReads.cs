@@ -36,7 +36,8 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
         TShard shard = context.Create(index, leaderEpoch);
         new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);
         shard.Loaded(NewStep(), image);
-        (_shard, _highWatermark) = (shard, highWatermark);
+        _shard = shard;
+        _highWatermark = highWatermark;
         return shard;
     }
 

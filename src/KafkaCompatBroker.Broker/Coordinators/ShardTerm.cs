@@ -133,7 +133,9 @@ internal sealed class ShardTerm<TShard>
     {
         ShardStep broken = _current!;
         IWaitingReply? currentReply = _currentReply;
-        (_current, _currentReply, IsDeciding) = (null, null, false);
+        _current = null;
+        _currentReply = null;
+        IsDeciding = false;
         _deferredReplies.ExceptWith(broken.Replies.Cast<IWaitingReply>());
         CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         if (currentReply is null)

@@ -138,7 +138,12 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     {
         AppendOutcome outcome = partition.AppendOfCoordinator(batch, LeaderEpoch, wallClockMs, out long highWatermark, markerVersion);
         baseOffset = outcome.BaseOffset;
-        if (outcome.Error == ErrorCode.None) (EndOffset, HighWatermark) = (outcome.LastOffset + 1, highWatermark);
+        if (outcome.Error == ErrorCode.None)
+        {
+            EndOffset = outcome.LastOffset + 1;
+            HighWatermark = highWatermark;
+        }
+
         if (_builder?.Capacity > SmallBufferBytes && _builder.Capacity > options.KeptBufferBytesMax()) _builder = null;
         return outcome.Error;
     }

@@ -28,7 +28,8 @@ public class RollingFile(string path, long fileBytes, int rolledFiles)
             else if (present.Length > 0 && present.Length + lines.Length > fileBytes) Roll();
             using FileStream file = new(_path, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
             Write(file, lines);
-            (HasLines, IsFailing) = (true, false);
+            HasLines = true;
+            IsFailing = false;
             return null;
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)

@@ -29,7 +29,11 @@ public sealed class DirectoryFailures
     public DirectoryFailures(
         LogStore logs, IReadOnlyList<string> dataDirectories, TimeSpan timeout, TimeProvider time, Action<Exception> giveUp)
     {
-        (_logs, _dataDirectories, _timeout, _time, _giveUp) = (logs, dataDirectories, timeout, time, giveUp);
+        _logs = logs;
+        _dataDirectories = dataDirectories;
+        _timeout = timeout;
+        _time = time;
+        _giveUp = giveUp;
         logs.DirectoryFailed += OnFailed;
     }
 
@@ -75,7 +79,8 @@ public sealed class DirectoryFailures
         lock (_lock)
         {
             _unreportedSince ??= _time.GetTimestamp();
-            (failed, _failed) = (_failed, new());
+            failed = _failed;
+            _failed = new();
         }
 
         failed.TrySetResult();

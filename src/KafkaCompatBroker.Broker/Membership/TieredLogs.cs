@@ -21,7 +21,8 @@ internal sealed class TieredLogs
     /// <summary>Reads the log start offsets that the last run recorded. Changes nothing on disk.</summary>
     public TieredLogs(int brokerId, IEnumerable<string> logDirectories, bool isSupported = false)
     {
-        (_brokerId, _isSupported) = (brokerId, isSupported);
+        _brokerId = brokerId;
+        _isSupported = isSupported;
         foreach (string directory in logDirectories)
         {
             foreach (((string topic, int partition), long offset) in ReadCheckpoint(directory) ?? [])

@@ -38,7 +38,12 @@ internal sealed class GroupCommit(Func<ErrorCode> sync)
     private void Run(DiskActivity disk)
     {
         TaskCompletionSource<ErrorCode> waiting;
-        lock (_lock) (waiting, _next) = (_next!, null);
+        lock (_lock)
+        {
+            waiting = _next!;
+            _next = null;
+        }
+
         waiting.SetResult(sync());
         lock (_lock)
         {

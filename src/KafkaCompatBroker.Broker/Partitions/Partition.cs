@@ -155,7 +155,8 @@ public sealed class Partition
         {
             if (_state.Deferred is { } deferred)
             {
-                (deferred.Assignment, deferred.NowMs) = (assignment, nowMs);
+                deferred.Assignment = assignment;
+                deferred.NowMs = nowMs;
                 _replica.RequireInSync(minInSyncReplicas);
                 return;
             }

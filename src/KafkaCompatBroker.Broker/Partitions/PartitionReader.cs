@@ -42,7 +42,8 @@ internal static class PartitionReader
     /// <summary>Updates a <paramref name="read"/> that holds no records after its partition has changed, and reads no records.</summary>
     public static void Recount(ref FetchRead read, in FetchParameters parameters)
     {
-        (int available, long readable) = (read.AvailableBytes, read.ReadableBytes);
+        int available = read.AvailableBytes;
+        long readable = read.ReadableBytes;
         bool wasStable = read.LastStableOffset == read.HighWatermark;
         read.Clear();
         if (!Check(ref read, parameters, notesProgress: false, out PartitionView view) || IsThrottled(read.Partition!, view, parameters))
@@ -119,7 +120,8 @@ internal static class PartitionReader
     {
         if (read.IsCold) return;
 
-        (PartitionLog log, long offset) = (read.Partition!.Log, read.Requested.FetchOffset);
+        PartitionLog log = read.Partition!.Log;
+        long offset = read.Requested.FetchOffset;
         read.SegmentOffset ??= slice.Length > 0 ? slice.SegmentBaseOffset : Math.Min(offset, log.ActiveSegmentBaseOffset);
         read.CannotGrow |= offset < view.EndOffset && log.UpperBoundAt(read.SegmentOffset.Value) < view.EndOffset;
     }

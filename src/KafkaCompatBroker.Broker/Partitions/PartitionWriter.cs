@@ -60,7 +60,8 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 if (context.RequiredEndOffset is { } end && end != state.Log.LogEndOffset) return Conflict();
 
                 // Read without the lock of the state: a stale value costs only a copy, or a read of the file.
-                (log, isAwaited) = (state.Log, Replica.HasWaitingFetches);
+                log = state.Log;
+                isAwaited = Replica.HasWaitingFetches;
                 outcome = phase == MirrorPhase.Copying
                     ? MirroredBatches.Append(log, records, Replica.LeaderEpoch, context.NowMs)
                     : log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, SharesBatch = isAwaited });

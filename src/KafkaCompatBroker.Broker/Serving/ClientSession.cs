@@ -55,10 +55,19 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>The address of the console user to whom a node has handed this connection over; null for all other connections.</summary>
     internal IPEndPoint? ConsoleUserAddress { get; private set; }
 
-    internal void HandOver(Principal user, IPEndPoint address) =>
-        (Principal, ConsoleUserAddress, _address) = (user, address, ClientAddress.Of(address.Address));
+    internal void HandOver(Principal user, IPEndPoint address)
+    {
+        Principal = user;
+        ConsoleUserAddress = address;
+        _address = ClientAddress.Of(address.Address);
+    }
 
-    public void SetSoftware(string name, string version) => (SoftwareName, SoftwareVersion, HasSoftware) = (name, version, true);
+    public void SetSoftware(string name, string version)
+    {
+        SoftwareName = name;
+        SoftwareVersion = version;
+        HasSoftware = true;
+    }
 
     /// <summary>The client's address as authorization and DescribeGroups show it; cached.</summary>
     internal ClientAddress Address(EndPoint remote) => _address ??= remote is IPEndPoint { Address: var address }

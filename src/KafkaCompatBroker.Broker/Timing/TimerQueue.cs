@@ -25,7 +25,11 @@ public sealed class TimerQueue : IDisposable
     /// <summary>
     /// Creates a queue without a thread: <paramref name="wakeIn"/> receives the milliseconds after which to call <see cref="RunDue"/>.
     /// </summary>
-    internal TimerQueue(TimeProvider time, Action<long> wakeIn) => (Time, _shards) = (time, [new(time, wakeIn)]);
+    internal TimerQueue(TimeProvider time, Action<long> wakeIn)
+    {
+        Time = time;
+        _shards = [new(time, wakeIn)];
+    }
 
     /// <summary>The clock that the deadlines are measured by.</summary>
     public TimeProvider Time { get; }

@@ -94,7 +94,8 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
         lock (_lock)
         {
             if (_isStopped) return;
-            (_isStopped, thread) = (true, _thread);
+            _isStopped = true;
+            thread = _thread;
         }
 
         _earlier.Set();

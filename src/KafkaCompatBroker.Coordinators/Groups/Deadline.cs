@@ -13,7 +13,11 @@ public sealed class Deadline
 
     private readonly DeadlineQueue _queue;
 
-    internal Deadline(DeadlineQueue queue, Action<ShardStep> reached) => (_queue, Reached) = (queue, reached);
+    internal Deadline(DeadlineQueue queue, Action<ShardStep> reached)
+    {
+        _queue = queue;
+        Reached = reached;
+    }
 
     /// <summary>When it is due, on the monotonic scale.</summary>
     public long DueMs { get; private set; } = Never;

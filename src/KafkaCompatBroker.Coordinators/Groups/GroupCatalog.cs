@@ -25,7 +25,9 @@ internal sealed class GroupCatalog
 
     public GroupCatalog(GroupTable table, OffsetTable offsets, OffsetRetention retention)
     {
-        (_table, _offsets, _retention) = (table, offsets, retention);
+        _table = table;
+        _offsets = offsets;
+        _retention = retention;
         _deletionDue = table.Deadlines.Make(DeleteWaiting);
     }
 

@@ -62,8 +62,12 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     }
 
     /// <inheritdoc/>
-    public void Loaded(ShardStep step, MetadataImage image) =>
-        (_image, _coldAtMs, _pruneAtMs) = (image, step.NowMs + coldMs, step.NowMs + pruneMs);
+    public void Loaded(ShardStep step, MetadataImage image)
+    {
+        _image = image;
+        _coldAtMs = step.NowMs + coldMs;
+        _pruneAtMs = step.NowMs + pruneMs;
+    }
 
     /// <inheritdoc/>
     public void MetadataChanged(ShardStep step, MetadataImage image, MetadataChanges changes)

@@ -52,7 +52,8 @@ internal static partial class JavaAgents
 
     private static string Serve(Dictionary<string, string> properties, Match address)
     {
-        (string host, string port) = (address.Groups["host"].Value, address.Groups["port"].Value);
+        string host = address.Groups["host"].Value;
+        string port = address.Groups["port"].Value;
         string http = properties.GetValueOrDefault(HttpListener, NodeRun.DefaultHttpListener);
         bool isSamePort = http.EndsWith($":{port}", StringComparison.Ordinal);
         if (isSamePort && http != NodeRun.DefaultHttpListener) return $"; this node serves its own metrics on {http}";

@@ -30,7 +30,9 @@ internal sealed class MetricsExport : IDisposable
 
     public MetricsExport(OtlpExporterOptions options, ResourceBuilder resource, int intervalMs, ILogger logger)
     {
-        (_options, _resource, _http) = (options, resource, options.HttpClientFactory());
+        _options = options;
+        _resource = resource;
+        _http = options.HttpClientFactory();
         options.HttpClientFactory = () => _http;
         _counters = Provide(static instrument => IsGauge(instrument) ? null : CounterSeriesMax);
         _thread = new Thread(() => Run(intervalMs, logger)) { Name = "otlp-metrics", IsBackground = true };

@@ -79,7 +79,8 @@ internal sealed class OtlpExport : IDisposable
     private static OtlpExporterOptions Configure(OtlpExporterOptions options, OtlpTarget target)
     {
         options.Protocol = target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf;
-        (options.Endpoint, options.Headers) = (target.Endpoint, target.Headers);
+        options.Endpoint = target.Endpoint;
+        options.Headers = target.Headers;
         return options;
     }
 }

@@ -32,7 +32,9 @@ internal sealed class OtlpSettings
 
         if (!string.Equals(this["OTEL_SDK_DISABLED"], "true", StringComparison.OrdinalIgnoreCase))
         {
-            (Metrics, Logs, Traces) = (TargetOf("METRICS"), TargetOf("LOGS"), TargetOf("TRACES"));
+            Metrics = TargetOf("METRICS");
+            Logs = TargetOf("LOGS");
+            Traces = TargetOf("TRACES");
         }
     }
 

@@ -72,7 +72,8 @@ internal sealed record LogLine(LogLevel Level, string Logger, EventId Event, str
         {
             if (value is TopicPartition partition)
             {
-                (labels["topic"], labels["partition"]) = (partition.Topic, partition.Partition);
+                labels["topic"] = partition.Topic;
+                labels["partition"] = partition.Partition;
             }
             else if (value is not null && name != "{OriginalFormat}")
             {

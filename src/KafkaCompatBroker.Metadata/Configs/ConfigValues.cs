@@ -9,7 +9,11 @@ public sealed class ConfigValues
     private readonly Dictionary<string, object?> _values;
     private readonly ConfigValues? _weaker;
 
-    internal ConfigValues(Dictionary<string, object?> values, ConfigValues? weaker = null) => (_values, _weaker) = (values, weaker);
+    internal ConfigValues(Dictionary<string, object?> values, ConfigValues? weaker = null)
+    {
+        _values = values;
+        _weaker = weaker;
+    }
 
     /// <exception cref="InvalidOperationException">The property belongs to another kind of resource, or lacks a required value.</exception>
     public T Get<T>(ConfigDefinition<T> property) => Require<T>(property.Name);

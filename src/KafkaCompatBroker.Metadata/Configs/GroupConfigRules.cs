@@ -66,7 +66,8 @@ public static class GroupConfigRules
         foreach ((string name, string least, string most) in Bounds)
         {
             if (!configs.ContainsKey(name)) continue;
-            (int from, int to) = (broker.Int(least), broker.Int(most));
+            int from = broker.Int(least);
+            int to = broker.Int(most);
             if (group.Int(name) < from || group.Int(name) > to)
             {
                 return ConfigProblem.Config($"{name} must be in the range {from} to {to} inclusive.");

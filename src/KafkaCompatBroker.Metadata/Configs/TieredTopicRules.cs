@@ -52,7 +52,8 @@ internal static class TieredTopicRules
     private static string? CheckCopyLag(ConfigValues topic, string unit)
     {
         (long total, long local) = Retention(topic, unit);
-        (long kept, long lag) = (local == SameAsTotal ? total : local, topic.Long($"remote.copy.lag.{unit}"));
+        long kept = local == SameAsTotal ? total : local;
+        long lag = topic.Long($"remote.copy.lag.{unit}");
         return kept >= 0 && lag > kept
             ? $"Invalid value {lag} for configuration remote.copy.lag.{unit}: Value must not exceed local.retention.{unit} "
                 + $"(effective value: {kept})"

@@ -23,8 +23,13 @@ public sealed class TopicRules
     private readonly object? _source;
     private readonly string? _registryTopic;
 
-    private TopicRules(TopicRule[] rules, List<string> warnings, object? source, string? registryTopic) =>
-        (_rules, Warnings, _source, _registryTopic) = (rules, warnings, source, registryTopic);
+    private TopicRules(TopicRule[] rules, List<string> warnings, object? source, string? registryTopic)
+    {
+        _rules = rules;
+        Warnings = warnings;
+        _source = source;
+        _registryTopic = registryTopic;
+    }
 
     public static TopicRules None { get; } = new([], [], null, null);
 
@@ -115,7 +120,8 @@ public sealed class TopicRules
         Func<IReadOnlyDictionary<string, string>, ConfigValues> after)
     {
         Dictionary<string, string> none = [];
-        (ConfigValues oldDefaults, ConfigValues newDefaults) = (before(none), after(none));
+        ConfigValues oldDefaults = before(none);
+        ConfigValues newDefaults = after(none);
         string[] harmful =
         [
             .. from requirement in _rules.SelectMany(static rule => rule.Requirements)

@@ -30,7 +30,8 @@ public sealed class BackupLog(PointPartition? earlier)
     public bool TryRestart(bool isReplaced)
     {
         if (_isRestarted) return false;
-        (_isRestarted, _isReplaced) = (true, isReplaced);
+        _isRestarted = true;
+        _isReplaced = isReplaced;
         _objects.Clear();
         Copied = new(default, null);
         return true;

@@ -140,7 +140,9 @@ public sealed class CopyCursor
     private Memory<byte> TakeBatches(Fetched fetched)
     {
         Span<byte> bytes = fetched.Batches.Span;
-        (int first, int length, long firstOffset) = (0, 0, 0);
+        int first = 0;
+        int length = 0;
+        long firstOffset = 0;
         while (_next < _rules.Limit)
         {
             RecordBatchStatus status = RecordBatchView.TryRead(bytes[(first + length)..], out RecordBatchView batch);

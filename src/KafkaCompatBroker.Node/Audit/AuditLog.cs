@@ -34,7 +34,10 @@ internal sealed partial class AuditLog : IAuditLog
 
     public AuditLog(AuditEvents events, AuditWriter writer, Func<MetadataImage> image, TimeProvider time)
     {
-        (_events, _writer, _repeated, _image) = (events, writer, new(writer), image);
+        _events = events;
+        _writer = writer;
+        _repeated = new(writer);
+        _image = image;
         _timer = time.CreateTimer(_ => OnMinute(), null, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1));
     }
 

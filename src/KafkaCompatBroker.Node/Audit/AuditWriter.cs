@@ -30,7 +30,9 @@ internal sealed class AuditWriter
     /// <param name="write">Writes one line, and returns false if that failed. It may block.</param>
     public AuditWriter(int nodeId, TimeProvider time, Func<byte[], bool> write)
     {
-        (_nodeId, _time, _write) = (nodeId, time, write);
+        _nodeId = nodeId;
+        _time = time;
+        _write = write;
         _writing = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }
 
@@ -82,7 +84,8 @@ internal sealed class AuditWriter
             lock (_gate)
             {
                 while (!_hasWork) Monitor.Wait(_gate);
-                (_hasWork, isLast) = (false, _isStopping);
+                _hasWork = false;
+                isLast = _isStopping;
             }
 
             do

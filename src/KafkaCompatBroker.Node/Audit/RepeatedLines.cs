@@ -19,7 +19,9 @@ internal sealed class RepeatedLines(AuditWriter writer)
             if (_seen.Count >= KindsMax && !_seen.ContainsKey(key))
             {
                 // Beyond the limit the events are still counted, without saying whose they are.
-                (key.Principal, key.Address, line) = (null, null, line with { Actor = default });
+                key.Principal = null;
+                key.Address = null;
+                line = line with { Actor = default };
             }
 
             bool isRepeated = _seen.TryGetValue(key, out (AuditLine Line, long Count) known);

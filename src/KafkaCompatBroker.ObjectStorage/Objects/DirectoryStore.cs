@@ -47,7 +47,9 @@ public sealed class DirectoryStore : IObjectStore
 
     public async Task<bool> PutAsync(string key, IObjectContent content, CancellationToken cancellation)
     {
-        (string path, string temporary, string operation) = (PathOf(key), TemporaryPathOf(key), $"write {key}");
+        string path = PathOf(key);
+        string temporary = TemporaryPathOf(key);
+        string operation = $"write {key}";
         SafeFileHandle file = await _calls.RunAsync(operation, () => Create(temporary), cancellation).WithoutHostPool();
         try
         {
@@ -267,7 +269,8 @@ public sealed class DirectoryStore : IObjectStore
 
     private (List<StoredObject> Files, List<string> Directories) List(string directory, string prefix)
     {
-        (List<StoredObject> files, List<string> directories) = ([], []);
+        List<StoredObject> files = [];
+        List<string> directories = [];
         try
         {
             foreach (FileSystemInfo entry in new DirectoryInfo(Path.Join(Location, directory)).EnumerateFileSystemInfos())

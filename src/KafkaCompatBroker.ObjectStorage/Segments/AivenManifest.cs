@@ -96,7 +96,8 @@ internal sealed record AivenManifest(IReadOnlyList<(int Position, int Size)?> In
     private static (int Position, int Size)? ReadRange(JsonElement indexes, string name, bool isRequired)
     {
         if (Find(indexes, name) is not { } index) return isRequired ? throw new FormatException($"The index {name} is missing.") : null;
-        (int position, int size) = (index.GetProperty("position").GetInt32(), index.GetProperty("size").GetInt32());
+        int position = index.GetProperty("position").GetInt32();
+        int size = index.GetProperty("size").GetInt32();
         return position >= 0 && size is >= 0 and <= SegmentObjects.IndexBytesMax
             ? (position, size) : throw new FormatException($"The index {name} has {size} bytes at position {position}.");
     }

@@ -113,7 +113,8 @@ internal static class SegmentInspection
         public bool Accept(in RecordBatchView batch, ReadOnlySpan<byte> following)
         {
             if (batch.BaseOffset < NextOffset || !batch.IsCrcValid()) return false;
-            (int epoch, long offset) = (batch.PartitionLeaderEpoch, batch.BaseOffset);
+            int epoch = batch.PartitionLeaderEpoch;
+            long offset = batch.BaseOffset;
             if (epoch >= 0)
             {
                 int at = checkpoint.FindLastIndex(entry => entry.StartOffset <= offset);

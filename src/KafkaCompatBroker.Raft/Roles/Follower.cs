@@ -127,7 +127,8 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     /// </summary>
     private RaftMessage? WantedVoterChange(long nowMs)
     {
-        var (options, voters) = (State.Options, State.Log.Voters);
+        var options = State.Options;
+        var voters = State.Log.Voters;
         if (options.Endpoints.Count == 0) return null;
         var isRecorded = State.Log.VoterHistory.LatestOffset is not null;
         if (State.IsVoter)

@@ -22,7 +22,11 @@ internal sealed class RegistryRequest
         // Split before decoding, because subjects may contain slashes. Some clients send UTF-8 without encoding it.
         string path = Ascii.IsValid(http.Path) ? http.Path : Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(http.Path));
         Path = Array.ConvertAll(path.Split('/', StringSplitOptions.RemoveEmptyEntries), Uri.UnescapeDataString);
-        if (Path is ["contexts", var context, _, ..]) (Context, Path) = ($".{context.Trim(':').TrimStart('.')}", Path[2..]);
+        if (Path is ["contexts", var context, _, ..])
+        {
+            Context = $".{context.Trim(':').TrimStart('.')}";
+            Path = Path[2..];
+        }
     }
 
     public string Method => _http.Method == "HEAD" ? "GET" : _http.Method;

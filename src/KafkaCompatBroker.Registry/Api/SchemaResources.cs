@@ -46,7 +46,8 @@ internal sealed class SchemaResources(RegistryRequest request)
 
     public Outcome List(Catalog catalog)
     {
-        (string prefix, bool includesDeleted) = (request.SubjectPrefix, request.IncludesDeleted);
+        string prefix = request.SubjectPrefix;
+        bool includesDeleted = request.IncludesDeleted;
         int countOfSubject = request.Flag("latestOnly") ? 1 : int.MaxValue;
         return request.Page(
             catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix) && request.MayRead(subject))

@@ -12,7 +12,9 @@ internal sealed class SubjectResources(RegistryRequest request)
 
     public Outcome List(Catalog catalog)
     {
-        (string prefix, bool listsLive, bool listsDeleted) = (request.SubjectPrefix, !request.Flag("deletedOnly"), request.IncludesDeleted);
+        string prefix = request.SubjectPrefix;
+        bool listsLive = !request.Flag("deletedOnly");
+        bool listsDeleted = request.IncludesDeleted;
         return request.Page(
             catalog.State.Subjects.Keys.Where(subject => SubjectName.HasPrefix(subject, prefix) && request.MayRead(subject)
                 && (catalog.State.VersionsOf(subject, includesDeleted: false).Any() ? listsLive : listsDeleted)),

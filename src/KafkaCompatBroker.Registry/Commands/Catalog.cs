@@ -66,7 +66,8 @@ internal sealed class Catalog(RegistryState state, ParsedSchemas cache, Registry
         while (pending.TryDequeue(out (SchemaReference Reference, string Context) next))
         {
             budget.Charge();
-            (string subject, int version) = (SubjectName.Qualify(next.Reference.Subject, next.Context), next.Reference.Version);
+            string subject = SubjectName.Qualify(next.Reference.Subject, next.Context);
+            int version = next.Reference.Version;
             if (!seen.Add((subject, version))) continue;
             yield return subject;
             StoredSchema? found =

@@ -33,7 +33,8 @@ internal sealed class OtherRegistries(RegistryNode node) : IDisposable
     {
         if (await DescribeAsync().WithoutHostPool() is { ProtocolType: ProtocolType, Members: [_, ..] members })
         {
-            (_hasSeenMembers, _emptySinceTicks) = (true, null);
+            _hasSeenMembers = true;
+            _emptySinceTicks = null;
             string? url =
                 members.Select(static member => LeaderUrl(member.MemberAssignment.Span)).FirstOrDefault(static url => url is not null);
             throw new RegistryException(

@@ -16,8 +16,12 @@ internal sealed class AvroDecoder
     private readonly JsonOutput _output;
     private readonly bool _isReadable;
 
-    private AvroDecoder(ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output) =>
-        (_input, _output, _isReadable) = (new ByteInput(payload, _path), output, style == JsonStyle.Readable);
+    private AvroDecoder(ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output)
+    {
+        _input = new ByteInput(payload, _path);
+        _output = output;
+        _isReadable = style == JsonStyle.Readable;
+    }
 
     public static string Decode(AvroType root, ReadOnlyMemory<byte> payload, JsonStyle style, JsonOutput output)
     {

@@ -23,7 +23,12 @@ internal sealed class AvroEncoder
     /// <summary>A default is written in the schema's own notation, whatever the style of the record.</summary>
     private bool _isInDefault;
 
-    private AvroEncoder(JsonStyle style, long steps, WorkBudget budget) => (_style, _stepsLeft, _budget) = (style, steps, budget);
+    private AvroEncoder(JsonStyle style, long steps, WorkBudget budget)
+    {
+        _style = style;
+        _stepsLeft = steps;
+        _budget = budget;
+    }
 
     private bool ReadsLogicalTypes => _style == JsonStyle.Readable && !_isInDefault;
 

@@ -104,7 +104,12 @@ internal sealed class AvroTime(int digits, bool hasDate, string zone) : AvroLogi
     public override JsonTree? Show(long stored)
     {
         (long seconds, long units) = Math.DivRem(stored, _unitsPerSecond);
-        if (units < 0) (seconds, units) = (seconds - 1, units + _unitsPerSecond);
+        if (units < 0)
+        {
+            seconds--;
+            units += _unitsPerSecond;
+        }
+
         if (IsoTime.Format(seconds, units * NanosPerUnit) is not { } text) return null;
         if (hasDate) return JsonTree.String(text + zone);
         return text.StartsWith(EpochDate, StringComparison.Ordinal) ? JsonTree.String(text[EpochDate.Length..]) : null;

@@ -57,7 +57,8 @@ internal sealed class JsonComparison(Comparison comparison)
     /// <summary>For a comparison that sees only some of the writer's nodes: the others may declare more properties.</summary>
     private void Strictly(Action compare)
     {
-        (bool wasLenient, _isLenient) = (_isLenient, false);
+        bool wasLenient = _isLenient;
+        _isLenient = false;
         compare();
         _isLenient = wasLenient;
     }
@@ -68,7 +69,8 @@ internal sealed class JsonComparison(Comparison comparison)
         string key = $"{_isLenient}:{reader.Id}:{string.Join(',', writers.Select(static writer => writer.Id))}";
         if (_refused.TryGetValue(key, out Incompatibility? known)) _found.Add(known);
         if (known is not null || !_assumed.TryAdd(key, true)) return;
-        (int before, int assumed) = (_found.Count, _assumed.Count - 1);
+        int before = _found.Count;
+        int assumed = _assumed.Count - 1;
         if (!AcceptsWithoutSplitting(reader, writers, path))
         {
             // Where the writer allows anything, one problem says it all.

@@ -74,9 +74,15 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
 
     private void Fill(Source source)
     {
-        (SchemaNode node, JsonTree json) = (source.Node, source.Json);
+        SchemaNode node = source.Node;
+        JsonTree json = source.Json;
         if (!json.IsObject && !json.IsBoolean) throw source.Reject("schema", "an object or a Boolean");
-        if (json.Text == "false") (node.Types, node.Assertions) = (JsonTypes.None, "false");
+        if (json.Text == "false")
+        {
+            node.Types = JsonTypes.None;
+            node.Assertions = "false";
+        }
+
         node.HasDefault = json["default"] is not null;
         foreach (string keyword in (string[])["definitions", "$defs"])
         {
@@ -201,7 +207,9 @@ internal sealed class JsonSchemaParser(SchemaDocuments documents, SchemaOrigin o
 
     private void ReadApplicators(Source source)
     {
-        (SchemaNode node, JsonTree json, bool isModern) = (source.Node, source.Json, source.Resource.IsModern);
+        SchemaNode node = source.Node;
+        JsonTree json = source.Json;
+        bool isModern = source.Resource.IsModern;
         foreach (string keyword in isModern ? [.. SubschemaKeywords, "unevaluatedProperties", "unevaluatedItems"] : SubschemaKeywords)
         {
             if (json[keyword] is { } schema) Child(source, keyword, schema);

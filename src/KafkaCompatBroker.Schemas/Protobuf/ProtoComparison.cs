@@ -14,7 +14,8 @@ internal sealed class ProtoComparison(
 
     public IReadOnlyList<Incompatibility> Check(List<ProtoMessage> written)
     {
-        (string readerPackage, string writerPackage) = (readerFile.Descriptor.Package, writerFile.Descriptor.Package);
+        string readerPackage = readerFile.Descriptor.Package;
+        string writerPackage = writerFile.Descriptor.Package;
         if (readerPackage != writerPackage)
         {
             string change =

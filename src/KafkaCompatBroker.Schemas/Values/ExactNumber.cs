@@ -12,7 +12,11 @@ internal readonly record struct ExactNumber : IComparable<ExactNumber>
     private readonly BigInteger _digits;
     private readonly int _exponent;
 
-    private ExactNumber(BigInteger digits, int exponent) => (_digits, _exponent) = (digits, digits.IsZero ? 0 : exponent);
+    private ExactNumber(BigInteger digits, int exponent)
+    {
+        _digits = digits;
+        _exponent = digits.IsZero ? 0 : exponent;
+    }
 
     public static ExactNumber One => new(1, 0);
 

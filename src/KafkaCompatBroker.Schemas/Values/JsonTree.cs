@@ -15,7 +15,11 @@ internal sealed class JsonTree
 
     private static readonly OrderedDictionary<string, JsonTree> NoMembers = [];
 
-    private JsonTree(JsonValueKind kind, string text) => (Kind, Text) = (kind, text);
+    private JsonTree(JsonValueKind kind, string text)
+    {
+        Kind = kind;
+        Text = text;
+    }
 
     /// <summary>Reads one value, whose first token is the current one.</summary>
     public delegate T ValueReader<T>(ref Utf8JsonReader reader);

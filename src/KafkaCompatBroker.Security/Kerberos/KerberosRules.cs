@@ -44,7 +44,9 @@ public sealed partial class KerberosRules
         GroupCollection rule = Syntax().Match(text) is { Success: true } match
             ? match.Groups : throw new FormatException($"expected DEFAULT or RULE:[PARTS:FORM](FILTER)s/OLD/NEW/, not {text}");
         int count = Number(rule["parts"]);
-        (string form, bool replacesAll, char letters) = (rule["form"].Value, rule["all"].Success, rule["case"].Value.FirstOrDefault());
+        string form = rule["form"].Value;
+        bool replacesAll = rule["all"].Success;
+        char letters = rule["case"].Value.FirstOrDefault();
         if (Part().Matches(form).Any(part => Number(part.Groups[1]) > count))
         {
             throw new FormatException($"{text} uses more parts than it has");

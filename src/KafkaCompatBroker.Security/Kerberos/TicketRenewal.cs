@@ -27,7 +27,8 @@ internal sealed class TicketRenewal
     /// <exception cref="BrokerConfigException">A property cannot be read.</exception>
     public TicketRenewal(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
-        (_module, _failed) = (module, failed);
+        _module = module;
+        _failed = failed;
         _command = properties.OfFile.Text("sasl.kerberos.kinit.cmd", Mechanism) ?? "";
         _share = properties.Fraction("sasl.kerberos.ticket.renew.window.factor", Mechanism)
             + (properties.Fraction("sasl.kerberos.ticket.renew.jitter", Mechanism) * Random.Shared.NextDouble());

@@ -34,7 +34,10 @@ public sealed class SaslListener
     /// <exception cref="BrokerConfigException">A property cannot be read, or no client could authenticate.</exception>
     public SaslListener(ListenerProperties properties, Func<MetadataImage> image, TimeProvider time, Action<string> warn)
     {
-        (_properties, _image, _time, _warn) = (properties, image, time, warn);
+        _properties = properties;
+        _image = image;
+        _time = time;
+        _warn = warn;
         _issuer = new Reconfigurable<TokenIssuer?>(
             properties, ["oauthbearer.", EnabledMechanisms, "sasl.server.callback", "sasl.login."],
             () => properties.Items(EnabledMechanisms).Contains(SaslMechanisms.OAuth) ? TokenIssuer.From(properties, time, warn) : null,

@@ -49,7 +49,8 @@ public sealed class TlsListener
     /// <summary>The options for the next handshake.</summary>
     public SslServerAuthenticationOptions Options()
     {
-        (TlsStores.Contents contents, Settings settings) = (Stores.Now(), _settings.Current);
+        TlsStores.Contents contents = Stores.Now();
+        Settings settings = _settings.Current;
         if (_known is { } known && known.Contents == contents && ReferenceEquals(known.Settings, settings)) return known.Options;
         bool requestsCertificates = settings.ClientAuth != None;
         SslServerAuthenticationOptions options = new()

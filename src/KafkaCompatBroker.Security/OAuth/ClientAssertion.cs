@@ -32,7 +32,8 @@ internal sealed class ClientAssertion(ListenerProperties properties, TimeProvide
     {
         JsonElement template = JsonText.ObjectOf(
             Text("sasl.oauthbearer.assertion.template.file") is { } file ? File.ReadAllBytes(file) : "{}"u8);
-        (JsonObject header, JsonObject claims) = (Part("header"), Part("payload"));
+        JsonObject header = Part("header");
+        JsonObject claims = Part("payload");
         foreach (string property in (string[])
             ["sasl.oauthbearer.assertion.claim.aud", "sasl.oauthbearer.assertion.claim.iss", "sasl.oauthbearer.assertion.claim.sub"])
         {
@@ -45,7 +46,8 @@ internal sealed class ClientAssertion(ListenerProperties properties, TimeProvide
         claims["nbf"] = now - properties.Number("sasl.oauthbearer.assertion.claim.nbf.seconds", Mechanism);
         if (properties.IsOn("sasl.oauthbearer.assertion.claim.jti.include", Mechanism)) claims["jti"] = Guid.NewGuid().ToString();
         bool isCurve = "ES256".Equals(Text("sasl.oauthbearer.assertion.algorithm"), StringComparison.OrdinalIgnoreCase);
-        (header["alg"], header["typ"]) = (isCurve ? "ES256" : "RS256", "JWT");
+        header["alg"] = isCurve ? "ES256" : "RS256";
+        header["typ"] = "JWT";
         return JwtToken.Compose(header, claims, bytes => Sign(bytes, isCurve));
 
         JsonObject Part(string name) =>

@@ -22,7 +22,8 @@ internal sealed class IssuerKeys
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
     public IssuerKeys(ListenerProperties properties, JaasModule? module, TimeProvider time, Action<string> failed)
     {
-        (_time, _failed) = (time, failed);
+        _time = time;
+        _failed = failed;
         _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.jwks.endpoint.url", module, failed)
         {
             BackoffMs = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Mechanism),

@@ -56,7 +56,8 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
             return $"has a claim {name} that is no number";
         }
 
-        (long? issuedMs, long? beginMs) = (token.TimeMs("iat"), token.TimeMs("nbf"));
+        long? issuedMs = token.TimeMs("iat");
+        long? beginMs = token.TimeMs("nbf");
         if (token.EndsAtMs is not { } endMs) return "has no claim exp";
         if (IsForSigned && issuedMs is null or < 0) return "has no valid claim iat";
         if (endMs + SkewMs <= nowMs) return "has expired";

@@ -24,7 +24,8 @@ internal sealed class TokenHolder
     /// <exception cref="BrokerConfigException">The properties do not define a way to get a token.</exception>
     public TokenHolder(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> failed)
     {
-        (_time, _failed) = (time, failed);
+        _time = time;
+        _failed = failed;
         _refresh = new TokenRefresh(
             properties.Fraction("sasl.login.refresh.window.factor", Mechanism),
             properties.Fraction("sasl.login.refresh.window.jitter", Mechanism),

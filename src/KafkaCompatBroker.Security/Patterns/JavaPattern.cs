@@ -33,7 +33,8 @@ internal sealed class JavaPattern
             throw new FormatException($"the pattern {pattern} cannot be used: {reason}");
         }
 
-        (_groupNumbers, _groupCount) = (translator.GroupNumbers, translator.GroupCount);
+        _groupNumbers = translator.GroupNumbers;
+        _groupCount = translator.GroupCount;
     }
 
     /// <summary>Converts a name to lower case for L and to upper case for U, as Java does.</summary>
@@ -103,7 +104,8 @@ internal sealed class JavaPattern
         {
             int longer = ((group ?? 0) * 10) + replacement[at] - '0';
             if (longer > _groupCount) break;
-            (group, at) = (longer, at + 1);
+            group = longer;
+            at++;
         }
 
         return group;

@@ -27,7 +27,11 @@ public sealed partial class JaasText
     private readonly JaasTokenizer _tokens;
     private readonly Func<string, string?>? _variable;
 
-    private JaasText(JaasTokenizer tokens, Func<string, string?>? variable) => (_tokens, _variable) = (tokens, variable);
+    private JaasText(JaasTokenizer tokens, Func<string, string?>? variable)
+    {
+        _tokens = tokens;
+        _variable = variable;
+    }
 
     /// <summary>Reads the value of a property, which holds one module.</summary>
     /// <exception cref="FormatException">It does not; the message never repeats a value.</exception>

@@ -17,7 +17,9 @@ public sealed class PlainExchange(PlainUsers users) : ISaslExchange
             return SaslStep.Fail($"Invalid SASL/PLAIN response: expected {PartCount} tokens, got {parts.Length}");
         }
 
-        (string authorizationId, string user, string password) = (parts[0], parts[1], parts[2]);
+        string authorizationId = parts[0];
+        string user = parts[1];
+        string password = parts[2];
         if (user.Length == 0) return SaslStep.Fail("Authentication failed: username not specified");
         ClaimedUser = user;
         if (password.Length == 0) return SaslStep.Fail("Authentication failed: password not specified");

@@ -28,7 +28,8 @@ internal static partial class PemText
 
     private static byte[] Key(Match block, string? password)
     {
-        (string label, byte[] body) = (block.Groups["label"].Value, Body(block));
+        string label = block.Groups["label"].Value;
+        byte[] body = Body(block);
         if (label == "PRIVATE KEY") return body;
         if (label == "ENCRYPTED PRIVATE KEY")
         {

@@ -52,7 +52,8 @@ internal sealed record StoreSource(string Name, string? Path, string? Password)
 
     private static StoreSource? Choose(ListenerProperties properties, string inline, string location, string password)
     {
-        (int ofInline, int ofFile) = (RankOf(inline), RankOf(location));
+        int ofInline = RankOf(inline);
+        int ofFile = RankOf(location);
         if (ofFile <= ofInline) return ofInline == 0 ? null : new(inline, null, null) { Conflict = ofFile == ofInline ? location : null };
         string? path = properties.Text(location);
         return new StoreSource($"{location}={path}", path, properties.Text(password));

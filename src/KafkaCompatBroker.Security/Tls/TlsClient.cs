@@ -43,7 +43,8 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
     /// <param name="distrusted">Called with the reason when the peer's certificate is rejected.</param>
     public SslClientAuthenticationOptions Options(string host, Action<string> distrusted)
     {
-        (TlsStores.Contents contents, TlsAlgorithms algorithms) = (Stores.Now(), _algorithms.Current);
+        TlsStores.Contents contents = Stores.Now();
+        TlsAlgorithms algorithms = _algorithms.Current;
         bool checksNames = !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm"));
         return new SslClientAuthenticationOptions
         {

@@ -26,7 +26,9 @@ public sealed class TlsStores
     /// <exception cref="BrokerConfigException">A store cannot be used.</exception>
     public TlsStores(ListenerProperties properties, Action<string> warn, bool isServer)
     {
-        (_properties, _isServer, _warn) = (properties, isServer, warn);
+        _properties = properties;
+        _isServer = isServer;
+        _warn = warn;
         if (bool.TryParse(properties.SystemProperty(JavaOptions.CheckRevocation), out bool checksRevocation) && checksRevocation)
         {
             throw new BrokerConfigException(
@@ -34,7 +36,8 @@ public sealed class TlsStores
                 + "principals of revoked certificates by ACLs.");
         }
 
-        (StoreSource? keys, StoreSource? trust) = (StoreSource.OfKeys(properties), StoreSource.OfTrust(properties));
+        StoreSource? keys = StoreSource.OfKeys(properties);
+        StoreSource? trust = StoreSource.OfTrust(properties);
         _state = new State(keys, trust, new Contents(OpenKeys(keys), OpenTrusted(trust)));
         if (_state.Contents.Trusted is []) throw new BrokerConfigException($"{trust}: the store has no certificate.");
     }
@@ -47,7 +50,8 @@ public sealed class TlsStores
         lock (_gate)
         {
             // Sources first: a file that changes while it is read is read again.
-            (StoreSource? keys, StoreSource? trust) = (StoreSource.OfKeys(_properties), StoreSource.OfTrust(_properties));
+            StoreSource? keys = StoreSource.OfKeys(_properties);
+            StoreSource? trust = StoreSource.OfTrust(_properties);
             Contents contents = _state.Contents;
             if (trust != _state.Trust) TryChange(() => contents = new Contents(contents.Keys, OpenTrusted(trust)));
             if (keys != _state.Keys) TryChange(() => contents = RenewKeys(contents, keys));
@@ -65,7 +69,8 @@ public sealed class TlsStores
     /// <exception cref="BrokerConfigException">The new stores cannot replace the current ones.</exception>
     public void CheckChange(ListenerProperties changed, bool isBetweenBrokers)
     {
-        (Contents now, Contents then) = (Now(), new TlsStores(changed, _warn, _isServer)._state.Contents);
+        Contents now = Now();
+        Contents then = new TlsStores(changed, _warn, _isServer)._state.Contents;
         RequireSameNames(now.Own, then.Own);
         if (isBetweenBrokers && (now.Distrusts(then.Own!) ?? then.Distrusts(now.Own!)) is { } problem && now.Distrusts(now.Own!) is null)
         {

@@ -22,7 +22,10 @@ internal sealed class CleanerLane : IDisposable
     /// <param name="stopping">Cancelled when the lane is disposed; the rounds look at it.</param>
     public CleanerLane(Func<CleanerOptions> options, LogCleaner cleaner, Func<long> nowMs, CancellationTokenSource stopping)
     {
-        (_options, _cleaner, _nowMs, _stopping) = (options, cleaner, nowMs, stopping);
+        _options = options;
+        _cleaner = cleaner;
+        _nowMs = nowMs;
+        _stopping = stopping;
         _thread = new Thread(Work) { IsBackground = true, Name = "cleaner" };
         _thread.Start();
     }

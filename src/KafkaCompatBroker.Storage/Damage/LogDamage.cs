@@ -18,7 +18,11 @@ public sealed class LogDamage
 
     internal LogDamage(LogState log, LogReader reader, LogAppender appender, LogCompactor compactor, LostRange[] lost)
     {
-        (_log, _reader, _appender, _compactor, _lost) = (log, reader, appender, compactor, lost);
+        _log = log;
+        _reader = reader;
+        _appender = appender;
+        _compactor = compactor;
+        _lost = lost;
         log.Segments.CheckEpochsBy(new KnownEpochs(log));
         if (IsKnown) Report();
     }

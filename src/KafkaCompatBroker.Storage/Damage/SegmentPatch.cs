@@ -23,7 +23,10 @@ internal sealed class SegmentPatch : IDisposable
 
     public SegmentPatch(LogState log, Segment segment, long nowMs)
     {
-        (_log, Segment, Damage, _markers) = (log, segment, segment.Damage, new LostMarkers(log, segment, nowMs));
+        _log = log;
+        Segment = segment;
+        Damage = segment.Damage;
+        _markers = new LostMarkers(log, segment, nowMs);
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
         _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, ".repair" + SegmentName.DeletedSuffix));
@@ -109,7 +112,8 @@ internal sealed class SegmentPatch : IDisposable
     {
         foreach (DamagedRange range in Damage.Ranges)
         {
-            (long from, long to) = (Math.Max(_nextOffset, range.FirstOffset), Math.Min(endOffset, range.NextOffset));
+            long from = Math.Max(_nextOffset, range.FirstOffset);
+            long to = Math.Min(endOffset, range.NextOffset);
             if (from > to || from == range.NextOffset) continue;
             if (_current != range) _markers.Begin(range);
             _current = range;

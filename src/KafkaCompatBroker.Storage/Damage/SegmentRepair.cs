@@ -13,7 +13,11 @@ public sealed class SegmentRepair : IDisposable
     private readonly Action<LostRange> _noteLost;
 
     internal SegmentRepair(SegmentPatch patch, SegmentRewrite rewrite, Action<LostRange> noteLost)
-        => (_patch, _rewrite, _noteLost) = (patch, rewrite, noteLost);
+    {
+        _patch = patch;
+        _rewrite = rewrite;
+        _noteLost = noteLost;
+    }
 
     public long BaseOffset => _patch.Segment.BaseOffset;
 

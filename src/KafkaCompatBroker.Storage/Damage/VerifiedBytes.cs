@@ -42,7 +42,8 @@ internal sealed class VerifiedBytes
         if (Math.Abs(nowMs - _periodStartMs) < PeriodMs) return;
 
         OnlyFrom(Math.Max(_allFrom, _sizeAtPeriodStart));
-        (_periodStartMs, _sizeAtPeriodStart) = (nowMs, sizeBytes);
+        _periodStartMs = nowMs;
+        _sizeAtPeriodStart = sizeBytes;
     }
 
     public void Add(int from, int to)
@@ -50,7 +51,8 @@ internal sealed class VerifiedBytes
         long range = Volatile.Read(ref _range);
         if (from <= (int)range && to >= (int)(range >> 32))
         {
-            (from, to) = (Math.Min(from, (int)(range >> 32)), Math.Max(to, (int)range));
+            from = Math.Min(from, (int)(range >> 32));
+            to = Math.Max(to, (int)range);
         }
 
         Volatile.Write(ref _range, ((long)from << 32) | (uint)to);

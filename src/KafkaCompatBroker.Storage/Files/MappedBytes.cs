@@ -23,8 +23,14 @@ public sealed unsafe class MappedBytes : MemoryManager<byte>
     private bool _isDisposed;
 
     /// <summary>Takes over the leases of a mapping whose range was just populated, and of its file.</summary>
-    internal MappedBytes(Mapping mapping, SafeFileHandle file, SegmentLease fileLease, int position, int length) =>
-        (_mapping, _file, _fileLease, _position, Length) = (mapping, file, fileLease, position, length);
+    internal MappedBytes(Mapping mapping, SafeFileHandle file, SegmentLease fileLease, int position, int length)
+    {
+        _mapping = mapping;
+        _file = file;
+        _fileLease = fileLease;
+        _position = position;
+        Length = length;
+    }
 
     public int Length { get; }
 
@@ -49,7 +55,12 @@ public sealed unsafe class MappedBytes : MemoryManager<byte>
         ObjectDisposedException.ThrowIf(_isDisposed, this);
         long nowMs = Environment.TickCount64;
         bool isSafe = nowMs - _populatedMs <= PopulatedMsMax;
-        if (!isSafe && _mapping.TryPopulate(_position, Length)) (isSafe, _populatedMs) = (true, nowMs);
+        if (!isSafe && _mapping.TryPopulate(_position, Length))
+        {
+            isSafe = true;
+            _populatedMs = nowMs;
+        }
+
         bytes = isSafe ? InPlace : default;
         return isSafe;
     }

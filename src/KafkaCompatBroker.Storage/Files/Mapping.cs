@@ -18,7 +18,9 @@ internal sealed unsafe class Mapping
 
     public Mapping(nint address, long start, int length, MappingBudget budget)
     {
-        (_address, _start, Length) = (address, start, length);
+        _address = address;
+        _start = start;
+        Length = length;
         Lease = new SegmentLease(() =>
         {
             _isUnmapped = true;

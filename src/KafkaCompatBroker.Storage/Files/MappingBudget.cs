@@ -57,7 +57,8 @@ public sealed class MappingBudget(int countMax, long bytesMax, TimeProvider time
         lock (_gate)
         {
             if (_count >= countMax || _bytes + length > bytesMax) return null;
-            (_count, _bytes) = (_count + 1, _bytes + length);
+            _count++;
+            _bytes += length;
         }
 
         nint address = NativeMapping.MapFile(file, start, length);
@@ -65,7 +66,8 @@ public sealed class MappingBudget(int countMax, long bytesMax, TimeProvider time
         {
             if (address == 0)
             {
-                (_count, _bytes) = (_count - 1, _bytes - length);
+                _count--;
+                _bytes -= length;
                 return null;
             }
 
@@ -81,7 +83,8 @@ public sealed class MappingBudget(int countMax, long bytesMax, TimeProvider time
         lock (_gate)
         {
             _mappings.Remove(mapping);
-            (_count, _bytes) = (_count - 1, _bytes - mapping.Length);
+            _count--;
+            _bytes -= mapping.Length;
         }
     }
 }

@@ -32,7 +32,8 @@ internal static class NameProbe
 
     private static int FileNameLengthMax(IFileStore store)
     {
-        (int accepted, int refused) = (FileName.Length, UsualLengthMax + 1);
+        int accepted = FileName.Length;
+        int refused = UsualLengthMax + 1;
         for (int length = UsualLengthMax; length > accepted; length = (accepted + refused) / 2)
         {
             if (TryCreate(store, FileName.PadRight(length, '_'), static () => { })) accepted = length;

@@ -49,7 +49,8 @@ internal sealed class WindowsSegmentFile(ISegmentFile inner, Action<WindowsSegme
     /// <summary>Always false, so that records are copied: a slow consumer with the handle would block the deletion of its topic.</summary>
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {
-        (file, lease) = (null!, SegmentLease.None);
+        file = null!;
+        lease = SegmentLease.None;
         return false;
     }
 

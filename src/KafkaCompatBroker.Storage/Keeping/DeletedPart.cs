@@ -25,7 +25,12 @@ public sealed class DeletedPart
     private readonly IFileStore _store;
     private bool _isDeleted;
 
-    internal DeletedPart(IFileStore store, string path, TopicData topic) => (_store, Path, Topic) = (store, path, topic);
+    internal DeletedPart(IFileStore store, string path, TopicData topic)
+    {
+        _store = store;
+        Path = path;
+        Topic = topic;
+    }
 
     /// <summary>Has one replica, or offsets. Must not be changed.</summary>
     public TopicData Topic { get; }

@@ -27,7 +27,11 @@ public sealed class KeptLogs
     private readonly long _retentionMs;
     private long _checkedMs;
 
-    internal KeptLogs(LogEnvironment environment, long retentionMs) => (_environment, _retentionMs) = (environment, retentionMs);
+    internal KeptLogs(LogEnvironment environment, long retentionMs)
+    {
+        _environment = environment;
+        _retentionMs = retentionMs;
+    }
 
     /// <summary>The size of the kept segments, except for those that are only kept as a precaution or of deleted topics.</summary>
     public long Bytes

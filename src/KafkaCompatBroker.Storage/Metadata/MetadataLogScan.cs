@@ -29,7 +29,9 @@ public sealed class MetadataLogScan
 
     private MetadataLogScan(string directory, LogPosition syncedEnd, Func<SegmentBytesReader, SegmentBytesReader>? throttled)
     {
-        (DirectoryPath, _syncedEnd, _throttled) = (directory, syncedEnd, throttled);
+        DirectoryPath = directory;
+        _syncedEnd = syncedEnd;
+        _throttled = throttled;
         string[] paths = Directory.Exists(directory) ? Directory.GetFiles(directory) : [];
         List<long> segments = [];
         foreach (string name in paths.Order(StringComparer.Ordinal).Select(static path => Path.GetFileName(path)))
@@ -42,7 +44,8 @@ public sealed class MetadataLogScan
         _nextOffset = Math.Min(segments.FirstOrDefault(), Snapshot.Offset);
         for (int at = 0; at < segments.Count; at++)
         {
-            (long segment, long endOffset) = (segments[at], at + 1 < segments.Count ? segments[at + 1] : long.MaxValue);
+            long segment = segments[at];
+            long endOffset = at + 1 < segments.Count ? segments[at + 1] : long.MaxValue;
             Read(SegmentName.Of(segment, SegmentName.LogSuffix), bytes => CheckSegment(segment, endOffset, bytes.Read, bytes.Size));
         }
     }
@@ -164,13 +167,17 @@ public sealed class MetadataLogScan
         if (batch.BaseOffset == Snapshot.Offset && Cut is null) AfterSnapshot = (segment, position);
         NoteVoters(batch);
         _epochStart = batch.IsControl || !_followsIntactBatch ? (segment, range, _end) : null;
-        (_nextOffset, _end, _followsIntactBatch) = (range.NextOffset, new LogPosition(range.NextOffset, epoch), true);
+        _nextOffset = range.NextOffset;
+        _end = new LogPosition(range.NextOffset, epoch);
+        _followsIntactBatch = true;
     }
 
     private void Add(MetadataDamage damage)
     {
         _damage.Add(damage);
-        (_nextOffset, _epochStart, _followsIntactBatch) = (damage.Range.NextOffset, null, false);
+        _nextOffset = damage.Range.NextOffset;
+        _epochStart = null;
+        _followsIntactBatch = false;
     }
 
     private void NoteVoters(in RecordBatchView batch)

@@ -24,7 +24,8 @@ public sealed class SyncedEndFile
     /// <summary>Reads the file. One that was written before the directory was formatted again does not count.</summary>
     public SyncedEndFile(IFileStore store, Uuid directoryId)
     {
-        (_store, _directoryId) = (store, directoryId.ToString());
+        _store = store;
+        _directoryId = directoryId.ToString();
         Path = System.IO.Path.Combine(store.Root, FileName);
         if (store.ReadAll(Path) is not { Length: > 0 } content) return;
         if (Encoding.ASCII.GetString(content).Split(' ') is not [var id, var offsetText, var epochText, var voters, _]
@@ -36,7 +37,8 @@ public sealed class SyncedEndFile
         }
         else if (id == _directoryId)
         {
-            (End, WasOnlyVoter) = (new LogPosition(offset, epoch), voters == OnlyVoter);
+            End = new LogPosition(offset, epoch);
+            WasOnlyVoter = voters == OnlyVoter;
         }
     }
 
@@ -78,7 +80,8 @@ public sealed class SyncedEndFile
     private void Write(LogPosition end, bool isOnlyVoter)
     {
         _store.WriteFrom(Path, 0, Encode(_directoryId, end, isOnlyVoter));
-        (End, WasOnlyVoter) = (end, isOnlyVoter);
+        End = end;
+        WasOnlyVoter = isOnlyVoter;
     }
 
     private static byte[] Encode(string directoryId, LogPosition end, bool isOnlyVoter)

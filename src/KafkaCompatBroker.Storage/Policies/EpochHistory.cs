@@ -82,7 +82,8 @@ public sealed class EpochHistory
     public int EpochOf(long offset)
     {
         EpochStart[] entries = Volatile.Read(ref _entries);
-        (int low, int high) = (0, entries.Length);
+        int low = 0;
+        int high = entries.Length;
         while (low < high)
         {
             int middle = (low + high) >>> 1;

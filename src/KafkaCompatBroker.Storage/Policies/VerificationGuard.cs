@@ -31,7 +31,8 @@ public sealed class VerificationGuard
     {
         if (producerEpoch > ProducerEpoch || (producerEpoch == ProducerEpoch && baseSequence < LowestSequence))
         {
-            (ProducerEpoch, LowestSequence) = (producerEpoch, baseSequence);
+            ProducerEpoch = producerEpoch;
+            LowestSequence = baseSequence;
         }
     }
 }

@@ -18,7 +18,11 @@ public readonly struct LogTier
     private readonly LogState _log;
     private readonly LogDamage _damage;
 
-    internal LogTier(LogState state, LogDamage damage) => (_log, _damage) = (state, damage);
+    internal LogTier(LogState state, LogDamage damage)
+    {
+        _log = state;
+        _damage = damage;
+    }
 
     /// <inheritdoc cref="LogState.LocalStartOffset"/>
     public long LocalStartOffset => _log.LocalStartOffset;
@@ -122,7 +126,8 @@ public readonly struct LogTier
     {
         while (true)
         {
-            (long start, long localStart) = (_log.LogStartOffset, _log.LocalStartOffset);
+            long start = _log.LogStartOffset;
+            long localStart = _log.LocalStartOffset;
             if (start >= localStart) return null;
             LogHead head = new(start, localStart, EpochsBefore(localStart), SnapshotAt(localStart, nowMs));
 

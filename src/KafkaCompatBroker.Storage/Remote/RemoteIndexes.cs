@@ -58,7 +58,8 @@ public static class RemoteIndexes
 
     private static int LastBelow(int count, Func<int, bool> isBelow)
     {
-        (int low, int high) = (0, count);
+        int low = 0;
+        int high = count;
         while (low < high)
         {
             int middle = (low + high) >>> 1;

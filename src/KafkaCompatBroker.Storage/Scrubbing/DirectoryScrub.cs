@@ -88,7 +88,8 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
     {
         PartitionLog[] all = [.. logs.Logs.Where(log => log.LogDirectory == directory.Path)];
         double bytesPerSecond = ScrubPace.BytesPerSecond(options, all.Sum(static log => log.SizeBytes));
-        (string firstLog, long firstOffset) = (_checkpoint.Log, _checkpoint.Offset);
+        string firstLog = _checkpoint.Log;
+        long firstOffset = _checkpoint.Offset;
         long savedMs = NowMs;
         long bytesBefore = BytesRead;
         foreach (PartitionLog log in all.OrderBy(static log => log.TopicPartition.ToString(), StringComparer.Ordinal))

@@ -115,7 +115,8 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         // A caller that may wait gets a copy, because it may also wait while it holds a span of the bytes.
         if (OnlyCached && segment.TryMap(position, length) is { } mapped)
         {
-            (bytes, lease) = (mapped.Memory, new SegmentLease(mapped.Dispose));
+            bytes = mapped.Memory;
+            lease = new SegmentLease(mapped.Dispose);
             return true;
         }
 
@@ -188,7 +189,8 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         byte[] smaller = ArrayPool<byte>.Shared.Rent(length);
         _buffer.AsSpan(position - _from, length).CopyTo(smaller);
         Return();
-        (_buffer, _from) = (smaller, position);
+        _buffer = smaller;
+        _from = position;
     }
 
     private void Return()

@@ -15,7 +15,9 @@ internal sealed class InPlaceIndexes(long baseOffset, IndexFile offsets, IndexFi
     public static InPlaceIndexes? TryOpen(IFileStore store, Segment segment)
     {
         SegmentEnd end = segment.End;
-        (IndexFile? offsets, IndexFile? times, InPlaceIndexes? opened) = (null, null, null);
+        IndexFile? offsets = null;
+        IndexFile? times = null;
+        InPlaceIndexes? opened = null;
         try
         {
             IndexChecksums checksums = IndexChecksums.Read(store, segment);

@@ -31,7 +31,9 @@ internal sealed class IndexFile : IDisposable
 
     private IndexFile(ISegmentFile file, int entryBytes)
     {
-        (_file, _entryBytes, Count) = (file, entryBytes, file.FileLength / entryBytes);
+        _file = file;
+        _entryBytes = entryBytes;
+        Count = file.FileLength / entryBytes;
         _firstOfBlocks = new IndexPair[(Count + BlockEntries - 1) / BlockEntries];
     }
 
@@ -65,7 +67,8 @@ internal sealed class IndexFile : IDisposable
     /// <summary>Searches by key or, with <paramref name="byValue"/>, by value. Both rise through the file.</summary>
     public IndexNeighbours Find(long target, bool byValue, bool onlyCached)
     {
-        (int low, int high) = (0, _firstOfBlocks.Length);
+        int low = 0;
+        int high = _firstOfBlocks.Length;
         while (low < high)
         {
             int middle = (low + high) >>> 1;
@@ -131,7 +134,8 @@ internal sealed class IndexFile : IDisposable
 
     private IndexNeighbours FindIn(ReadOnlySpan<byte> bytes, in IndexNeighbours block, long target, bool byValue)
     {
-        (IndexPair below, IndexPair above) = (block.AtOrBelow!.Value, block.Above!.Value);
+        IndexPair below = block.AtOrBelow!.Value;
+        IndexPair above = block.Above!.Value;
         for ((int low, int high) = (1, bytes.Length / _entryBytes); low < high;)
         {
             int middle = (low + high) >>> 1;
@@ -139,8 +143,16 @@ internal sealed class IndexFile : IDisposable
 
             // The file was in order when it was opened, but may have been damaged since.
             if (entry.Key < below.Key || entry.Key > above.Key || entry.Value < below.Value || entry.Value > above.Value) return block;
-            if (IsAtOrBelow(entry, target, byValue)) (below, low) = (entry, middle + 1);
-            else (above, high) = (entry, middle);
+            if (IsAtOrBelow(entry, target, byValue))
+            {
+                below = entry;
+                low = middle + 1;
+            }
+            else
+            {
+                above = entry;
+                high = middle;
+            }
         }
 
         return new(below, above, AreNearest: true);

@@ -33,7 +33,9 @@ internal sealed class IndexFiles(IFileStore store, Segment segment)
     {
         Entries held = _held;
         Entries now = Entries.Of(indexes, transactions);
-        (int offsets, int times, int aborted) = (Math.Max(0, held.Offsets), Math.Max(0, held.Times), Math.Max(0, held.Aborted));
+        int offsets = Math.Max(0, held.Offsets);
+        int times = Math.Max(0, held.Times);
+        int aborted = Math.Max(0, held.Aborted);
         byte[] newOffsets = indexes.Offsets.ToBytes(offsets);
         byte[] newTimes = indexes.Time.ToBytes(times);
         byte[] newAborted = transactions.ToBytes(aborted);

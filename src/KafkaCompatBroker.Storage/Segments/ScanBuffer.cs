@@ -35,7 +35,8 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
         int wanted = Math.Max(count, Math.Min(BufferBytes, Math.Min(length, ReadAheadEnd) - position));
         ReleaseMapping();
         _mapped = mappable?.TryMap(position, wanted, MappedContent.Records);
-        (_from, _filled) = (position, _mapped?.Length ?? 0);
+        _from = position;
+        _filled = _mapped?.Length ?? 0;
         if (_mapped is not null && TryGet(position, count, out bytes)) return bytes;
 
         ReleaseMapping();
@@ -128,7 +129,9 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
             ArrayPool<byte>.Shared.Return(_buffer);
         }
 
-        (_buffer, _from, _filled) = ([], 0, 0);
+        _buffer = [];
+        _from = 0;
+        _filled = 0;
     }
 
     private bool TryGet(int position, int count, out ReadOnlySpan<byte> bytes)
@@ -142,6 +145,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
     private void ReleaseMapping()
     {
         _mapped?.Dispose();
-        (_mapped, _filled) = (null, 0);
+        _mapped = null;
+        _filled = 0;
     }
 }

@@ -146,7 +146,8 @@ internal sealed class Segment : IDisposable
         }
         else
         {
-            (IndexesWritten, HasCompleteIndexFiles) = (true, true);
+            IndexesWritten = true;
+            HasCompleteIndexFiles = true;
         }
     }
 
@@ -274,7 +275,8 @@ internal sealed class Segment : IDisposable
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {
         _touched = true;
-        (file, lease) = (null!, SegmentLease.None);
+        file = null!;
+        lease = SegmentLease.None;
         return TryOpen(out ISegmentFile? opened) && opened.TryHold(out file, out lease);
     }
 
@@ -298,7 +300,8 @@ internal sealed class Segment : IDisposable
         SegmentIndexes indexes = Indexes;
         indexes.Time.Append(Largest.TimestampMs, Largest.Offset);
         _indexes.Write(() => _indexes.Files.Write(indexes, _transactions, durable));
-        (IndexesWritten, HasCompleteIndexFiles) = (true, true);
+        IndexesWritten = true;
+        HasCompleteIndexFiles = true;
     }
 
     /// <summary>Whether the index files of a segment that grows lack entries.</summary>
@@ -315,7 +318,12 @@ internal sealed class Segment : IDisposable
     public void CloseIfIdle(long nowMs, long idleMs, bool isActive)
     {
         if (!isActive && IndexesWritten && !_touched) _indexes.ReleaseMemory();
-        if (_touched) (_touched, LastUsedMs) = (false, nowMs);
+        if (_touched)
+        {
+            _touched = false;
+            LastUsedMs = nowMs;
+        }
+
         Verified.Expire(nowMs, SizeBytes);
         if (nowMs - LastUsedMs < idleMs) return;
 
@@ -396,7 +404,11 @@ internal sealed class Segment : IDisposable
         return isCached;
     }
 
-    private void IndexesChanged() => (IndexesWritten, HasCompleteIndexFiles) = (false, false);
+    private void IndexesChanged()
+    {
+        IndexesWritten = false;
+        HasCompleteIndexFiles = false;
+    }
 
     private void Publish(long nextOffset, int sizeBytes) => Volatile.Write(ref _end, ((nextOffset - BaseOffset) << 32) | (uint)sizeBytes);
 

@@ -25,7 +25,8 @@ internal sealed class SegmentFileSet(IFileStore store, string directory, long ba
     public void Rename(string life)
     {
         string[] before = Kinds.ToArray(PathOf);
-        (_life, _notRenamed) = (life, before);
+        _life = life;
+        _notRenamed = before;
         foreach ((string from, string kind) in before.Zip(Kinds))
         {
             if (store.FileExists(from))

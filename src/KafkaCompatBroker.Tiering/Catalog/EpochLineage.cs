@@ -48,7 +48,8 @@ public sealed record EpochLineage(IReadOnlyList<EpochEntry> Epochs, long LogEndO
 
     private int IndexOf(int epoch)
     {
-        (int low, int high) = (0, Epochs.Count);
+        int low = 0;
+        int high = Epochs.Count;
         while (low < high)
         {
             int middle = (low + high) >>> 1;

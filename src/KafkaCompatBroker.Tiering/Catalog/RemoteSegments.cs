@@ -126,7 +126,8 @@ public sealed class RemoteSegments(string topic)
     // How many segments start at or below an offset.
     private int CountUpTo(long offset)
     {
-        (int low, int high) = (0, _byStart.Count);
+        int low = 0;
+        int high = _byStart.Count;
         while (low < high)
         {
             int middle = (low + high) >>> 1;

@@ -131,7 +131,8 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
             lock (_lock)
             {
                 if (start < offset) _catalog = new RemoteCatalog();
-                (_catalog.NextOffset, _catalog.LastEpoch) = (start, -1);
+                _catalog.NextOffset = start;
+                _catalog.LastEpoch = -1;
             }
         }
 
@@ -153,7 +154,8 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
                 if (records.Current.Offset >= _catalog.NextOffset) Apply(records.Current);
             }
 
-            (_catalog.NextOffset, _catalog.LastEpoch) = (batch.NextOffset, batch.PartitionLeaderEpoch);
+            _catalog.NextOffset = batch.NextOffset;
+            _catalog.LastEpoch = batch.PartitionLeaderEpoch;
         }
     }
 
@@ -181,7 +183,8 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
             lock (_lock) _catalog = loaded;
         }
 
-        (_isLoaded, _checkpointOffset) = (true, _catalog.NextOffset);
+        _isLoaded = true;
+        _checkpointOffset = _catalog.NextOffset;
     }
 
     // A failure costs only time at the next start, so nothing waits for the result.

@@ -42,7 +42,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         {
             Entry entry = await HoldAsync(source.Key, () => FindRange(source, position, destination.Length), cancellation)
                 .WithoutHostPool();
-            (int start, int length) = (position - entry.Start, Math.Min(destination.Length, entry.End - position));
+            int start = position - entry.Start;
+            int length = Math.Min(destination.Length, entry.End - position);
             BulkWork.InPieces(length, (at, count) => entry.Bytes.AsSpan(start + at, count).CopyTo(destination.Span[at..]));
             Release(entry);
             destination = destination[length..];
@@ -159,7 +160,11 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         }
     }
 
-    private void Claim(Entry entry) => (entry.ClaimedAtBytes, entry.ClaimedMs) = (_passedBytes, context.MonotonicMs);
+    private void Claim(Entry entry)
+    {
+        entry.ClaimedAtBytes = _passedBytes;
+        entry.ClaimedMs = context.MonotonicMs;
+    }
 
     private bool TryAdd(Entry entry, bool isPrefetch)
     {
@@ -173,7 +178,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         _entries.Add(entry);
 
         // The download is the first holder.
-        (entry.IsListed, entry.Holders) = (true, 1);
+        entry.IsListed = true;
+        entry.Holders = 1;
         return true;
     }
 
@@ -214,7 +220,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
         {
             if (--entry.Holders > 0) return;
             if (!entry.IsListed) Free(entry);
-            (released, _released) = (_released, null);
+            released = _released;
+            _released = null;
         }
 
         released?.SetResult();
@@ -223,7 +230,8 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
     // Ranges that were passed may use a quarter of the memory, those whose reader has left one half, and read-ahead three quarters.
     private bool TryMakeRoom(long length, bool isPrefetch)
     {
-        (long limit, long aheadLimit) = (context.Options.ReadMemoryBytes, ReadAhead.MemoryBytes(context.Options));
+        long limit = context.Options.ReadMemoryBytes;
+        long aheadLimit = ReadAhead.MemoryBytes(context.Options);
 
         // What was passed only just now stays for a second reader at the same offset, or a retry.
         Evict(limit / 4, entry => entry.IsPassed && _passedBytes - entry.ClaimedAtBytes > BlockBytes);

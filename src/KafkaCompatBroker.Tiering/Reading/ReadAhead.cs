@@ -21,7 +21,8 @@ internal readonly record struct ReadAhead(int DownloadBytesMin, long Bytes)
     /// <param name="trafficShare">Its <see cref="TrafficShare"/>.</param>
     public static ReadAhead For(TieringOptions options, long readBytes, long runBytes, double trafficShare)
     {
-        (double shareBytes, int block) = (MemoryBytes(options) * trafficShare, options.BlockBytes);
+        double shareBytes = MemoryBytes(options) * trafficShare;
+        int block = options.BlockBytes;
 
         // Only half of the share is planned, because a read that spans two downloads keeps both in memory.
         int downloadBytes = 1 << BitOperations.Log2((uint)Math.Clamp(shareBytes / 2, block / 16, block));

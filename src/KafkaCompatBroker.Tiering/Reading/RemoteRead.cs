@@ -12,8 +12,12 @@ public sealed class RemoteRead : IDisposable
 
     internal RemoteRead(ErrorCode error) => Error = error;
 
-    internal RemoteRead(BlockPool pool, byte[] pooled, int start, int length) =>
-        (_pool, _pooled, Records) = (pool, pooled, pooled.AsMemory(start, length));
+    internal RemoteRead(BlockPool pool, byte[] pooled, int start, int length)
+    {
+        _pool = pool;
+        _pooled = pooled;
+        Records = pooled.AsMemory(start, length);
+    }
 
     public ErrorCode Error { get; }
 

@@ -32,7 +32,9 @@ public sealed class RemoteReads
 
     internal RemoteReads(TieringContext context, RemoteMetadata metadata, DownloadCache cache)
     {
-        (_context, _metadata, _cache) = (context, metadata, cache);
+        _context = context;
+        _metadata = metadata;
+        _cache = cache;
         _reader = new SegmentReader(cache, context);
         _aborted = new AbortedSearch(context, cache);
     }

@@ -37,7 +37,8 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
         // The read-ahead of such a slow reader was dropped, and would be again.
         long nowMs = context.MonotonicMs;
         if (nowMs - cursor.ReadMs >= DownloadCache.IdleMs) cursor = cursor with { RunBytes = 0, Traffic = default };
-        (long totalBytes, long wanted) = (cache.PassedBytes, (long)range.BytesMax + SkipBytes);
+        long totalBytes = cache.PassedBytes;
+        long wanted = (long)range.BytesMax + SkipBytes;
         var ahead = ReadAhead.For(context.Options, wanted + BatchCheck.PrefixBytes, cursor.RunBytes, cursor.Traffic.At(totalBytes));
         DownloadSource source = new(key, segment.SizeBytes, ahead.DownloadBytesMin);
         while (cursor.Position < segment.SizeBytes)
@@ -115,7 +116,9 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
         ref long wanted)
     {
         BatchCheck check = new(segment, cursor.NextOffset, cursor.IndexedOffset);
-        (int start, int end, int left) = (0, 0, segment.SizeBytes - cursor.Position);
+        int start = 0;
+        int end = 0;
+        int left = segment.SizeBytes - cursor.Position;
         bool hasTransactions = false;
         bool isWrong = false;
         long? stoppedAt = null;

@@ -32,8 +32,13 @@ public sealed class LogRestore
     private readonly StoreMarker _marker;
     private readonly CancellationToken _stopping;
 
-    internal LogRestore(TieringContext context, RemoteMetadata metadata, StoreMarker marker, CancellationToken stopping) =>
-        (_context, _metadata, _marker, _stopping) = (context, metadata, marker, stopping);
+    internal LogRestore(TieringContext context, RemoteMetadata metadata, StoreMarker marker, CancellationToken stopping)
+    {
+        _context = context;
+        _metadata = metadata;
+        _marker = marker;
+        _stopping = stopping;
+    }
 
     /// <summary>For a follower whose next offset the leader no longer has locally. Null after a failure, which is logged.</summary>
     public async Task<FollowerStart?> FindFollowerStartAsync(PartitionLog log, int leaderId, int leaderEpoch)

@@ -25,7 +25,8 @@ internal sealed class TieredPartition
 
     public TieredPartition(UpkeepServices services, IHostedReplica replica)
     {
-        (_services, _replica) = (services, replica);
+        _services = services;
+        _replica = replica;
         _copying = new RecurringWork(services.Context, "copy segments", Name, CopyAsync);
         _expiring = new RecurringWork(services.Context, SegmentDeleter.Work, Name, ExpireAsync);
     }
@@ -34,7 +35,8 @@ internal sealed class TieredPartition
 
     public void Tick()
     {
-        (PartitionLog log, ReplicaRole role) = (_replica.Log, _replica.Role with { IsHighWatermarkKnown = false });
+        PartitionLog log = _replica.Log;
+        ReplicaRole role = _replica.Role with { IsHighWatermarkKnown = false };
         TieredLogConfig? config = log.Config.Tiering;
         if (_seen != (log, role, config is not null, config?.IsCopyDisabled == true))
         {
@@ -101,7 +103,8 @@ internal sealed class TieredPartition
 
     private async Task CopyAsync(CancellationToken cancellation)
     {
-        (Leadership? leader, PartitionLog log) = (_leader, _replica.Log);
+        Leadership? leader = _leader;
+        PartitionLog log = _replica.Log;
         if (log.Config.Tiering is null || log.IsOffline) return;
         if (leader is not null && _replica.Role.AwaitsRemoteEnd)
         {

@@ -98,7 +98,8 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         }
 
         HashSet<string> obstacles = [];
-        (string? shown, long dueMs) = (null, 0);
+        string? shown = null;
+        long dueMs = 0;
         for (DescribeBalanceResponse status = Describe(); ; status = Describe())
         {
             string? line = pending(status);
@@ -111,7 +112,8 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
             if (line != shown && context.NowMs >= dueMs)
             {
                 context.Say(line);
-                (shown, dueMs) = (line, context.NowMs + ProgressMs);
+                shown = line;
+                dueMs = context.NowMs + ProgressMs;
             }
 
             Pause("The command goes on; kafka-broker nodes shows its progress.");

@@ -14,7 +14,8 @@ public static class Spelling
         {
             int mistakes = EditDistance(typed, name);
             if (mistakes >= fewest) continue;
-            (best, fewest) = (name, mistakes);
+            best = name;
+            fewest = mistakes;
         }
 
         return best;

@@ -51,7 +51,8 @@ internal static class InitialControllers
             throw new FormatFailure("No colon following hostname could be found.");
         }
 
-        var (host, afterHost) = (rest[..hostEnd].Trim('[', ']'), rest[(hostEnd + 1)..]);
+        var host = rest[..hostEnd].Trim('[', ']');
+        var afterHost = rest[(hostEnd + 1)..];
         var colon = afterHost.IndexOf(':', StringComparison.Ordinal);
         if (colon < 0) throw new FormatFailure("No colon following port could be found.");
         if (!ushort.TryParse(afterHost.AsSpan(0, colon), NumberStyles.None, CultureInfo.InvariantCulture, out var port))

@@ -26,7 +26,8 @@ internal static class ScramArgument
         var name = Take(parts, "name") ?? throw new FormatFailure("You must supply 'name' to add-scram");
         var salt = Take(parts, "salt") is { } given ? Decode(given, "salt") : null;
         var iterations = Iterations(Take(parts, "iterations"));
-        var (password, salted) = (Take(parts, "password"), Take(parts, "saltedpassword"));
+        var password = Take(parts, "password");
+        var salted = Take(parts, "saltedpassword");
         if (password is null && salted is null)
         {
             throw new FormatFailure("You must supply one of 'password' or 'saltedpassword' to add-scram");

@@ -152,7 +152,8 @@ internal static partial class StreamsResetTool
 
     private static void Announce(TextWriter output, GivenOptions given, List<string> topics)
     {
-        (string[] inputs, string[] intermediates) = (given.Items(Inputs), given.Items(Intermediates));
+        string[] inputs = given.Items(Inputs);
+        string[] intermediates = given.Items(Intermediates);
         if (intermediates.Length > 0) output.WriteLine($"WARN: `--{Intermediates}` is deprecated and will be removed in a future release");
         if (inputs.Length > 0) output.WriteLine($"Reset-offsets for input topics {JavaText.List(inputs)}");
         if (intermediates.Length > 0) output.WriteLine($"Seek-to-end for intermediate topics {JavaText.List(intermediates)}");

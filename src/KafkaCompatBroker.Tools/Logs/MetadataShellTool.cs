@@ -35,7 +35,9 @@ internal static class MetadataShellTool
     {
         using BatchFile batches = new(file);
         MetadataDelta delta = new(MetadataImage.Empty);
-        (long offset, int epoch, long timeMs) = (-1, -1, 0);
+        long offset = -1;
+        int epoch = -1;
+        long timeMs = 0;
         for (long at = 0; at < batches.Length && batches.TryRead(at, batches.Length, out RecordBatchView batch); at += batch.SizeInBytes)
         {
             if (!batch.IsCrcValid()) throw new ToolFailure($"{file} is damaged at position {at}.");
@@ -44,7 +46,9 @@ internal static class MetadataShellTool
                 throw new ToolFailure($"{file} has only the changes from offset {batch.BaseOffset} on: name a .checkpoint file beside it.");
             }
 
-            (offset, epoch, timeMs) = (batch.LastOffset, batch.PartitionLeaderEpoch, batch.MaxTimestamp);
+            offset = batch.LastOffset;
+            epoch = batch.PartitionLeaderEpoch;
+            timeMs = batch.MaxTimestamp;
             if (!batch.IsControl) Apply(file, batch, delta);
         }
 

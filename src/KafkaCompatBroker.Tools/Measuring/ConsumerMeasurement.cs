@@ -43,7 +43,8 @@ internal sealed class ConsumerMeasurement
 
     public ConsumerMeasurement(ToolContext context, GivenOptions given)
     {
-        (_context, _given) = (context, given);
+        _context = context;
+        _given = given;
         Servers = given.Required("bootstrap-server");
         given.RequireOne("messages", "num-records");
         RenamedOptions renamed = new(context, given, RenamedOptions.Brief);
@@ -87,7 +88,8 @@ internal sealed class ConsumerMeasurement
     /// <param name="interval">Makes the line for the time between two tallies.</param>
     public Tally Read(Func<int, RecordVisitor, int> poll, Func<Tally, Tally, string> interval)
     {
-        (long records, long bytes) = (0, 0);
+        long records = 0;
+        long bytes = 0;
         RecordVisitor count = (_, _, record) =>
         {
             bytes += record.Key.Length + record.Value.Length;

@@ -12,7 +12,9 @@ internal sealed class MetricLines
 
     public MetricLines(ToolContext context, string clientId, long startMs, long endMs)
     {
-        (_context, _clientId, _seconds) = (context, clientId, Math.Max(1, endMs - startMs) / 1000.0);
+        _context = context;
+        _clientId = clientId;
+        _seconds = Math.Max(1, endMs - startMs) / 1000.0;
         _values[Name("app-info", "commit-id")] = Toolbox.KafkaCommit;
         _values[Name("app-info", "start-time-ms")] = $"{startMs}";
         _values[Name("app-info", "version")] = Toolbox.KafkaVersion;

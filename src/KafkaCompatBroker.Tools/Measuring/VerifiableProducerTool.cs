@@ -44,7 +44,10 @@ internal static class VerifiableProducerTool
         context.Event("startup_complete");
         context.Out.Flush();
         Dictionary<int, Queue<string>> waiting = [];
-        (long sent, long acked, long startMs, long flushedMs) = (0, 0, context.NowMs, context.NowMs);
+        long sent = 0;
+        long acked = 0;
+        long startMs = context.NowMs;
+        long flushedMs = context.NowMs;
         string inTopic = $"\"topic\":{Json.Quote(topic)}";
         RecordSender sender = new(client, topic, settings)
         {

@@ -37,7 +37,8 @@ internal sealed class BackupInspection(ToolContext context, BackupStore store, C
         Point point = store.Read(store.Choose(store.ListPoints(), atMs));
         foreach (string problem in point.Problems) report.Problem(problem);
         using ProgressLine line = new(context, isWanted: true);
-        (long beganMs, long total) = (context.NowMs, Bytes(point));
+        long beganMs = context.NowMs;
+        long total = Bytes(point);
         ReusedFrame frame = new();
         foreach (PointTopic topic in point.Topics)
         {

@@ -47,7 +47,8 @@ internal static class BackupTool
     private static int BackUp(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
         long? keepMs = given.Value(Keep.Name) is { } age ? ParseAge(age) : null;
-        (TopicPattern? pattern, CopyPace pace) = (CopyOptions.Pattern(given), CopyOptions.Pace(given));
+        TopicPattern? pattern = CopyOptions.Pattern(given);
+        CopyPace pace = CopyOptions.Pace(given);
         using BackupStore store = BackupStore.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
         using ClusterAccess cluster = CopyOptions.Cluster(context, given);
         if (given.Has(Record.Name) && !cluster.Serves(ApiKey.AlterMirrors))

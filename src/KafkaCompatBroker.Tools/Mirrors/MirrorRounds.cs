@@ -41,14 +41,17 @@ internal sealed class MirrorRounds : IDisposable
 
     public MirrorRounds(ToolContext context, MirrorTerms terms, CopyReport report, CopyPace pace)
     {
-        (_context, _terms, _report) = (context, terms, report);
+        _context = context;
+        _terms = terms;
+        _report = report;
         Mirrors = new(terms.Destination, report);
         if (terms.Source.Id == terms.Destination.Id)
         {
             throw new ToolFailure($"The source and the cluster have the same id, {terms.Source.Id}.");
         }
 
-        (_sourceRegistry, _registry) = (RegistryCopy.Of(context, terms.Source), RegistryCopy.Of(context, terms.Destination));
+        _sourceRegistry = RegistryCopy.Of(context, terms.Source);
+        _registry = RegistryCopy.Of(context, terms.Destination);
         if (_sourceRegistry is not null && _registry is null)
         {
             throw new ToolFailure($"The source's file has {RegistryCopy.UrlProperty}. Set it in the file of --command-config too.");
@@ -76,7 +79,12 @@ internal sealed class MirrorRounds : IDisposable
     {
         isThorough |= _context.NowMs >= _thoroughAtMs;
         Set.Follow(Reader.ReadTopics(isThorough), isThorough);
-        if (isThorough) (_thoroughAtMs, _isThoroughRound) = (_context.NowMs + ThoroughMs, true);
+        if (isThorough)
+        {
+            _thoroughAtMs = _context.NowMs + ThoroughMs;
+            _isThoroughRound = true;
+        }
+
         foreach (MirroredTopic mirror in Set.Topics.Where(static mirror => mirror.Problem is not null))
         {
             _report.Problem($"{mirror.Note.Name}: {mirror.Problem}");

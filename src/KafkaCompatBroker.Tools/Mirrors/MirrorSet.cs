@@ -73,7 +73,8 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
             _topics.TryAdd(note.TopicId, new(note));
             MirroredTopic mirror = _topics[note.TopicId];
             PointTopic? topic = byName.GetValueOrDefault(note.Name);
-            (mirror.Note, mirror.Problem) = (note, FindProblem(note, topic));
+            mirror.Note = note;
+            mirror.Problem = FindProblem(note, topic);
             mirror.Source = mirror.Problem is null ? topic : null;
         }
 
@@ -164,7 +165,8 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
         List<PartitionCopy> added = [];
         foreach (MirroredTopic mirror in topics)
         {
-            (MirrorData note, PointTopic source) = (mirror.Note, mirror.Source!);
+            MirrorData note = mirror.Note;
+            PointTopic source = mirror.Source!;
             CopyRules rules = new() { IsForCluster = true, FollowsStart = mirror.PropertiesUnder(terms).FollowsStart };
             if (mirror.Copies is [var first, ..] && first.Rules != rules)
             {

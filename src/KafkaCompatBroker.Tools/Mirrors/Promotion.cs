@@ -94,7 +94,12 @@ internal sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyRepo
         Dictionary<TopicPartition, long> ends = Ends(point);
         string[] written =
             [.. ends.Where(each => each.Value != _ends.GetValueOrDefault(each.Key, -1)).Select(static each => each.Key.Topic).Distinct()];
-        if (written.Length > 0) (_writtenAtMs, _lastWritten) = (point.TimeMs, _ends.Count == 0 ? "" : Some(written));
+        if (written.Length > 0)
+        {
+            _writtenAtMs = point.TimeMs;
+            _lastWritten = _ends.Count == 0 ? "" : Some(written);
+        }
+
         _ends = ends;
         // A consumer that assigns its partitions itself is no member.
         GroupOffset[] offsets = [.. point.Groups.SelectMany(static group => group.Offsets)];

@@ -44,7 +44,8 @@ internal sealed class LineSource(Stream input, Action beforeWaiting)
     private bool TryFill()
     {
         _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-        (_start, _end) = (0, _end - _start);
+        _end -= _start;
+        _start = 0;
         if (_end == _buffer.Length) Array.Resize(ref _buffer, _buffer.Length * 2);
         beforeWaiting();
         int count = input.Read(_buffer, _end, _buffer.Length - _end);

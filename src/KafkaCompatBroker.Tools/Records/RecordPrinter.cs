@@ -55,7 +55,9 @@ internal sealed class RecordPrinter
     /// <param name="skipsErrors">Whether it goes on after a record that cannot be shown.</param>
     public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors)
     {
-        (_context, _given, _skipsErrors) = (context, given, skipsErrors);
+        _context = context;
+        _given = given;
+        _skipsErrors = skipsErrors;
         _most = given.Int("max-messages") is { } limit and not -1 ? limit : long.MaxValue;
         _timeoutMs = given.Long("timeout-ms") is { } timeout and >= 0 ? timeout : long.MaxValue;
         RenamedOptions renamed = new(context, given, RenamedOptions.OfConsumers);

@@ -86,7 +86,8 @@ internal sealed class RecordSource
             if (_topics.Length > 0) Member?.Maintain(_topics);
             if (_commits && Environment.TickCount64 >= _nextCommitMs) CommitAll();
             Begin([.. (Member?.Assigned ?? _partitions).Where(partition => !_fetcher.Positions.ContainsKey(partition))]);
-            (WasHeldUp, _pollEndMs) = (false, Environment.TickCount64 + PollMsMax);
+            WasHeldUp = false;
+            _pollEndMs = Environment.TickCount64 + PollMsMax;
             count = _fetcher.Poll(waitMs, visit);
         });
         _hasUncommitted |= count > 0;

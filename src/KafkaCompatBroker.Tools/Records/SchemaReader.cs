@@ -22,7 +22,9 @@ internal sealed class SchemaReader
     /// <exception cref="ToolFailure">A property is missing or invalid, or a schema cannot be fetched.</exception>
     public SchemaReader(ToolContext context, string type, string topic, IReadOnlyDictionary<string, string> properties)
     {
-        (_settings, _type, _topic) = (new RegistryProperties(properties), type, topic);
+        _settings = new RegistryProperties(properties);
+        _type = type;
+        _topic = topic;
         _registry = _settings.Connect(context);
         _value = RegistryProperties.Run("The value schema", () => Encoder("value"));
         if (_settings.Flag("parse.key") != true) return;

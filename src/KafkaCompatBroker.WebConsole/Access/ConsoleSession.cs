@@ -27,7 +27,8 @@ internal sealed class ConsoleSession : IDisposable
         _login = login;
         UsedAtMs = node.NowMs;
         _endsAtMs = login is null ? long.MaxValue : UsedAtMs + LifetimeMs;
-        (Principal, Host) = (principal, host);
+        Principal = principal;
+        Host = host;
         Link = host is null ? access.Connect(login?.NewClient) : access.Introduce(principal, host);
         Cache = new OverviewCache(Link, node);
     }

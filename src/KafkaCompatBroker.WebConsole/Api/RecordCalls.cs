@@ -40,7 +40,8 @@ internal static class RecordCalls
     {
         Arguments given = call.Given;
         Origin origin = given.TextOrNull("from") is null ? Origin.Newest : given.Choice<Origin>("from");
-        (TextFilter text, FieldFilter fields) = (new(SearchTextOf(given, "text")), new(SearchTextOf(given, "where")));
+        TextFilter text = new(SearchTextOf(given, "text"));
+        FieldFilter fields = new(SearchTextOf(given, "where"));
         Topic topic = await FindReadableAsync(call).WithoutHostPool();
         List<LedPartition> partitions =
             given.NumberOrNull<int>("partition") is { } index ? [PartitionOf(topic, index)] : [.. LedPartition.AllOf(topic)];

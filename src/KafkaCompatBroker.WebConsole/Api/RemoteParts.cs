@@ -33,7 +33,8 @@ internal static class RemoteParts
         {
             // A user who may not see the local size does not see the remote one.
             if (log!["bytes"] is null) sizes[index] = null;
-            (log["remoteBytes"], log["uncopied"]) = (sizes[index], uncopied[index]);
+            log["remoteBytes"] = sizes[index];
+            log["uncopied"] = uncopied[index];
         }
 
         description["isTiered"] = true;

@@ -23,7 +23,10 @@ internal sealed class ClusterOverview
         Traffic = earlier?.Traffic ?? Trend.Empty;
         if (earlier is not null && snapshot.AtMs - earlier._ratesSince.AtMs < RateSpanMsMin)
         {
-            (_ratesSince, _hasRates, _written, _consumed) = (earlier._ratesSince, earlier._hasRates, earlier._written, earlier._consumed);
+            _ratesSince = earlier._ratesSince;
+            _hasRates = earlier._hasRates;
+            _written = earlier._written;
+            _consumed = earlier._consumed;
         }
         else if (earlier is not null)
         {

@@ -25,7 +25,9 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
             MetadataImage image = node.Image;
             bool isFresh = node.NowMs < _freshUntilMs && _topics == image.TopicsById;
             if (_current is { IsFaulted: false } known && _acls == image.Acls && (isFresh || !known.IsCompleted)) return known;
-            (_acls, _topics, _freshUntilMs) = (image.Acls, image.TopicsById, node.NowMs + FreshMs);
+            _acls = image.Acls;
+            _topics = image.TopicsById;
+            _freshUntilMs = node.NowMs + FreshMs;
             return _current = Workers.Run(
                 async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).WithoutHostPool(), _last));
         }

@@ -47,7 +47,8 @@ internal static class ReadErrors
         var response = (MetadataResponse)(await request.HandleAsync().WithoutHostPool())!;
         foreach (var topic in Failing(request, response.Topics, static topic => topic.Name))
         {
-            (topic.ErrorCode, topic.Partitions) = (request.Error, []);
+            topic.ErrorCode = request.Error;
+            topic.Partitions = [];
         }
 
         return response;

@@ -32,7 +32,8 @@ internal sealed class RequestFaults
         lock (_gate)
         {
             Completion cleared = _cleared;
-            (_faults, _cleared) = ([], new());
+            _faults = [];
+            _cleared = new();
             cleared.SetResult();
         }
     }

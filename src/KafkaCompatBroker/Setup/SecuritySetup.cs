@@ -33,7 +33,9 @@ internal sealed class SecuritySetup
     /// <exception cref="KafkaBrokerException">An option could not take effect.</exception>
     public SecuritySetup(KafkaBrokerOptions options)
     {
-        (_given, _users, _hasAcls) = (new(options.Properties), new(options.Users), options.Acls.Count > 0);
+        _given = new(options.Properties);
+        _users = new(options.Users);
+        _hasAcls = options.Acls.Count > 0;
         _requestedListeners = options.Listeners;
         string protocol = $"{(_users.Count > 0 ? "SASL_" : "")}{(options.Tls ? "SSL" : Plaintext)}";
         _listeners = options.Listeners == KafkaBrokerOptions.DefaultListeners ? $"{protocol}://127.0.0.1:0" : options.Listeners;

@@ -47,7 +47,12 @@ public sealed class ControllerBalancer
     public ControllerBalancer(
         ControllerShell controller, MetadataLog log, ClusterView cluster, TimeProvider time, ILogger logger, Action<AuditedAction> audit)
     {
-        (_controller, _log, _cluster, _time, _logger, _audit) = (controller, log, cluster, time, logger, audit);
+        _controller = controller;
+        _log = log;
+        _cluster = cluster;
+        _time = time;
+        _logger = logger;
+        _audit = audit;
         _loop = new BalanceLoop(cluster, RunRoundAsync, time, logger);
     }
 
@@ -133,7 +138,9 @@ public sealed class ControllerBalancer
     private async Task<(ReplicaKey[] Leaving, int Partitions)> DecideRoundAsync(
         BalanceEngine engine, BalanceView view, QuorumDescription quorum)
     {
-        (int factor, DiskReports disks, QuorumState state) = (engine.RateFactor, Disks(), StateOf(quorum));
+        int factor = engine.RateFactor;
+        DiskReports disks = Disks();
+        QuorumState state = StateOf(quorum);
         BalanceRound round = engine.Prepare(view, disks, state.Voters, NowMs);
         if (engine.RateFactor > factor) BalancerLog.RateRaised(_logger, engine.RateFactor);
         _progress = BalanceReport.Progress(engine, view, disks);

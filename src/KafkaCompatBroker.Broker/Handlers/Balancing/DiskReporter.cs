@@ -33,7 +33,11 @@ public sealed class DiskReporter
     public DiskReporter(
         ClusterView cluster, ControllerChannel channel, ControllerBalancer? local, LocalDisks disks, TimeProvider time, ILogger logger)
     {
-        (_cluster, _channel, _local, _disks, _time) = (cluster, channel, local, disks, time);
+        _cluster = cluster;
+        _channel = channel;
+        _local = local;
+        _disks = disks;
+        _time = time;
         _loop = new BalanceLoop(cluster, ReportIfDueAsync, time, logger);
     }
 
@@ -43,7 +47,8 @@ public sealed class DiskReporter
 
     private async Task<TimeSpan> ReportIfDueAsync(CancellationToken token)
     {
-        (MetadataImage image, int controller) = (_cluster.Image, _cluster.ActiveControllerId);
+        MetadataImage image = _cluster.Image;
+        int controller = _cluster.ActiveControllerId;
         var notes = OwnNotes.Of(image);
         bool isMoving = notes.Keys.Any(static name => name.StartsWith(BalanceNotes.Move, StringComparison.Ordinal));
         bool isDue =

@@ -71,7 +71,8 @@ internal static class OwnConfigRules
         ClusterView cluster, IncrementalAlterConfigsRequest.AlterConfigsResource resource, out IEnumerable<ListenerConfig> opened,
         out DynamicBrokerConfigs? good)
     {
-        (opened, good) = ([], null);
+        opened = [];
+        good = null;
         bool isOneBroker = resource.ResourceName.Length > 0;
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         IReadOnlyDictionary<string, string> changed = Change(

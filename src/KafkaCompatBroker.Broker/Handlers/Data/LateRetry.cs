@@ -43,7 +43,9 @@ internal sealed class LateRetry(
 
         if (found is { } written)
         {
-            (response.ErrorCode, response.BaseOffset, response.LogAppendTimeMs) = (ErrorCode.None, written.BaseOffset, written.TimestampMs);
+            response.ErrorCode = ErrorCode.None;
+            response.BaseOffset = written.BaseOffset;
+            response.LogAppendTimeMs = written.TimestampMs;
             pending.Add(partition, leaderEpoch, written.LastOffset + 1, response);
         }
         else if (partition.Report().Assignment.LeaderEpoch != leaderEpoch || partition.Log != log)

@@ -98,7 +98,8 @@ public sealed class ListOffsetsHandler(PartitionHost host, IDiskReads disk) : IR
 
     private static void Report(in Search search, FoundOffset found)
     {
-        (search.Response.Timestamp, search.Response.Offset) = (found.TimestampMs, found.Offset);
+        search.Response.Timestamp = found.TimestampMs;
+        search.Response.Offset = found.Offset;
         search.Response.LeaderEpoch = search.Version >= LeaderEpochVersion ? found.LeaderEpoch : -1;
     }
 

@@ -83,11 +83,13 @@ public sealed class AppendMirroredHandler(PartitionHost host, TimerQueue timers)
         ReadOnlySpan<byte> batches = data.Records.GetValueOrDefault().Span;
         if (data.ExpectedEndOffset < (batches.IsEmpty ? -1 : 0) || data.LogStartOffset < -1)
         {
-            (result.ErrorCode, result.ErrorMessage) = (ErrorCode.InvalidRequest, "The expected end or the log start is negative.");
+            result.ErrorCode = ErrorCode.InvalidRequest;
+            result.ErrorMessage = "The expected end or the log start is negative.";
         }
         else if (MirroredBatches.FindProblem(batches, data.ExpectedEndOffset) is { } problem)
         {
-            (result.ErrorCode, result.ErrorMessage) = (ErrorCode.InvalidRecord, problem);
+            result.ErrorCode = ErrorCode.InvalidRecord;
+            result.ErrorMessage = problem;
         }
 
         return result.ErrorCode == ErrorCode.None;
@@ -97,10 +99,12 @@ public sealed class AppendMirroredHandler(PartitionHost host, TimerQueue timers)
     {
         long? expectedEnd = data.ExpectedEndOffset < 0 ? null : data.ExpectedEndOffset;
         AppendOutcome outcome = partition.AppendMirrored(expectedEnd, data.Records.GetValueOrDefault(), nowMs, out PartitionView after);
-        (result.ErrorCode, result.ErrorMessage) = (outcome.Error, outcome.Message);
+        result.ErrorCode = outcome.Error;
+        result.ErrorMessage = outcome.Message;
         if (outcome.Error is not (ErrorCode.None or ConditionalAppend.Conflict)) return null;
 
-        (result.EndOffset, result.LogStartOffset) = (outcome.LastOffset + 1, outcome.LogStartOffset);
+        result.EndOffset = outcome.LastOffset + 1;
+        result.LogStartOffset = outcome.LogStartOffset;
         if (outcome.Error == ConditionalAppend.Conflict)
         {
             result.ErrorCode = ErrorCode.OffsetOutOfRange;

@@ -36,7 +36,8 @@ public sealed class FetchDeletedHandler(LogStore logs, IDiskReads disk) : IReque
             {
                 if (kept[new(topic.TopicId, wanted.PartitionIndex)].FirstOrDefault() is not { } part) continue;
                 result.ErrorCode = context.TopicRefusal(AclOperation.Read, part.Topic.Name);
-                (int limit, bool isFirst) = (Math.Min(wanted.MaxBytes, bytesMax - bytes), bytes == 0);
+                int limit = Math.Min(wanted.MaxBytes, bytesMax - bytes);
+                bool isFirst = bytes == 0;
                 if (result.ErrorCode != ErrorCode.None || (limit <= 0 && !isFirst)) continue;
                 (result.ErrorCode, ReadOnlyMemory<byte> batches) =
                     await disk.RunAsync(part.LogDirectory, () => part.Read(wanted.FetchOffset, limit, isFirst)).WithoutHostPool();

@@ -51,7 +51,8 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
 
     private static CreateDelegationTokenResponse Name(CreateDelegationTokenResponse response, RequestContext context, Principal owner)
     {
-        (response.PrincipalType, response.PrincipalName) = (owner.Type, owner.Name);
+        response.PrincipalType = owner.Type;
+        response.PrincipalName = owner.Name;
         if (context.ApiVersion >= FirstVersionWithOwner)
         {
             response.TokenRequesterPrincipalType = context.Principal.Type;

@@ -165,7 +165,8 @@ public sealed class ShareFetchHandler(ShareDelivery delivery, PartitionHost host
                 rows.Add((partition.TopicId, partition.Partition), row);
             }
 
-            (row.AcknowledgeErrorCode, row.AcknowledgeErrorMessage) = (partition.Error, partition.Reason);
+            row.AcknowledgeErrorCode = partition.Error;
+            row.AcknowledgeErrorMessage = partition.Reason;
         }
 
         return new()

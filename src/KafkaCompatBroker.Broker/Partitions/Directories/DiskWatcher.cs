@@ -81,7 +81,8 @@ internal sealed class DiskWatcher : IDisposable
         foreach ((LogDirectory directory, DiskHealth health) in _directories)
         {
             DiskActivity disk = directory.Disk;
-            (CallSample writes, CallSample syncs) = (disk.Writes.Sample(), disk.Syncs.Sample());
+            CallSample writes = disk.Writes.Sample();
+            CallSample syncs = disk.Syncs.Sample();
             health.Update(writes, syncs, disk.TakeLongWrites(), elapsedMs);
             disk.IsSlow = health.IsSlow;
             _stalls.Update(directory, health);

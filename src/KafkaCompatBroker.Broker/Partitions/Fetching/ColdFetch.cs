@@ -27,7 +27,8 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     /// <summary>Starts to load the partitions that the last read found cold.</summary>
     public ColdFetch(FetchRead[] reads, FetchParameters parameters, WaitingFetches waiting, Wakeup wakeup)
     {
-        (_timers, _wakeup) = (waiting.Timers, wakeup);
+        _timers = waiting.Timers;
+        _wakeup = wakeup;
         Dictionary<string, List<ColdRead>> directories = ByDirectory(reads);
 
         // A follower's session may have more partitions than this read.
@@ -91,7 +92,9 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
     // Returns how long to wait; null if nothing is remote. The reads run side by side, so each is assumed to use its whole budget.
     private int? LoadRemote(FetchRead[] reads, in FetchParameters parameters, IDiskReads disk)
     {
-        (long usedBytes, int count, int? waitMs) = (0, 0, null);
+        long usedBytes = 0;
+        int count = 0;
+        int? waitMs = null;
         for (int index = 0; index < reads.Length && count < RemoteReadsMax; index++)
         {
             usedBytes += reads[index].Records.Length;
@@ -101,7 +104,8 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
             ColdRead remote = new(index, usedBytes);
             Await(LoadAsync(remote, reads[index], parameters.Limit, budget, (_remoteReads ??= new()).Token), [remote]);
             usedBytes += Math.Min(budget.BytesMax, RemoteReads.BytesMax);
-            (count, waitMs) = (count + 1, reads[index].Partition!.Tier!.Reads.FetchWaitMsMax);
+            count++;
+            waitMs = reads[index].Partition!.Tier!.Reads.FetchWaitMsMax;
         }
 
         return waitMs;

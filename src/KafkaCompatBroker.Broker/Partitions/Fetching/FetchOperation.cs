@@ -140,7 +140,8 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
 
     private void Read(ColdFetch? loaded)
     {
-        (long size, long available) = (0, 0);
+        long size = 0;
+        long available = 0;
         _isSatisfied = _isCold = false;
         for (int index = 0; index < Reads.Length; index++)
         {
@@ -161,6 +162,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         }
 
         _isSatisfied |= available >= parameters.BytesMin;
-        (SizeBytes, _hasRead) = (size, true);
+        SizeBytes = size;
+        _hasRead = true;
     }
 }

@@ -23,7 +23,8 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
             // A lease would keep a segment that is deleted meanwhile.
             ref FetchRead read = ref reads[index];
             read.Lease?.Dispose();
-            (read.Lease, read.Records) = (null, default);
+            read.Lease = null;
+            read.Records = default;
             _availableBytes += read.AvailableBytes;
             Part part = _parts[index] ??= new Part(this, index) { Limit = parameters.Limit };
             if (!part.IsParked) Park(part);
@@ -38,7 +39,8 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
         {
             for (Part? part = first, next; part is not null; part = next)
             {
-                (next, part.IsParked) = (part.NextChanged, false);
+                next = part.NextChanged;
+                part.IsParked = false;
                 isWorthIt = isWorthIt || parameters.BytesMin <= 1 || Recount(ref reads[part.Index]);
                 if (!isWorthIt) Park(part);
             }

@@ -15,7 +15,8 @@ internal static class RemoteFetch
     /// </summary>
     public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
     {
-        (Partition partition, bool isCommitted) = (read.Partition!, limit == ReadLimit.LastStableOffset);
+        Partition partition = read.Partition!;
+        bool isCommitted = limit == ReadLimit.LastStableOffset;
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
         RemoteRange range = new(read.Requested.FetchOffset, endOffset, budget.BytesMax, budget.NeedsBatch);
         RemoteRead remote = await partition.Tier!.Reads.ReadAsync(partition.Log, range, isCommitted, cancellation).WithoutHostPool();
@@ -26,7 +27,9 @@ internal static class RemoteFetch
             return read;
         }
 
-        (read.Records, read.Lease, read.AvailableBytes) = (remote.Records, remote, remote.Records.Length);
+        read.Records = remote.Records;
+        read.Lease = remote;
+        read.AvailableBytes = remote.Records.Length;
         read.IsCold = read.IsRemote = false;
         if (isCommitted)
         {

@@ -49,9 +49,9 @@ public sealed class ReplicaFetchers
             values.Get(ReplicationDefinitions.ReplicaFetchBackoffMs));
         _context =
             new(limits, TimeSpan.FromMilliseconds(values.Get(ReplicationDefinitions.ReplicaSocketTimeoutMs)), brokerEpoch, time, logger)
-        {
-            LostTouchWith = cluster.OnLeaderDisconnected,
-        };
+            {
+                LostTouchWith = cluster.OnLeaderDisconnected,
+            };
     }
 
     /// <summary>Starts fetching a replica from a leader. Does nothing if it is already fetched in that epoch.</summary>
@@ -139,7 +139,8 @@ public sealed class ReplicaFetchers
 
     private ReplicaFetcher FetcherOf(FollowerCopy copy)
     {
-        (string directory, int index) = (copy.Partition.Log.LogDirectory, IndexOf(copy.Partition.Name));
+        string directory = copy.Partition.Log.LogDirectory;
+        int index = IndexOf(copy.Partition.Name);
         if (_fetchers.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetcher? fetcher)) return fetcher;
 
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))

@@ -39,7 +39,12 @@ internal sealed class ReplicaRepairs(
     public void Dispose()
     {
         Thread? thread;
-        lock (_lock) (thread, _isStopped) = (_thread, true);
+        lock (_lock)
+        {
+            thread = _thread;
+            _isStopped = true;
+        }
+
         _stopping.Cancel();
         peers.Dispose();
         thread?.Join();

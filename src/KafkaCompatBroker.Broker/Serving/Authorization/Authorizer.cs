@@ -141,9 +141,12 @@ public sealed class Authorizer
         }
 
         if (_audit is not { } audit || !audit.IsEnabled(level)) return;
-        (string operationName, string response) = (AclNames.Of(operation), verdict.IsAllowed ? "Allowed" : "Denied");
-        (string resource, string reason) = ($"{type}:LITERAL:{name}", verdict.Reason);
-        (string principal, string host) = (context.Principal.Text, context.ClientHost);
+        string operationName = AclNames.Of(operation);
+        string response = verdict.IsAllowed ? "Allowed" : "Denied";
+        string resource = $"{type}:LITERAL:{name}";
+        string reason = verdict.Reason;
+        string principal = context.Principal.Text;
+        string host = context.ClientHost;
         BrokerLog.Audited(audit, level, principal, response, operationName, host, resource, context.ApiKey, references, reason);
     }
 }

@@ -45,7 +45,8 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
     public void MarkResponseReady(ApiMeasures measures, RequestContext context, IMessage? response)
     {
         _responseReadyTicks = Stopwatch.GetTimestamp();
-        (_measures, _context) = (measures, context);
+        _measures = measures;
+        _context = context;
         if (trace is not null && response is IErrorResponse errors) errors.CountErrors(this);
     }
 

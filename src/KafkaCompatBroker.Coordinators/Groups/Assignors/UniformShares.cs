@@ -19,12 +19,20 @@ internal static class UniformShares
         Array.Fill(quota, share);
         for (int i = 0; i < members.Length && extra > 0; i++)
         {
-            if (kept[i].Count > share) (quota[i], extra) = (share + 1, extra - 1);
+            if (kept[i].Count > share)
+            {
+                quota[i] = share + 1;
+                extra--;
+            }
         }
 
         for (int i = 0; i < members.Length && extra > 0; i++)
         {
-            if (quota[i] == share) (quota[i], extra) = (share + 1, extra - 1);
+            if (quota[i] == share)
+            {
+                quota[i] = share + 1;
+                extra--;
+            }
         }
 
         for (int i = 0; i < members.Length; i++)

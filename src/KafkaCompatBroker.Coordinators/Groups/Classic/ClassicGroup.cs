@@ -61,7 +61,8 @@ internal sealed class ClassicGroup : Group
 
     public void TransitionTo(ClassicGroupState state, long nowWallClockMs)
     {
-        (PreviousState, State) = (State, state);
+        PreviousState = State;
+        State = state;
         StateSinceMs = nowWallClockMs;
     }
 
@@ -264,7 +265,8 @@ internal sealed class ClassicGroup : Group
 
         _replacement = null;
         if (State != ClassicGroupState.CompletingRebalance || value.Generation != Generation) return;
-        (PreviousState, State) = (State, ClassicGroupState.Stable);
+        PreviousState = State;
+        State = ClassicGroupState.Stable;
     }
 
     private sealed record StaticReplacement(ClassicMember Old, ClassicMember Successor);

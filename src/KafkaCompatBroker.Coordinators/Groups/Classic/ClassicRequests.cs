@@ -107,7 +107,11 @@ internal sealed class ClassicRequests(GroupTable table, ConsumerGroupContext con
 
         // Old versions have a single member, whose error becomes the top-level error.
         bool isSingle = client.ApiVersion < FirstLeaveVersionWithBatch && reply.Response is { Members.Length: 1 };
-        if (isSingle && reply.Response is { } response) (response.ErrorCode, response.Members) = (response.Members[0].ErrorCode, []);
+        if (isSingle && reply.Response is { } response)
+        {
+            response.ErrorCode = response.Members[0].ErrorCode;
+            response.Members = [];
+        }
     }
 
     private static LeaveGroupResponse.MemberResponse Unknown(LeaveGroupRequest.MemberIdentity member) =>

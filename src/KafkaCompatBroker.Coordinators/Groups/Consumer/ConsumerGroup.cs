@@ -92,7 +92,11 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         foreach (string name in context.AssignorNames)
         {
             int count = Counts.Assignors.GetValueOrDefault(name) - (before?.Assignor == name ? 1 : 0) + (after?.Assignor == name ? 1 : 0);
-            if (count > votes) (best, votes) = (name, count);
+            if (count > votes)
+            {
+                best = name;
+                votes = count;
+            }
         }
 
         return best;
@@ -140,7 +144,11 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     public bool IsMetadataStale(long nowMs) => nowMs >= _metadataRefreshDueMs || Epoch < _metadataRefreshEpoch;
 
     /// <summary>Records a metadata refresh for an epoch. It counts only once the group has reached that epoch.</summary>
-    public void MetadataSeen(long dueMs, int epoch) => (_metadataRefreshDueMs, _metadataRefreshEpoch) = (dueMs, epoch);
+    public void MetadataSeen(long dueMs, int epoch)
+    {
+        _metadataRefreshDueMs = dueMs;
+        _metadataRefreshEpoch = epoch;
+    }
 
     /// <summary>A topic of the group has changed.</summary>
     public void TopicChanged() => _metadataRefreshDueMs = 0;
@@ -226,9 +234,17 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     public override void LeaveGroup(ShardStep step, GroupClient client, LeaveGroupRequest request, Reply<LeaveGroupResponse> reply) =>
         ClassicMemberRequests.Leave(context, step, this, request, reply);
 
-    public void SetEpoch(int epoch, long metadataHash) => (Epoch, MetadataHash) = (epoch, metadataHash);
+    public void SetEpoch(int epoch, long metadataHash)
+    {
+        Epoch = epoch;
+        MetadataHash = metadataHash;
+    }
 
-    public void SetTargetEpoch(int epoch, long timestampMs) => (TargetEpoch, TargetTimestampMs) = (epoch, timestampMs);
+    public void SetTargetEpoch(int epoch, long timestampMs)
+    {
+        TargetEpoch = epoch;
+        TargetTimestampMs = timestampMs;
+    }
 
     public void SetTarget(string memberId, PartitionsByTopic target) => _targets[memberId] = target;
 

@@ -30,7 +30,8 @@ internal sealed class Re2Translator(string expression)
 
     private void Alternatives()
     {
-        (bool ignoresCase, bool dotIsAny) = (_ignoresCase, _dotIsAny);
+        bool ignoresCase = _ignoresCase;
+        bool dotIsAny = _dotIsAny;
         if (++_depth > DepthMax) throw new FormatException("groups are nested too deeply");
         Sequence();
         while (!IsAtEnd && Next == '|')
@@ -41,7 +42,8 @@ internal sealed class Re2Translator(string expression)
         }
 
         _depth--;
-        (_ignoresCase, _dotIsAny) = (ignoresCase, dotIsAny);
+        _ignoresCase = ignoresCase;
+        _dotIsAny = dotIsAny;
     }
 
     private void Sequence()
@@ -135,7 +137,8 @@ internal sealed class Re2Translator(string expression)
         if (IsAtEnd) throw new FormatException("missing closing )");
         _at++;
         _text.Append(')');
-        (_ignoresCase, _dotIsAny) = (ignoresCase, dotIsAny);
+        _ignoresCase = ignoresCase;
+        _dotIsAny = dotIsAny;
         return true;
     }
 
@@ -165,16 +168,19 @@ internal sealed class Re2Translator(string expression)
             switch (Next)
             {
                 case 'i':
-                    (_ignoresCase, hasFlag) = (value, true);
+                    _ignoresCase = value;
+                    hasFlag = true;
                     break;
                 case 's':
-                    (_dotIsAny, hasFlag) = (value, true);
+                    _dotIsAny = value;
+                    hasFlag = true;
                     break;
                 case 'm' or 'U':
                     hasFlag = true;
                     break;
                 case '-' when value:
-                    (value, hasFlag) = (false, false);
+                    value = false;
+                    hasFlag = false;
                     break;
                 case ':' or ')' when value || hasFlag:
                     return expression[_at++] == ':';
@@ -241,7 +247,12 @@ internal sealed class Re2Translator(string expression)
         if (end < 0) throw new FormatException("invalid character class range");
         string name = Next == '{' ? expression[(_at + 1)..end] : expression[_at..(end + 1)];
         bool isNegative = letter == 'P';
-        if (name.StartsWith('^')) (isNegative, name) = (!isNegative, name[1..]);
+        if (name.StartsWith('^'))
+        {
+            isNegative = !isNegative;
+            name = name[1..];
+        }
+
         _at = end + 1;
         AsciiSet set = AsciiSet.Unicode(name) ?? throw new FormatException("invalid character class range");
         return isNegative ? ~set : set;

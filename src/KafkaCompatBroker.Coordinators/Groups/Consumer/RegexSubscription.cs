@@ -25,7 +25,9 @@ internal static class RegexSubscription
     /// <returns>INVALID_REGULAR_EXPRESSION; null otherwise.</returns>
     public static GroupError? TryUpdate(MemberUpdate update, out RegexChange change)
     {
-        (ConsumerMember before, ConsumerMember after, ConsumerGroup group) = (update.Before, update.After, update.Group);
+        ConsumerMember before = update.Before;
+        ConsumerMember after = update.After;
+        ConsumerGroup group = update.Group;
         change = RegexChange.None;
         bool isNew = false;
         if (before.TopicRegex != after.TopicRegex)

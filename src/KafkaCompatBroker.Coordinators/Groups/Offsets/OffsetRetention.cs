@@ -16,7 +16,8 @@ internal sealed class OffsetRetention
 
     public OffsetRetention(GroupTable table, OffsetTable offsets)
     {
-        (_table, _offsets) = (table, offsets);
+        _table = table;
+        _offsets = offsets;
         _next = table.Deadlines.Make(Expire);
     }
 

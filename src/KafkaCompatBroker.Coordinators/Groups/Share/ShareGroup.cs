@@ -74,11 +74,23 @@ internal sealed class ShareGroup : Group
     public bool IsMetadataStale => _seenOffset != _context.Table.Image.Offset || Epoch < _seenEpoch;
 
     /// <summary>Records a refresh for an epoch. It counts only once the group has reached that epoch.</summary>
-    public void MetadataSeen(int epoch) => (_seenOffset, _seenEpoch) = (_context.Table.Image.Offset, epoch);
+    public void MetadataSeen(int epoch)
+    {
+        _seenOffset = _context.Table.Image.Offset;
+        _seenEpoch = epoch;
+    }
 
-    public void SetEpoch(int epoch, long metadataHash) => (Epoch, MetadataHash) = (epoch, metadataHash);
+    public void SetEpoch(int epoch, long metadataHash)
+    {
+        Epoch = epoch;
+        MetadataHash = metadataHash;
+    }
 
-    public void SetTargetEpoch(int epoch, long timestampMs) => (TargetEpoch, TargetTimestampMs) = (epoch, timestampMs);
+    public void SetTargetEpoch(int epoch, long timestampMs)
+    {
+        TargetEpoch = epoch;
+        TargetTimestampMs = timestampMs;
+    }
 
     public void SetTarget(string memberId, PartitionsByTopic target) => _targets[memberId] = target;
 
@@ -86,7 +98,8 @@ internal sealed class ShareGroup : Group
 
     public void SetState(ShareGroupStatePartitionMetadataValue? state)
     {
-        (State, HasState) = (state ?? new(), state is not null);
+        State = state ?? new();
+        HasState = state is not null;
         _seenOffset = -1;
     }
 

@@ -106,7 +106,11 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
     public void SetTopology(StreamsGroupTopologyValue? value) => Topology = value;
 
-    public void SetTargetEpoch(int epoch, long timestampMs) => (TargetEpoch, TargetTimestampMs) = (epoch, timestampMs);
+    public void SetTargetEpoch(int epoch, long timestampMs)
+    {
+        TargetEpoch = epoch;
+        TargetTimestampMs = timestampMs;
+    }
 
     public void SetTarget(string memberId, StreamsTasks target) => _targets[memberId] = target;
 

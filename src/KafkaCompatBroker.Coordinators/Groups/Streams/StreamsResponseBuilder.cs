@@ -20,7 +20,9 @@ internal static class StreamsResponseBuilder
     public static StreamsHeartbeatResult Of(
         StreamsUpdate update, GroupClient client, StreamsGroupHeartbeatRequest request, StreamsTasks? owned, long nowMs)
     {
-        (StreamsGroups context, StreamsGroup group, StreamsMember after) = (update.Context, update.Group, update.After);
+        StreamsGroups context = update.Context;
+        StreamsGroup group = update.Group;
+        StreamsMember after = update.After;
         bool hasNewTasks = after.Assigned != update.Before.Assigned;
         if (after.Endpoint != update.Before.Endpoint || (hasNewTasks && after.Endpoint is not null)) group.SoftState.EndpointsEpoch++;
         bool knowsRecovery = client.ApiVersion >= FirstVersionWithRecovery;

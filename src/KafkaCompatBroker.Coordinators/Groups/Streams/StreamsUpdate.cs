@@ -95,7 +95,8 @@ internal sealed class StreamsUpdate(
         }
 
         StreamsGroupMetadataValue metadata = group.Metadata.InEpoch(++_epoch);
-        (metadata.MetadataHash, metadata.ValidatedTopologyEpoch) = (hash, validatedEpoch);
+        metadata.MetadataHash = hash;
+        metadata.ValidatedTopologyEpoch = validatedEpoch;
         metadata.LastAssignmentConfigs = configs.ToRecord();
         records.Add(StreamsRecords.Group(group.GroupId, metadata));
     }

@@ -27,7 +27,9 @@ internal sealed class TopologyResolver
 
     private TopologyResolver(StreamsGroupTopologyValue topology, MetadataImage image, bool isKafkasRule)
     {
-        (_topology, _image, _isKafkasRule) = (topology, image, isKafkasRule);
+        _topology = topology;
+        _image = image;
+        _isKafkasRule = isKafkasRule;
         _parts = isKafkasRule ? RepartitionCounts.InKafkasOrder(topology.Subtopologies) : topology.Subtopologies;
     }
 

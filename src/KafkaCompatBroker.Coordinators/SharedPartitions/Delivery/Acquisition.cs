@@ -109,7 +109,9 @@ internal sealed class Acquisition(
     private void Take(DeliveryRange range, bool mayJoin)
     {
         range.DeliveryCount++;
-        (range.State, range.Owner, range.LockEndMs) = (DeliveryState.Acquired, demand.Member, nowMs + limits.LockMs);
+        range.State = DeliveryState.Acquired;
+        range.Owner = demand.Member;
+        range.LockEndMs = nowMs + limits.LockMs;
         if (mayJoin && _acquired[^1] is var before && before.Last + 1 == range.First && before.DeliveryCount == range.DeliveryCount)
         {
             _acquired[^1] = before with { Last = range.Last };

@@ -60,7 +60,13 @@ internal sealed class DeliveryRange(long first, long last)
     }
 
     /// <summary>Sets the state and releases the acquisition lock.</summary>
-    public void Free(DeliveryState state) => (State, Next, Owner, LockEndMs) = (state, null, null, 0);
+    public void Free(DeliveryState state)
+    {
+        State = state;
+        Next = null;
+        Owner = null;
+        LockEndMs = 0;
+    }
 
     public ShareStateBatch As(DeliveryState state) => new(First, Last, (sbyte)state, DeliveryCount);
 }

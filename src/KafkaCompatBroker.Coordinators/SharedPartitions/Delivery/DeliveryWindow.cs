@@ -143,7 +143,12 @@ public sealed class DeliveryWindow
     /// <summary>Rolls back a change that could not be written: the members keep their acquired records.</summary>
     public void RollBack(DeliveryChange change)
     {
-        foreach (DeliveryRange range in change.Pending) (range.Next, range.IsRejected) = (null, false);
+        foreach (DeliveryRange range in change.Pending)
+        {
+            range.Next = null;
+            range.IsRejected = false;
+        }
+
         _ranges.Tidy();
     }
 

@@ -20,7 +20,8 @@ internal sealed class ProtoLines(WorkBudget budget)
     public void Line(string text)
     {
         if (_text.Length > 0) _text.Append('\n', _isSectionNew && !_isBlockEmpty ? 2 : 1).Append(' ', 2 * _depth);
-        (_isBlockEmpty, _isSectionNew) = (false, false);
+        _isBlockEmpty = false;
+        _isSectionNew = false;
         Append(text);
     }
 

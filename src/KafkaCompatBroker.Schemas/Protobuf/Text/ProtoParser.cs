@@ -33,7 +33,8 @@ internal sealed class ProtoParser
         if (_tokens.Skip("edition"))
         {
             _tokens.Expect("=");
-            (_file.Descriptor.Syntax, _file.Edition) = (ProtoEditions.Syntax, String());
+            _file.Descriptor.Syntax = ProtoEditions.Syntax;
+            _file.Edition = String();
             if (!ProtoEditions.Names.Contains(_file.Edition)) throw _tokens.Reject(ProtoEditions.Unsupported);
             _tokens.Expect(";");
             return;
@@ -135,7 +136,9 @@ internal sealed class ProtoParser
     {
         if (owner is null || !_file.IsProto2 || !_tokens.Skip("group")) return Terminated(NameAndNumber(Typed(field)));
         NameAndNumber(field);
-        (field.Type, field.TypeName, field.Name) = (FieldType.Group, field.Name, field.Name.ToLowerInvariant());
+        field.Type = FieldType.Group;
+        field.TypeName = field.Name;
+        field.Name = field.Name.ToLowerInvariant();
         owner.NestedType.Add(Message(field.TypeName));
         return field;
     }

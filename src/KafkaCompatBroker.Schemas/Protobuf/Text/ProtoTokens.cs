@@ -14,7 +14,8 @@ internal sealed class ProtoTokens
 
     public ProtoTokens(string text, WorkBudget budget)
     {
-        (_text, _budget) = (text, budget);
+        _text = text;
+        _budget = budget;
         Next();
     }
 
@@ -28,10 +29,14 @@ internal sealed class ProtoTokens
     /// <summary>The token after the current one.</summary>
     public string Peek()
     {
-        (int start, int end, string current) = (_start, _end, Current);
+        int start = _start;
+        int end = _end;
+        string current = Current;
         Next();
         string next = Current;
-        (_start, _end, Current) = (start, end, current);
+        _start = start;
+        _end = end;
+        Current = current;
         return next;
     }
 

@@ -25,7 +25,8 @@ internal sealed class ClusterAccess : IDisposable
     {
         properties.TryAdd("client.id", "kafka-broker-copy");
         ClientSettings settings = ClientProperties.Settings(context, servers, properties);
-        (Name, Properties) = (name, properties);
+        Name = name;
+        Properties = properties;
         Admin = new(settings);
         _lookups = new(settings with { ApiTimeoutMs = 0, Unreachable = null });
         _connections = new(

@@ -24,7 +24,8 @@ internal static class GroupCalls
         foreach ((int coordinator, ListGroupsResponse.ListedGroup listed) in List(cluster))
         {
             if (!filter.HasGroup(listed.GroupId)) continue;
-            (string id, bool isShare) = (listed.GroupId, listed.ProtocolType == Share);
+            string id = listed.GroupId;
+            bool isShare = listed.ProtocolType == Share;
             try
             {
                 GroupOffset[] offsets = Read(cluster, id, isShare, coordinator);
@@ -103,7 +104,8 @@ internal static class GroupCalls
         () => cluster.Admin.Retry("listGroupOffsets", () =>
         {
             // The known coordinator saves a request, but only the first attempt trusts it.
-            (int? known, coordinator) = (coordinator, null);
+            int? known = coordinator;
+            coordinator = null;
             ServerConnection server = cluster.Admin.Broker(known ?? cluster.Admin.Coordinator(CoordinatorKind.Group, id).NodeId);
             try
             {

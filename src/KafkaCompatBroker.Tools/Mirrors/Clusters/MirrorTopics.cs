@@ -23,7 +23,8 @@ internal sealed class MirrorTopics
     /// <exception cref="ToolFailure">The cluster cannot be a destination.</exception>
     public MirrorTopics(ClusterAccess cluster, CopyReport report)
     {
-        (_cluster, _report) = (cluster, report);
+        _cluster = cluster;
+        _report = report;
         if (cluster.Serves(ApiKey.AlterMirrors)) return;
         throw new ToolFailure("--bootstrap-server names Apache Kafka or an older release, which cannot take records at given offsets.");
     }

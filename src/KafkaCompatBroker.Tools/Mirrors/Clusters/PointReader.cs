@@ -58,7 +58,8 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
             TopicProperties.IsNeededAsDefault);
         return listed.ToArray(topic =>
         {
-            (string name, Uuid id) = (topic.Name!, topic.TopicId);
+            string name = topic.Name!;
+            Uuid id = topic.TopicId;
             DescribedProperties described = _described[(name, id)] = fresh.GetValueOrDefault(name) ?? _described[(name, id)];
             string?[] problems = [FindProblem(topic), described.Problem];
             PointPartition partition =

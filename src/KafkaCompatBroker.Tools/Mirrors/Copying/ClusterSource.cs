@@ -44,7 +44,8 @@ internal sealed class ClusterSource(ClusterAccess cluster, bool isEndless) : ILo
                 continue;
             }
 
-            (ListedOffset start, ListedOffset end) = (starts[copy.Key], ends[copy.Key]);
+            ListedOffset start = starts[copy.Key];
+            ListedOffset end = ends[copy.Key];
             ErrorCode error = start.Error != ErrorCode.None ? start.Error : end.Error;
             bool isSameTopic = copy.Topic.Id == Uuid.Zero || copy.Topic.Id == leader.TopicId;
             if (!isSameTopic) copy.Fail(new("The source's topic was deleted and created again."));

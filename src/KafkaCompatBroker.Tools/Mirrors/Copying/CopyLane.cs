@@ -33,7 +33,12 @@ internal sealed class CopyLane
         LaneReader read, ILogDestination destination, CopyPace pace, TimeProvider time, Action<PartitionCopy> release,
         CancellationToken stop)
     {
-        (_read, _destination, _pace, _time, _release, _stop) = (read, destination, pace, time, release, stop);
+        _read = read;
+        _destination = destination;
+        _pace = pace;
+        _time = time;
+        _release = release;
+        _stop = stop;
         _thread = new Thread(Run) { IsBackground = true, Name = "copy-lane" };
         _thread.Start();
     }

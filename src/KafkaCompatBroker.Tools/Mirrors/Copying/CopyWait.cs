@@ -31,11 +31,17 @@ internal sealed class CopyWait(
     public bool Run(int patienceMs, long deadlineMs = long.MaxValue)
     {
         using ProgressLine line = new(context, isWanted: true);
-        (long movedAtMs, long lastLeft) = (context.NowMs, -1);
+        long movedAtMs = context.NowMs;
+        long lastLeft = -1;
         for (long left = Measure(); _waiting.Count > 0; left = Measure())
         {
             long nowMs = context.NowMs;
-            if (left + _waiting.Count != lastLeft || pace.IsHoldingBack) (movedAtMs, lastLeft) = (nowMs, left + _waiting.Count);
+            if (left + _waiting.Count != lastLeft || pace.IsHoldingBack)
+            {
+                movedAtMs = nowMs;
+                lastLeft = left + _waiting.Count;
+            }
+
             if (nowMs - movedAtMs > patienceMs) return true;
             if (nowMs >= deadlineMs) return false;
             if (line.IsDue) line.Show(Progress(left));

@@ -23,7 +23,10 @@ internal sealed class LogCopier : IDisposable
 
     public LogCopier(ILogSource source, ILogDestination destination, CopyPace pace, TimeProvider time)
     {
-        (_source, _destination, Pace, _time) = (source, destination, pace, time);
+        _source = source;
+        _destination = destination;
+        Pace = pace;
+        _time = time;
         _thread = new Thread(Run) { IsBackground = true, Name = "copier" };
         _thread.Start();
     }

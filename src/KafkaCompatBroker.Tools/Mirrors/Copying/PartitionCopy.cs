@@ -69,7 +69,12 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     /// <summary>How often it has been closed since it last went on.</summary>
     public int Interruptions { get; private set; }
 
-    public void Open(SourceLog source, CopyCursor cursor) => (Source, Cursor, _isOpen) = (source, cursor, true);
+    public void Open(SourceLog source, CopyCursor cursor)
+    {
+        Source = source;
+        Cursor = cursor;
+        _isOpen = true;
+    }
 
     /// <summary>An empty copy cannot have missed a tombstone, so its time begins with its first record.</summary>
     /// <exception cref="CopyException">The response cannot be copied.</exception>
@@ -84,11 +89,18 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     public void Confirm(long end)
     {
         Volatile.Write(ref _end, end);
-        (_problem, _isFailed, Interruptions) = (null, false, 0);
+        _problem = null;
+        _isFailed = false;
+        Interruptions = 0;
     }
 
     /// <summary>It will be opened again, from what the destination then has.</summary>
-    public void Interrupt(string problem) => (_problem, Interruptions, _isOpen) = (problem, Interruptions + 1, false);
+    public void Interrupt(string problem)
+    {
+        _problem = problem;
+        Interruptions++;
+        _isOpen = false;
+    }
 
     /// <summary>One that needs a new copy counts as failed only when the destination has refused to begin that.</summary>
     public void Fail(CopyException failure)
@@ -101,7 +113,12 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     public void DecideOnNewCopy(bool isRestarted, long nowMs)
     {
         _isFailed = !isRestarted;
-        if (isRestarted) (NeedsNewCopy, CompleteAtMs, _end) = (null, nowMs, -1);
+        if (isRestarted)
+        {
+            NeedsNewCopy = null;
+            CompleteAtMs = nowMs;
+            _end = -1;
+        }
     }
 
     /// <summary>Interrupts or fails it, as the error of a broker deserves.</summary>

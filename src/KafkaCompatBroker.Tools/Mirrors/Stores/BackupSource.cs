@@ -29,7 +29,8 @@ internal sealed class BackupSource(BackupStore store) : ILogSource
     private static List<(PartitionCopy Copy, List<LogObject> Objects)> Choose(IReadOnlyList<PartitionCopy> copies, int bytesMax)
     {
         List<(PartitionCopy, List<LogObject>)> chosen = [];
-        (long bytes, int count) = (0, 0);
+        long bytes = 0;
+        int count = 0;
         foreach (PartitionCopy copy in copies)
         {
             List<LogObject> own = [];
@@ -38,7 +39,8 @@ internal sealed class BackupSource(BackupStore store) : ILogSource
                 if (count > 0 && (bytes + stored.Bytes > bytesMax || count == ObjectsPerRead)) return chosen;
                 if (own.Count == 0) chosen.Add((copy, own));
                 own.Add(stored);
-                (bytes, count) = (bytes + stored.Bytes, count + 1);
+                bytes += stored.Bytes;
+                count++;
             }
 
             if (own.Count == 0) chosen.Add((copy, own));

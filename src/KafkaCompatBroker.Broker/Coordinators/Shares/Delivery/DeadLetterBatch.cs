@@ -36,7 +36,8 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
             if (batch.SizeInBytes + size > bytesMax)
             {
                 if (batch.RecordCount > 0) break;
-                (key, value) = (null, null);
+                key = null;
+                value = null;
             }
 
             batch.Append(nowMs, key, value, headers);
@@ -65,7 +66,8 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
     {
         HashSet<long> wanted = [.. letters.Select(static letter => letter.Offset)];
         LogSlice slice = source.Log.Read(letters[0].Offset, ReadBytes, long.MaxValue, atLeastOneBatch: true);
-        (long last, long copied) = (-1, 0);
+        long last = -1;
+        long copied = 0;
         try
         {
             ReadOnlySpan<byte> bytes = remote.IsEmpty ? slice.Memory.Span : remote;

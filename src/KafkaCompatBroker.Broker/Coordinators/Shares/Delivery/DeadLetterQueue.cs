@@ -60,7 +60,8 @@ public sealed class DeadLetterQueue(CoordinatorContext context, PartitionClient 
         if (!values.Get(TakesDeadLetters)) return new(ErrorCode.InvalidConfig, $"it does not have {TakesDeadLetters.Name}=true");
 
         DeadLetterBatch builder = new(groupId, log.Replica, values.Get(TopicDefinitions.MaxMessageBytes));
-        (PartitionLog source, bool copies) = (log.Replica.Log, log.Settings.CopiesDeadLetters);
+        PartitionLog source = log.Replica.Log;
+        bool copies = log.Settings.CopiesDeadLetters;
         using RemoteRead? remote = copies && letters[0].Offset < source.Tier.LocalStartOffset && log.Replica.Tier is { } tier
             ? await tier.Reads.ReadAsync(source, new(letters[0].Offset, long.MaxValue, RemoteReads.BytesMax), isCommitted: false, default)
                 .WithoutHostPool()

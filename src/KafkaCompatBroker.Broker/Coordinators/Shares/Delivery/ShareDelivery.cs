@@ -143,7 +143,8 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
         {
             PartitionView view = replica.View(-1, mustLead: true, read.Limit);
             error = view.Error;
-            (read.ReadableBytes, read.EndOffset) = (view.ReadableBytes, view.EndOffset);
+            read.ReadableBytes = view.ReadableBytes;
+            read.EndOffset = view.EndOffset;
             if (error == ErrorCode.None) shared = Window(key, replica, view.LeaderEpoch, session.Settings);
         }
 
@@ -155,7 +156,9 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
             shared?.Join(fetch);
         }
 
-        (read.Replica, read.Shared, read.Error) = (replica, shared, error);
+        read.Replica = replica;
+        read.Shared = shared;
+        read.Error = error;
     }
 
     /// <summary>Removes a stale window; the next fetch loads a new one.</summary>

@@ -21,7 +21,9 @@ internal sealed class ShareFetchOperation : TimerEntry
     public ShareFetchOperation(
         ShareDelivery delivery, ShareSession session, IReadOnlyList<(Uuid Topic, int Partition)> partitions, in ShareFetchLimits limits)
     {
-        (_delivery, _session, _limits) = (delivery, session, limits);
+        _delivery = delivery;
+        _session = session;
+        _limits = limits;
         // Rotate the partitions, so that each request starts with a different one.
         int count = partitions.Count;
         _reads = new SharedRead[count];

@@ -41,7 +41,8 @@ internal sealed class ShareSession(string groupId, string memberId, ShareGroupSe
         if (_known.IsSupersetOf(named) && !_known.Overlaps(forgotten)) return true;
         (Uuid, int)[] partitions = [.. Partitions.Concat(named).Except(forgotten).Take(PartitionsMax + 1)];
         if (partitions.Length > PartitionsMax) return false;
-        (Partitions, _known) = (partitions, [.. partitions]);
+        Partitions = partitions;
+        _known = [.. partitions];
         return true;
     }
 }

@@ -155,7 +155,8 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         lock (_lock)
         {
             if (_error != ErrorCode.None) return;
-            (_window, _error) = (null, error);
+            _window = null;
+            _error = error;
             Timers.Cancel(this);
             foreach (Unwritten unwritten in _unwritten) unwritten.Completion?.SetResult(error);
             _unwritten.Clear();
@@ -310,7 +311,8 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
         {
             if (_isWriting || _window is null || _unwritten.Count == 0) return null;
             List<Unwritten> taken = _unwritten;
-            (_unwritten, _isWriting) = ([], true);
+            _unwritten = [];
+            _isWriting = true;
             return (taken, ToWrite(
                 _window.StartOffset, _window.SettledCount, taken.SelectMany(static unwritten => unwritten.Change.Batches)));
         }

@@ -40,6 +40,9 @@ internal sealed class SharedRead(ShareFetchOperation owner, Uuid topicId, int pa
     public void Clear()
     {
         Lease?.Dispose();
-        (Lease, Records, Acquired, Error) = (null, default, [], ErrorCode.None);
+        Lease = null;
+        Records = default;
+        Acquired = [];
+        Error = ErrorCode.None;
     }
 }

@@ -13,7 +13,8 @@ internal sealed class ActiveTasks
     /// <param name="total">Number of these tasks and of those given before.</param>
     public ActiveTasks(AssignorWorker[] workers, AssignedTask[] tasks, int total)
     {
-        (_workers, _tasks) = (workers, tasks);
+        _workers = workers;
+        _tasks = tasks;
         _least = total / workers.Length;
         _oneMore = (total % workers.Length) - workers.Count(worker => worker.Active.Count > _least);
     }
