@@ -81,7 +81,7 @@ public sealed class GuestTests
             TaskScheduler.UnobservedTaskException -= Note;
         }
 
-        Assert.Empty(unobserved.Select(static failure => failure.ToString()));
+        Assert.True(unobserved.IsEmpty, string.Join('\n', unobserved));
 
         void Note(object? sender, UnobservedTaskExceptionEventArgs failure) => unobserved.Enqueue(failure.Exception);
     }
