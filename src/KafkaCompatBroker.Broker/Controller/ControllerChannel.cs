@@ -47,10 +47,15 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             Task change = endpoints.LeaderChange;
             try
             {
-                if (here is not null && endpoints.LeaderId == nodeId) return await here().WaitAsync(token).WithoutHostPool();
+                if (here is not null && endpoints.LeaderId == nodeId)
+                {
+                    // The command may still fail after the wait has been cancelled.
+                    return await here().Observed().WaitAsync(token).WithoutHostPool();
+                }
+
                 if (Connection() is { } connection)
                 {
-                    Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left);
+                    Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left).Observed();
                     TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).WithoutHostPool();
                     if (errorOf(response) != ErrorCode.NotController) return response;
                 }
