@@ -51,8 +51,10 @@ internal sealed class InSyncReplicas(int localId)
     public void Fetched(in IncomingFetch fetch, long leaderLogEndOffset, long lagTimeMaxMs)
     {
         ReplicaProgress follower = _followers[fetch.ReplicaId];
-        follower.Fetched(fetch, leaderLogEndOffset);
-        follower.IsJoining = fetch.IsEligible && !_assignment.Isr.Contains(fetch.ReplicaId)
+
+        // A replica may still fetch after it has withdrawn. With a full disk it might never learn that this brought it back into the ISR.
+        follower.Fetched(_assignment.Withdrawn.Contains(fetch.ReplicaId) ? fetch with { IsEligible = false } : fetch, leaderLogEndOffset);
+        follower.IsJoining = follower.IsEligible && !_assignment.Isr.Contains(fetch.ReplicaId)
             && follower.IsCaughtUp(leaderLogEndOffset, fetch.NowMs, lagTimeMaxMs);
         UpdateIsAlone();
     }

@@ -293,7 +293,7 @@ public sealed class LocalReplica(int localId)
                 if (decided.LeaderEpoch == LeaderEpoch && decided.PartitionEpoch >= _assignment.PartitionEpoch)
                 {
                     _inSync.Drop();
-                    Assign(decided, nowMs);
+                    Assign(decided with { Withdrawn = _assignment.Withdrawn }, nowMs);
                 }
 
                 return false;

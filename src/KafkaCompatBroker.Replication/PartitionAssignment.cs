@@ -7,4 +7,8 @@ namespace KafkaCompatBroker.Replication;
 /// <param name="Replicas">Broker ids of the assigned replicas.</param>
 /// <param name="Isr">Broker ids of the in-sync replicas, for which the high watermark waits.</param>
 public readonly record struct PartitionAssignment(
-    int Leader, int LeaderEpoch, int PartitionEpoch, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr);
+    int Leader, int LeaderEpoch, int PartitionEpoch, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr)
+{
+    /// <summary>Broker ids of the replicas that are assigned to the directory LOST (KIP-858). They may not join the ISR.</summary>
+    public int[] Withdrawn { get; init; } = [];
+}

@@ -46,6 +46,23 @@ public sealed class InSyncReplicasTests
     }
 
     [Fact]
+    public void Withdrawn_follower_neither_joins_the_ISR_nor_holds_back_the_high_watermark()
+    {
+        LocalReplica leader = Leader([Local, 2], [Local]);
+        PartitionAssignment assignment = new(Local, leader.LeaderEpoch, PartitionEpoch: 100, [Local, 2], [Local]);
+        leader.Assign(assignment with { Withdrawn = [2] }, 0);
+
+        leader.FollowerFetched(new IncomingFetch(2, Offset: 0, LogStartOffset: 0, NowMs: 1), out IsrProposal? early);
+        leader.Appended(10, 100);
+        Assert.Null(early);
+        Assert.Equal(10, leader.HighWatermark);
+
+        leader.Assign(assignment with { PartitionEpoch = 101 }, 2);
+        leader.FollowerFetched(new IncomingFetch(2, Offset: 10, LogStartOffset: 0, NowMs: 3), out IsrProposal? then);
+        Assert.Equal([Local, 2], Ids(then));
+    }
+
+    [Fact]
     public void Follower_that_never_fetched_leaves_although_nothing_was_appended()
     {
         LocalReplica leader = Leader([Local, 2], [Local, 2]);

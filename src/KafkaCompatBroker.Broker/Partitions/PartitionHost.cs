@@ -445,5 +445,9 @@ public sealed class PartitionHost(
     }
 
     private static PartitionAssignment AssignmentOf(PartitionImage partition) =>
-        new(partition.Leader, partition.LeaderEpoch, partition.PartitionEpoch, partition.Replicas, partition.Isr);
+        new(partition.Leader, partition.LeaderEpoch, partition.PartitionEpoch, partition.Replicas, partition.Isr)
+        {
+            Withdrawn = partition.Directories.Contains(Uuid.LostDirectory)
+                ? [.. partition.Replicas.Where((_, at) => partition.Directories.ElementAtOrDefault(at) == Uuid.LostDirectory)] : [],
+        };
 }

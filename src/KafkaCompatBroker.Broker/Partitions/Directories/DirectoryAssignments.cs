@@ -71,7 +71,7 @@ internal sealed class DirectoryAssignments(
                 PartitionImage partition = topic.Partitions[index];
                 if (!partition.Replicas.Contains(host.BrokerId) || DirectoryOf(new(topic.Id, index)) is not { } directory) continue;
 
-                // A fetch that was in flight may get a withdrawn replica back into the ISR. And Apache Kafka's controller elects a
+                // A leader of Apache Kafka may take a withdrawn replica back into the ISR. And Apache Kafka's controller elects a
                 // returning replica only after a second report.
                 bool mustRepeat = directory == Uuid.LostDirectory
                     ? partition.Isr.Contains(host.BrokerId)
