@@ -54,10 +54,12 @@ spec:
           image: kafka-compat-broker
           imagePullPolicy: IfNotPresent
           # The first three pods are the controller quorum; further ones are only brokers.
+          # A node first waits, a minute at most, until DNS caches have its new address. Else it would lead while nobody can reach it.
           command:
             - sh
             - -c
             - >-
+              timeout 60 sh -c 'until getent ahosts "$ADDRESS" | grep -qwF "$POD_IP"; do sleep 1; done';
               [ "$KAFKA_NODE_ID" -lt 3 ] || export KAFKA_PROCESS_ROLES=broker
               KAFKA_LISTENERS="${KAFKA_LISTENERS%,CONTROLLER:*}" KAFKA_ADVERTISED_LISTENERS="${KAFKA_ADVERTISED_LISTENERS%,CONTROLLER:*}";
               exec /etc/kafka/docker/run
@@ -65,6 +67,7 @@ spec:
           env:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: KAFKA_NODE_ID, valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } } }
+            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: ADDRESS, value: "kafka-$(KAFKA_NODE_ID).kafka.$(NAMESPACE).svc" }
             - { name: KAFKA_PROCESS_ROLES, value: "broker,controller" }
             - { name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: "0@kafka-0.kafka:9093,1@kafka-1.kafka:9093,2@kafka-2.kafka:9093" }
