@@ -1,0 +1,20 @@
+{{- if .Values.backup.to }}
+apiVersion: batch/v1
+kind: CronJob
+metadata: { name: {{ .Release.Name }}-backup }
+spec:
+  schedule: {{ quote .Values.backup.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template:
+        spec:
+          serviceAccountName: {{ .Release.Name }}
+          {{- include "kafka.toolPod" . | nindent 10 }}
+              command: [kafka-admin, backup, --record-time, --store-config=/mnt/shared/config/backup.properties]
+              args: [{{ print "--to=" .Values.backup.to | quote }}, {{ print "--keep=" .Values.backup.keep | quote }}]
+              {{- with .Values.backup.environmentSecret }}
+              envFrom: [{ secretRef: { name: {{ quote . }} } }]
+              {{- end }}
+{{- end }}

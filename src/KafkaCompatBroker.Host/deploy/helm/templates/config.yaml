@@ -1,0 +1,14 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: {{ .Release.Name }}-config }
+data:
+  server.properties: |
+    {{- include "kafka.serverProperties" . | trim | nindent 4 }}
+  admin.properties: |
+    {{- include "kafka.propertiesFile" (include "kafka.commonProperties" . | fromYaml) | trim | nindent 4 }}
+    security.protocol=SASL_SSL
+    sasl.mechanism=PLAIN
+    sasl.jaas.config={{ include "kafka.login" (dict "as" "admin") }}
+  backup.properties: |
+    {{- include "kafka.propertiesFile" (include "kafka.store" .Values.backup | fromYaml) | trim | nindent 4 }}
+  {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}

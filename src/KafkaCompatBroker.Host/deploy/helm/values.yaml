@@ -1,0 +1,84 @@
+# docs/kubernetes.md explains these. All objects are named after the release, here NAME.
+image: kafka-compat-broker
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# Pods, each a broker. Decommission a broker before you lower this.
+replicas: 3
+# The first pods are also the voters of the controller quorum: 1, 3 or 5. It cannot change later.
+controllers: 3
+# By default it follows from the namespace and the release. It cannot change later.
+clusterId: ""
+
+# Properties of all nodes, such as num.partitions: 6.
+properties: {}
+# A Secret of variables for the nodes: KAFKA_* for properties that are secret, AWS_* for tiering.
+environmentSecret: ""
+
+auth:
+  # A Secret with a password under each of the keys node, admin, the users, and metrics with a ServiceMonitor. By default it is generated.
+  existingSecret: ""
+  # Users with a PLAIN password. They may do what ACLs allow them.
+  users: []
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. By default it is generated, with an authority of its own.
+  existingSecret: ""
+
+# A Service for each pod, for clients outside Kubernetes. {id} stands for the number of the pod.
+external:
+  # NodePort or LoadBalancer.
+  type: ""
+  # What clients connect to: with NodePort the name or address of any nodes, with LoadBalancer one for each pod (kafka-{id}.example.com).
+  host: ""
+  # The port of pod 0; the others follow it. A load balancer has port 9094.
+  firstNodePort: 30090
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+# The label of Kubernetes nodes that is broker.rack, such as topology.kubernetes.io/zone. Pods spread over its values.
+rackLabel: ""
+
+storage:
+  size: 10Gi
+  className: ""
+
+disruptionBudget:
+  enabled: true
+
+# The Schema Registry, at https://NAME.NAMESPACE.svc:8081.
+registry:
+  enabled: false
+
+# Tiered storage in S3. It is on if a bucket is named.
+tiering:
+  bucket: ""
+  prefix: ""
+  region: ""
+  # For another store than AWS.
+  endpoint: ""
+
+# A CronJob that backs up to S3. It is on if there is a target, s3://BUCKET/PREFIX.
+backup:
+  to: ""
+  region: ""
+  endpoint: ""
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, unless the service account has a role.
+  environmentSecret: ""
+  schedule: "0 * * * *"
+  keep: 14d
+
+# For the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  # Those that your Prometheus selects by.
+  labels: {}
+
+resources: { requests: { cpu: 100m, memory: 256Mi } }
+# On OpenShift set fsGroup to null.
+podSecurityContext: { runAsNonRoot: true, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+podAnnotations: {}
+serviceAccountAnnotations: {}
+nodeSelector: {}
+tolerations: []
+affinity: {}
