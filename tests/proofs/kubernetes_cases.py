@@ -102,6 +102,7 @@ def install():
             anonymous = {**client(servers=f"kafka-0.kafka-nodes.shop.svc:{port}"), "security.protocol": protocol}
             assert not kcat(anonymous, "-L", "-m", 2)[0]
     assert [https(f"https://{SERVICE}:9404/metrics", user)[0] for user in (None, "admin")] == [401, 200]
+    assert get("service", "kafka")["spec"]["sessionAffinity"] == "ClientIP"
     visible = run("sh", "-ec", "kubectl get configmaps,pods,statefulsets -o yaml; kubectl logs kafka-0; ps -efww")
     assert not any(password in visible for password in secret("kafka-passwords").values())
 
@@ -282,6 +283,7 @@ def reinstall():
     values = json.loads(run("helm", "get", "values", "kafka", "-o", "json"))
     stop_pods()
     run("helm", "uninstall", "kafka")
+    assert_refused("controllers cannot change", try_values(**values, controllers=1))
     set_values(**values)
     # The Service has a new address, which DNS may not give yet.
     wait_for("the record", lambda: kcat(before, "-q", "-C", "-t", "kept", "-e")[1] == "kept\n")

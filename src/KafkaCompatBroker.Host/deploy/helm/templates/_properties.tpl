@@ -13,7 +13,7 @@ balance.mode: auto
 delete.topic.keep.ms: 86400000
 metrics.login.required: true
 console.listener.name: CLIENT
-console.hosts: {{ include "kafka.service" . }}
+console.hosts: {{ .Release.Name }},{{ include "kafka.service" . }},{{ include "kafka.service" . }}.cluster.local
 sasl.enabled.mechanisms: PLAIN,SCRAM-SHA-512
 # Nodes know each other by a password, so a renewed certificate may have other names.
 ssl.allow.dn.changes: true

@@ -30,10 +30,12 @@
     {{- fail (printf "properties: %s would be readable in a ConfigMap. Make it a KAFKA_* variable in environmentSecret." $name) }}
   {{- end }}
 {{- end }}
-{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- $identity := print .Release.Name "-identity" }}
+{{- $stored := lookup "v1" "ConfigMap" .Release.Namespace $identity }}
 {{- range $name, $value := dict "controllers" (toString .Values.controllers) "clusterId" (include "kafka.clusterId" .) }}
-  {{- $first := dig "metadata" "annotations" (print "kafka-compat-broker/" $name) $value $running }}
+  {{- $first := dig "data" $name $value $stored }}
   {{- if ne $first $value }}
-    {{- fail (printf "%s cannot change from %s to %s, because the nodes' data depends on it." $name $first $value) }}
+    {{- $way := printf "For a new cluster, uninstall, and delete the volume claims and the ConfigMap %s." $identity }}
+    {{- fail (printf "%s cannot change from %s to %s, because the nodes' data depends on it. %s" $name $first $value $way) }}
   {{- end }}
 {{- end }}

@@ -12,3 +12,9 @@ data:
   backup.properties: |
     {{- include "kafka.propertiesFile" (include "kafka.store" .Values.backup | fromYaml) | trim | nindent 4 }}
   {{- (.Files.Glob "scripts/*").AsConfig | nindent 2 }}
+---
+# It outlives the release as the volumes do. With other voters, empty pods could begin a second cluster beside the one on them.
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: {{ .Release.Name }}-identity, annotations: { helm.sh/resource-policy: keep } }
+data: { controllers: {{ quote .Values.controllers }}, clusterId: {{ include "kafka.clusterId" . | quote }} }

@@ -1,10 +1,6 @@
 apiVersion: apps/v1
 kind: StatefulSet
-metadata:
-  name: {{ .Release.Name }}
-  annotations:
-    kafka-compat-broker/controllers: {{ quote .Values.controllers }}
-    kafka-compat-broker/clusterId: {{ include "kafka.clusterId" . | quote }}
+metadata: { name: {{ .Release.Name }} }
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.replicas }}

@@ -3,6 +3,8 @@ kind: Service
 metadata: { name: {{ .Release.Name }} }
 spec:
   selector: { {{ include "kafka.selector" . }} }
+  # A session of the console is known to one node.
+  sessionAffinity: ClientIP
   ports:
     - { name: clients, port: 9092 }
     - { name: https, port: 9404 }
