@@ -89,6 +89,12 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
     private void TellConfigs(
         ConfigResource resource, ImmutableSortedDictionary<string, string> before, ImmutableSortedDictionary<string, string> after)
     {
+        if (resource == OwnNotes.Resource)
+        {
+            TellIntents(before, after);
+            return;
+        }
+
         foreach ((string name, string value) in after)
         {
             if (before.GetValueOrDefault(name) != value)
@@ -100,6 +106,18 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
         foreach (string name in before.Keys.Where(name => !after.ContainsKey(name)))
         {
             MetricsLog.ConfigRemoved(logger, name, resource.Type, resource.Name);
+        }
+    }
+
+    // The other notes are details of the balancer and of copies, which log what they do.
+    private void TellIntents(ImmutableSortedDictionary<string, string> before, ImmutableSortedDictionary<string, string> after)
+    {
+        foreach (string name in before.Keys.Union(after.Keys)
+            .Where(static key => key.StartsWith(BalanceNotes.Node, StringComparison.Ordinal)))
+        {
+            string? note = after.GetValueOrDefault(name);
+            if (note == before.GetValueOrDefault(name)) continue;
+            MetricsLog.IntentChanged(logger, name[BalanceNotes.Node.Length..], note?.Split(';')[0] ?? nameof(NodeIntent.None));
         }
     }
 
@@ -117,5 +135,6 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
 
     // An unknown property may be the password of a plug-in.
     private static bool IsSecret(ConfigResource resource, string name) =>
-        resource.Type == ConfigResourceType.Broker && ConfigDefinitions.Broker.Find(name) is not { IsSensitive: false };
+        resource.Type == ConfigResourceType.Broker
+        && (ConfigDefinitions.Broker.Find(name) ?? OwnSettings.Find(name)) is not { IsSensitive: false };
 }

@@ -23,6 +23,9 @@ internal static partial class MetricsLog
     [LoggerMessage(124, LogLevel.Information, "Removed configuration {Name} of {Type} '{Resource}'")]
     public static partial void ConfigRemoved(ILogger logger, string name, ConfigResourceType type, string resource);
 
+    [LoggerMessage(7322, LogLevel.Information, "The command in force for node {NodeId} is now: {Intent}")]
+    public static partial void IntentChanged(ILogger logger, string nodeId, string intent);
+
     [LoggerMessage(125, LogLevel.Information, "{Partition}: new leader {Leader} instead of {Before} in leader epoch {Epoch}, ISR {Isr}")]
     public static partial void LeaderElected(ILogger logger, TopicPartition partition, int before, int leader, int epoch, string isr);
 

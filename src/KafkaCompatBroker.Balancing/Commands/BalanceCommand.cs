@@ -3,6 +3,7 @@ using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Balancing.Commands;
@@ -20,18 +21,24 @@ public enum BalanceOperation : sbyte
     Resume = 8,
     Adopt = 9,
     ChangeReplicationFactor = 10,
+    Cancel = 11,
+    AddVoter = 12,
 }
 
 /// <summary>
 /// Decides AlterBalance. A command only writes notes; the balancer's rounds do the work. It is planned first, and refused if it could never
-/// finish. NOT_ENOUGH_REPLICAS means that maintenance cannot begin yet.
+/// finish. NOT_ENOUGH_REPLICAS means that it cannot begin yet.
 /// </summary>
 public sealed class BalanceCommand(
     BalanceEngine engine, BalanceView view, QuorumState quorum, AlterBalanceRequest request, string? principal = null)
 {
+    private const string MakeDynamic = "kafka-features.sh upgrade --feature kraft.version=1";
+
     private readonly ConfigEdits _edits = new(view.Image);
     private readonly BalanceOperation _operation = (BalanceOperation)request.Operation;
     private readonly int _id = request.BrokerId;
+
+    private string Name => view.Image.Brokers.ContainsKey(_id) ? $"Broker {_id}" : $"Controller {_id}";
 
     /// <summary>Plans, so it should run outside the controller's turn. The records stay valid for a later image.</summary>
     public Decision<AlterBalanceResponse> Decide(DiskReports disks)
@@ -40,6 +47,8 @@ public sealed class BalanceCommand(
         {
             >= BalanceOperation.Maintenance and <= BalanceOperation.Decommission => ChangeNode(),
             BalanceOperation.BalanceOnce or BalanceOperation.Pause or BalanceOperation.Resume => ChangeCluster(),
+            BalanceOperation.Cancel => Cancel(),
+            BalanceOperation.AddVoter => CheckNewVoter(),
             BalanceOperation.Adopt or BalanceOperation.ChangeReplicationFactor => ChangeTopics(),
             _ => Refuse(ErrorCode.InvalidRequest, $"Unknown operation {request.Operation}."),
         };
@@ -61,7 +70,7 @@ public sealed class BalanceCommand(
         }
 
         if (request.ValidateOnly) return Decision<AlterBalanceResponse>.WithoutRecords(BalanceReport.Preview(load, plan));
-        engine.Accept(moves ? plan : engine.Plan);
+        engine.Accept(moves || _operation == BalanceOperation.Cancel ? plan : engine.Plan);
         if (isOnce) engine.Brokers.SkipSettling();
         if (isOnce) engine.Moves.ForgetSettled();
         return new Decision<AlterBalanceResponse>(
@@ -94,12 +103,25 @@ public sealed class BalanceCommand(
         return null;
     }
 
+    private AlterBalanceResponse? Cancel()
+    {
+        _edits[BalanceNotes.Once] = null;
+        foreach (Uuid topicId in view.Notes.RequestedFactors.Keys) _edits[BalanceNotes.Of(BalanceNotes.Factor, topicId)] = null;
+        return null;
+    }
+
     private AlterBalanceResponse? ChangeNode()
     {
         MetadataImage image = view.Image;
-        if (!new ClusterSurvey(view).Nodes.ContainsKey(_id))
+        bool isBroker = new ClusterSurvey(view).Nodes.ContainsKey(_id);
+        if (!isBroker && !image.Controllers.ContainsKey(_id) && !quorum.Voters.Contains(_id))
         {
             return Refuse(ErrorCode.BrokerIdNotRegistered, $"Broker {_id} is not registered and has no replicas.");
+        }
+
+        if (!isBroker && _operation == BalanceOperation.Drain)
+        {
+            return Refuse(ErrorCode.InvalidRequest, $"Node {_id} is only a controller, so it has no replicas to drain.");
         }
 
         NodeIntent intent = _operation switch
@@ -109,11 +131,11 @@ public sealed class BalanceCommand(
                 image.IntentOf(_id) == NodeIntent.Maintenance ? NodeIntent.Maintenance : NodeIntent.Restart,
             BalanceOperation.Drain => NodeIntent.Drain,
             BalanceOperation.Decommission => NodeIntent.Decommission,
-            _ => image.IntentOf(_id) is NodeIntent.None or NodeIntent.Drain or NodeIntent.Decommission
-                ? NodeIntent.None : NodeIntent.Returning,
+            _ => image.IsDraining(_id) ? NodeIntent.None : NodeIntent.Returning,
         };
         ConfigRecord note = BalanceNotes.Record(image, _id, intent);
         _edits[note.Name] = note.Value;
+        if (_operation == BalanceOperation.ResumeNode && image.IsDraining(_id)) _edits[BalanceNotes.Of(BalanceNotes.Left, _id)] = null;
         return intent switch
         {
             NodeIntent.Maintenance or NodeIntent.Restart => CheckMaintenance(),
@@ -131,23 +153,60 @@ public sealed class BalanceCommand(
             if (_operation == BalanceOperation.Maintenance) return Refuse(ErrorCode.InvalidRequest, $"Broker {_id} is being drained.");
         }
 
-        if (!view.Image.IsAlive(_id)) return null;
+        if (!view.Image.IsAlive(_id) && !quorum.CaughtUp.Contains(_id)) return null;
         StopSafety safety = new(view.Image, view.MinInSync, quorum, _id);
         if (!request.AcceptsUnavoidable && safety.FindUnavoidable()?.Reason is { } harm)
         {
             return Refuse(
-                ErrorCode.InvalidRequest, $"Broker {_id} cannot stop without failing requests: {harm}. --accept-unavoidable allows it.");
+                ErrorCode.InvalidRequest, $"{Name} cannot stop without failing requests: {harm}. --accept-unavoidable allows it.");
         }
 
         return safety.FindAvoidable()?.Reason is { } reason
-            ? Refuse(ErrorCode.NotEnoughReplicas, $"Maintenance of broker {_id} cannot begin yet: {reason}.") : null;
+            ? Refuse(ErrorCode.NotEnoughReplicas, $"Maintenance of {Name.ToLowerInvariant()} cannot begin yet: {reason}.") : null;
     }
 
-    private AlterBalanceResponse? CheckVoter() =>
-        !quorum.IsDynamic ? Refuse(
-            ErrorCode.InvalidRequest, $"Node {_id} is a voter of a static quorum (controller.quorum.voters). It can only be drained.")
-        : quorum.Voters.All(voter => voter == _id || view.Image.IntentOf(voter) == NodeIntent.Decommission)
-            ? Refuse(ErrorCode.InvalidRequest, $"Node {_id} is the last voter of the controller quorum.") : null;
+    private AlterBalanceResponse? CheckVoter()
+    {
+        const int VotersMin = 3;
+        if (!quorum.IsDynamic)
+        {
+            return Refuse(
+                ErrorCode.InvalidRequest, $"Node {_id} is a voter of a static quorum (controller.quorum.voters). It can only be drained, "
+                + $"until you make the quorum dynamic: {MakeDynamic}");
+        }
+
+        int[] staying = [.. quorum.Voters.Where(voter => voter != _id && view.Image.IntentOf(voter) != NodeIntent.Decommission)];
+        if (staying.Length == 0) return Refuse(ErrorCode.InvalidRequest, $"Node {_id} is the last voter of the controller quorum.");
+        if (quorum.Directories.TryGetValue(_id, out Uuid directory)) _edits[BalanceNotes.Of(BalanceNotes.Left, _id)] = directory.ToString();
+        if (request.AcceptsUnavoidable || view.Image.IntentOf(_id) == NodeIntent.Decommission) return null;
+        if (staying.Length < VotersMin)
+        {
+            return Refuse(
+                ErrorCode.InvalidRequest, $"Without node {_id} the controller quorum would have no voter to spare: the failure of "
+                + $"node {string.Join(" or ", staying)} would stop the cluster. First start another controller and run kafka-broker nodes "
+                + "add-voter ID. --accept-unavoidable allows it.");
+        }
+
+        int[] behind = [.. staying.Except(quorum.CaughtUp)];
+        return 2 * (staying.Length - behind.Length - 1) > staying.Length ? null : Refuse(
+            ErrorCode.NotEnoughReplicas, $"Node {_id} cannot leave the controller quorum yet, because that would have no voter to spare. "
+            + $"Start these voters: {string.Join(", ", behind)}. --accept-unavoidable allows it.");
+    }
+
+    /// <summary>The caller changes the voters afterwards.</summary>
+    private AlterBalanceResponse? CheckNewVoter()
+    {
+        _edits[BalanceNotes.Of(BalanceNotes.Left, _id)] = null;
+        string? problem = !quorum.IsDynamic ? $"the quorum is static. Make it dynamic first: {MakeDynamic}"
+            : !view.Image.Controllers.ContainsKey(_id)
+                ? "it is not registered as a controller. Start it with controller in process.roles; its /health/ready says what it lacks."
+            : view.Image.IntentOf(_id) == NodeIntent.Decommission
+                ? $"it is being decommissioned. kafka-broker nodes resume {_id} ends that."
+            : null;
+        if (problem is not null) return Refuse(ErrorCode.InvalidRequest, $"Node {_id} cannot become a voter: {problem}");
+        return !quorum.IsSilent(_id) ? null
+            : Refuse(ErrorCode.NotEnoughReplicas, $"Waiting for node {_id} to have all metadata. Start it if it is not running.");
+    }
 
     private AlterBalanceResponse? ChangeTopics()
     {

@@ -17,6 +17,7 @@ public static class BalanceReport
         BalancePlan plan = isInUse ? engine.Plan : BalancePlan.Empty;
         Move[] running = view.Running.ToArray(own => own.Move with { Bytes = MoveHistory.BytesLeft(own, disks) });
         Move[] left = [.. running, .. plan.Moves];
+        SortedDictionary<int, ClusterSurvey.NodeCounts> brokers = new ClusterSurvey(view).Nodes;
         return new DescribeBalanceResponse
         {
             Mode = view.Mode,
@@ -31,8 +32,10 @@ public static class BalanceReport
             SecondsLeft = left.GroupBy(static move => move.To).Select(target =>
                 target.Sum(static move => move.Bytes) / MoveThrottles.RateOf(view.Image, target.Key, engine.BytesPerSecond(view)))
                 .DefaultIfEmpty().Max(),
-            Obstacles = [.. Hints(view, isInUse ? engine.Waiting : null), .. Sentences(plan.Obstacles)],
-            Nodes = new ClusterSurvey(view).Nodes.ToArray(node => DescribeNode(engine, view, quorum, node.Key, node.Value)),
+            Obstacles = [.. Hints(view, isInUse ? engine.Waiting : null), .. HeldMoves(view), .. Sentences(plan.Obstacles)],
+            Nodes = brokers.Keys.Union(view.Image.Controllers.Keys).Union(quorum.Voters).Order()
+                .ToArray(id => DescribeNode(engine, view, quorum, id, brokers.GetValueOrDefault(id))),
+            IsQuorumDynamic = quorum.IsDynamic,
             Moves = Array.ConvertAll(running, static move => new DescribeBalanceResponse.MoveData
             {
                 Topic = move.Topic,
@@ -85,23 +88,34 @@ public static class BalanceReport
         foreach (TopicImage topic in view.Repairs ? [] : view.Image.TopicsByName.Values)
         {
             int factor = Math.Min(LoadReader.ConfiguredFactor(view, topic.Name), view.Image.Brokers.Count);
-            if (topic.Partitions[0].Replicas.Length >= factor) continue;
+            if (topic.Partitions[0].Replicas.Length >= factor || view.RequestedFactor(topic) is not null) continue;
             yield return $"{topic.Name} has fewer than the configured {factor} replicas. kafka-broker balance adds them.";
         }
     }
 
+    private static IEnumerable<string> HeldMoves(BalanceView view) =>
+        from own in view.Running
+        let reason = own.Partition!.Leader == PartitionImage.NoLeader ? "there is no leader to copy from. Start a broker that has a replica"
+            : own.Move.To != Move.NoBroker && !view.Image.IsActive(own.Move.To) ? $"broker {own.Move.To} is down. Start it" : null
+        where reason is not null
+        group own.Move.Topic by reason into alike
+        select $"Moves of {StopSafety.Abridge([.. alike.Distinct()])} wait: {alike.Key}.";
+
+    /// <param name="counts">Null for a node that is only a controller.</param>
     private static DescribeBalanceResponse.NodeData DescribeNode(
-        BalanceEngine engine, BalanceView view, QuorumState quorum, int id, ClusterSurvey.NodeCounts counts)
+        BalanceEngine engine, BalanceView view, QuorumState quorum, int id, ClusterSurvey.NodeCounts? counts)
     {
         BrokerImage? broker = view.Image.Brokers.GetValueOrDefault(id);
         NodeIntent intent = view.Image.IntentOf(id);
-        string condition = broker is null ? "unregistered" : broker.IsActive ? "up" : !broker.IsFenced ? "stopping"
+        bool isUp = counts is null ? !quorum.IsSilent(id) : view.Image.IsAlive(id);
+        string condition = counts is null ? (isUp ? "up" : "down")
+            : broker is null ? "unregistered" : broker.IsActive ? "up" : !broker.IsFenced ? "stopping"
             : view.Repairs && engine.Brokers.Lost.Contains(id) ? "lost" : "down";
         string request = intent switch
         {
             NodeIntent.Maintenance or NodeIntent.Restart => ",maintenance",
             NodeIntent.Returning => ",returning",
-            NodeIntent.Drain => counts.Replicas > 0 ? ",draining" : ",drained",
+            NodeIntent.Drain => counts?.Replicas > 0 ? ",draining" : ",drained",
             NodeIntent.Decommission => ",decommissioning",
             _ => "",
         };
@@ -111,11 +125,14 @@ public static class BalanceReport
             Rack = broker?.Rack,
             State = condition + request,
             Intent = (sbyte)intent,
-            IsFenced = !view.Image.IsAlive(id),
-            IsVoter = quorum.Voters.Contains(id),
-            Replicas = counts.Replicas,
-            Leaders = counts.Leaders,
-            StopObstacle = view.Image.IsInMaintenance(id) && view.Image.IsAlive(id)
+            IsFenced = !isUp,
+            IsSilent = quorum.IsSilent(id),
+            IsBroker = counts is not null,
+            IsController = view.Image.Controllers.ContainsKey(id) || quorum.Voters.Contains(id),
+            IsVoter = quorum.Voters.Contains(id) && (intent == NodeIntent.Decommission || !quorum.HasLostVote(id)),
+            Replicas = counts?.Replicas ?? 0,
+            Leaders = counts?.Leaders ?? 0,
+            StopObstacle = view.Image.IsInMaintenance(id) && isUp
                 ? new StopSafety(view.Image, view.MinInSync, quorum, id).FindObstacle()?.Reason : null,
         };
     }

@@ -3,31 +3,6 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Commands;
 
-/// <summary>The controller quorum as its leader sees it.</summary>
-/// <param name="Voters">The ids of all voters.</param>
-/// <param name="CaughtUp">Those that have recently had the whole log.</param>
-/// <param name="IsDynamic">Whether voters can be removed (KIP-853).</param>
-public sealed record QuorumState(IReadOnlyList<int> Voters, IReadOnlyList<int> CaughtUp, bool IsDynamic)
-{
-    // A voter that follows is caught up twice a second; one that has just stopped must not count for long.
-    private const long LagMsMax = 2_000;
-
-    /// <param name="voters">Each voter, and when it last had the whole log by the leader's clock.</param>
-    /// <param name="isDynamic">Whether voters can be removed.</param>
-    public static QuorumState Of(IReadOnlyList<(int Id, long CaughtUpMs)> voters, bool isDynamic)
-    {
-        // The leader is always caught up, so the latest time is the present on its clock.
-        long nowMs = voters.Select(static voter => voter.CaughtUpMs).DefaultIfEmpty().Max();
-        return new(
-            voters.ToArray(static voter => voter.Id),
-            voters.Where(voter => nowMs - voter.CaughtUpMs <= LagMsMax).ToArray(static voter => voter.Id),
-            isDynamic);
-    }
-
-    /// <summary>Whether the quorum still has a majority that is caught up after a voter has been removed.</summary>
-    public bool KeepsMajorityWithout(int id) => 2 * CaughtUp.Count(voter => voter != id) > Voters.Count - 1;
-}
-
 /// <summary>What the stop of a node would harm.</summary>
 /// <param name="Partitions">Those that would lose their leader or min.insync.replicas; empty if it is the quorum.</param>
 /// <param name="Reason">A clause that names their topics, or explains the quorum.</param>
@@ -57,7 +32,7 @@ public sealed class StopSafety(MetadataImage image, Func<TopicImage, int> minInS
     /// <summary>What the stop would harm now, but not when the other nodes are in sync; null for nothing.</summary>
     public StopHarm? FindAvoidable()
     {
-        HashSet<int> stopped = [id, .. image.Brokers.Keys.Where(image.IsInMaintenance)];
+        HashSet<int> stopped = [id, .. image.Brokers.Keys.Concat(quorum.Voters).Where(image.IsInMaintenance)];
         if (Where("these topics would have too few in-sync replicas:", HasTooFew) is { } ofTopics) return ofTopics;
 
         int majority = Math.Min((quorum.Voters.Count / 2) + 1, quorum.Voters.Count - 1);

@@ -42,6 +42,7 @@ public sealed class BalanceView
         OwnSettings.ValueOf(BalanceDefinitions.Mode, resolver, image.ConfigsOf(ConfigResource.AllBrokers)) is not "manual"
         || OwnNotes.Of(image).Keys.Any(static name =>
             name != BalanceNotes.Paused && !name.StartsWith(BalanceNotes.Pin, StringComparison.Ordinal)
+            && !name.StartsWith(BalanceNotes.Left, StringComparison.Ordinal)
             && !name.StartsWith(DiskNotes.Prefix, StringComparison.Ordinal) && !MirrorNotes.Includes(name));
 
     internal T Setting<T>(ConfigDefinition<T> setting) => OwnSettings.ValueOf(setting, Context.Resolver, Context.Dynamic.OfCluster);

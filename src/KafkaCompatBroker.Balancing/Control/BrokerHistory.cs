@@ -36,11 +36,13 @@ internal sealed class BrokerHistory
         // With half of the brokers fenced, a fault of the network is more likely than their loss. A broker without replicas does not count.
         int[] members = [.. survey.Nodes.Keys.Where(id => !image.IsDraining(id) && (image.IsAlive(id) || survey.Nodes[id].Replicas > 0))];
         long lostAfterMs = view.Setting(BalanceDefinitions.LostAfterMs);
-        bool mayLose = view.Repairs && lostAfterMs >= 0 && 2 * members.Count(image.IsAlive) > members.Length;
+
+        // The command to balance once does not ask for the replicas of a broker that is down to be replaced.
+        bool mayLose = view.Mode != "manual" && lostAfterMs >= 0 && 2 * members.Count(image.IsAlive) > members.Length;
         Lost = mayLose ? [.. survey.Nodes.Keys.Where(id => FencedMs(id) >= lostAfterMs)] : [];
         Disturbance = members.Except(Lost).Select(id =>
-            image.IsInMaintenance(id) ? $"broker {id} is in maintenance"
-            : !image.IsActive(id) ? $"broker {id} is down"
+            image.IsInMaintenance(id) ? $"broker {id} is in maintenance. End that with kafka-broker nodes resume {id}"
+            : !image.IsActive(id) ? $"broker {id} is down. Start it, or remove it with kafka-broker nodes decommission {id}"
             : survey.Nodes[id].OutOfSync > 0 ? $"broker {id} has replicas that are not in sync" : null)
                 .FirstOrDefault(static why => why is not null);
         if (Disturbance is not null) _disturbedAtMs = nowMs;

@@ -45,7 +45,7 @@ internal static class HeldMinimum
     }
 
     // A change of the minimum clears the eligible leader replicas (KIP-966), which a partition without a leader depends on.
-    private static bool MayChange(TopicImage topic) =>
+    public static bool MayChange(TopicImage topic) =>
         topic.Partitions.All(static partition => partition.Leader != PartitionImage.NoLeader);
 
     private static void ClearElr(BalanceView view, TopicImage topic, List<IMessage> records)

@@ -31,15 +31,21 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
             view.Image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal).ToArray(ReadTopic);
         return new ClusterLoad(nodes, topics, view.Setting(BalanceDefinitions.DiskPercent));
 
-        TopicLoad ReadTopic(TopicImage topic) => new(topic.Name, topic.Partitions.ToArray((_, index) => ReadPartition(topic, index)))
+        TopicLoad ReadTopic(TopicImage topic)
         {
-            MinInSyncReplicas = view.MinInSync(topic),
-            ReplicasMin = view.RequestedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),
-            ReplicasMax = view.RequestedFactor(topic) ?? int.MaxValue,
-            IsPinned = view.Notes.PinnedTopics.Contains(topic.Id) || _excluded.Pattern?.Matches(topic.Name) == true,
-        };
+            int minInSync = view.MinInSync(topic);
+            int movableFrom = HeldMinimum.MayChange(topic) ? 0 : minInSync;
+            return new(topic.Name, topic.Partitions.ToArray((_, index) => ReadPartition(topic, index, movableFrom)))
+            {
+                MinInSyncReplicas = minInSync,
+                ReplicasMin = view.RequestedFactor(topic) ?? Math.Min(staying, ConfiguredFactor(view, topic.Name)),
+                ReplicasMax = view.RequestedFactor(topic) ?? int.MaxValue,
+                IsPinned = view.Notes.PinnedTopics.Contains(topic.Id) || _excluded.Pattern?.Matches(topic.Name) == true,
+            };
+        }
 
-        PartitionLoad ReadPartition(TopicImage topic, int index)
+        // A partition with fewer replicas than movableFrom would refuse writes during a move.
+        PartitionLoad ReadPartition(TopicImage topic, int index, int movableFrom)
         {
             PartitionImage partition = topic.Partitions[index];
             int[] replicas =
@@ -51,7 +57,8 @@ internal sealed class LoadReader(BrokerHistory brokers, MoveHistory moves)
                 Removing = partition.RemovingReplicas,
                 Settled = moves.Settled(topic.Name, index),
                 Obstacle = isOperators ? ObstacleKind.ReassignedByOperator
-                    : partition.Leader == PartitionImage.NoLeader ? ObstacleKind.NoLeader : null,
+                    : partition.Leader == PartitionImage.NoLeader ? ObstacleKind.NoLeader
+                    : partition.Replicas.Length < movableFrom ? ObstacleKind.OtherPartitionOffline : null,
             };
         }
     }

@@ -166,11 +166,20 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         if (intent == NodeIntent.Returning && engine.Brokers.IsSteady(id)) return !_awaitedLeaders.Contains(id);
         if (!round.IsEmpty(id) || !ReferenceEquals(_image.TopicsById, round.View.Image.TopicsById)) return false;
         if (intent == NodeIntent.Decommission && round.Voters.Contains(id)) return false;
-        if (!_image.Brokers.TryGetValue(id, out BrokerImage? broker)) return true;
+        if (!_image.Brokers.TryGetValue(id, out BrokerImage? broker)) return IsDoneWithoutBroker(id, intent);
         if (intent != NodeIntent.Decommission || !broker.IsFenced) return false;
         Records.Add(new UnregisterBrokerRecord { BrokerId = id, BrokerEpoch = broker.Epoch });
         Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }).Records);
         Lines.Add($"Broker {id} is decommissioned and no longer registered.");
+        return true;
+    }
+
+    private bool IsDoneWithoutBroker(int id, NodeIntent intent)
+    {
+        if (!_image.Controllers.ContainsKey(id) && !round.Voters.Contains(id)) return true;
+        if (intent != NodeIntent.Decommission) return !_image.IsInMaintenance(id);
+        Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }).Records);
+        Lines.Add($"Controller {id} is decommissioned and no longer registered.");
         return true;
     }
 

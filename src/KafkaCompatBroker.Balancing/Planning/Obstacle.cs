@@ -9,6 +9,7 @@ public enum ObstacleKind
     OutOfSync,
     ReassignedByOperator,
     DiskAboveLimit,
+    OtherPartitionOffline,
 }
 
 /// <summary>Why a goal cannot be reached for one partition, or for one broker when the topic is null.</summary>
@@ -31,9 +32,13 @@ public readonly record struct Obstacle(string? Topic, int Partition, BalanceGoal
         {
             ObstacleKind.TooFewBrokers => "every other broker already has a replica. Add a broker, or lower the replication factor",
             ObstacleKind.NoRoom => "no suitable broker has room. Add a broker, free disk space, or raise balance.disk.percent",
-            ObstacleKind.TargetUnavailable => "the brokers or the rack that could take the replica are down, in maintenance or cordoned",
-            ObstacleKind.NoLeader => "there is no leader to copy from",
-            ObstacleKind.OutOfSync => "a replica that would remain is not in the ISR",
+            ObstacleKind.TargetUnavailable =>
+                "the brokers or the rack that could take the replica are down, in maintenance or cordoned. Put one of them back in service",
+            ObstacleKind.NoLeader => "there is no leader to copy from. Start a broker that has a replica, or delete the topic",
+            ObstacleKind.OtherPartitionOffline =>
+                "another partition of the topic has no leader, so min.insync.replicas cannot be lowered for the move. Start the broker "
+                + "of that partition, or delete the topic",
+            ObstacleKind.OutOfSync => "a replica that would remain is not in the ISR. Start its broker, or wait until it has caught up",
             ObstacleKind.ReassignedByOperator => "an operator's reassignment has priority. Repeat the command when that has ended",
             _ => "its disk is above balance.disk.percent, and no other broker can take its replicas",
         };

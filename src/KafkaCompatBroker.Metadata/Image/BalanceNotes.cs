@@ -24,8 +24,11 @@ public enum NodeIntent
 /// <summary>The names of the balancer's notes (<see cref="OwnNotes"/>), and the notes that elections and placement read.</summary>
 public static class BalanceNotes
 {
-    /// <summary>By broker id: a <see cref="NodeIntent"/> and the broker epoch at which it was set.</summary>
+    /// <summary>By broker id: a <see cref="NodeIntent"/> and the broker epoch, or a controller's incarnation, at that time.</summary>
     public const string Node = "node.";
+
+    /// <summary>By node id: the directory id of a voter that was decommissioned. It may not join the quorum again by itself.</summary>
+    public const string Left = "left.";
 
     /// <summary>By broker id: its disk is above the limit.</summary>
     public const string Full = "full.";
@@ -65,7 +68,7 @@ public static class BalanceNotes
 
     public static ConfigRecord Record(MetadataImage image, int brokerId, NodeIntent intent) => OwnNotes.Record(
         Of(Node, brokerId),
-        intent == NodeIntent.None ? null : $"{intent};{image.Brokers.GetValueOrDefault(brokerId)?.Epoch ?? -1}");
+        intent == NodeIntent.None ? null : $"{intent};{IncarnationOf(image, brokerId) ?? "-1"}");
 
     public static NodeIntent IntentOf(this MetadataImage image, int brokerId)
     {
@@ -75,8 +78,7 @@ public static class BalanceNotes
             return NodeIntent.None;
         }
 
-        return intent == NodeIntent.Restart && image.Brokers.TryGetValue(brokerId, out BrokerImage? broker) && $"{broker.Epoch}" != epoch
-            ? NodeIntent.Returning : intent;
+        return intent == NodeIntent.Restart && IncarnationOf(image, brokerId) is { } now && now != epoch ? NodeIntent.Returning : intent;
     }
 
     public static bool IsInMaintenance(this MetadataImage image, int brokerId) =>
@@ -88,4 +90,12 @@ public static class BalanceNotes
     /// <summary>Whether new partitions get a replica on a broker only if too few others are left.</summary>
     public static bool IsAvoided(this MetadataImage image, int brokerId) =>
         image.IsDraining(brokerId) || OwnNotes.Of(image).ContainsKey(Of(Full, brokerId));
+
+    /// <summary>Whether this directory of a node was a voter until the node was decommissioned.</summary>
+    public static bool HasLeftQuorum(this MetadataImage image, int nodeId, Uuid directoryId) =>
+        OwnNotes.Of(image).GetValueOrDefault(Of(Left, nodeId)) == directoryId.ToString();
+
+    private static string? IncarnationOf(MetadataImage image, int nodeId) =>
+        image.Brokers.GetValueOrDefault(nodeId)?.Epoch.ToString(CultureInfo.InvariantCulture)
+        ?? image.Controllers.GetValueOrDefault(nodeId)?.IncarnationId.ToString();
 }

@@ -18,11 +18,11 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
 
     private const int PollMs = 250;
     private const int ProgressMs = 2_000;
+    private const int StandstillMs = 20_000;
 
     private readonly long _deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
 
-    public ClusterClient Cluster { get; } = new(ClientProperties.Settings(
-        context, given.Value(Server.Name) ?? "localhost:9092", ClientProperties.Read(context, given.Value(Option.Config.Name)), false));
+    public ClusterClient Cluster { get; } = Connect(context, given);
 
     public static string Size(double bytes) => bytes switch
     {
@@ -32,12 +32,16 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         _ => $"{bytes / 1e3:0.0} kB",
     };
 
-    public static string Progress(DescribeBalanceResponse status) => $"{status.MovesLeft} steps left, {status.Moves.Length} running, "
-        + $"{Size(status.BytesLeft)} to copy, about " + status.SecondsLeft switch
+    /// <summary>The time is left out where it would mislead: while nothing is being copied, and when it is shorter than a round.</summary>
+    public static string Progress(DescribeBalanceResponse status) =>
+        status.MovesLeft == 0 ? (status.Obstacles.Length > 0 ? "nothing can move now" : "no steps left")
+        : $"{status.MovesLeft} steps left, {status.Moves.Length} running, {Size(status.BytesLeft)} to copy" + status.SecondsLeft switch
         {
-            < 120 => $"{status.SecondsLeft + 1} s",
-            < 7200 => $"{status.SecondsLeft / 60} min",
-            _ => $"{status.SecondsLeft / 3600} h",
+            _ when status.Moves.Length == 0 => "",
+            < 10 => "",
+            < 120 => $", about {status.SecondsLeft} s",
+            < 7200 => $", about {status.SecondsLeft / 60} min",
+            _ => $", about {status.SecondsLeft / 3600} h",
         };
 
     public void Dispose() => Cluster.Dispose();
@@ -63,6 +67,11 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
             AlterBalanceResponse response = Call<AlterBalanceRequest, AlterBalanceResponse>(request);
             if (response.ErrorCode == ErrorCode.None) return response;
             string message = response.ErrorMessage ?? response.ErrorCode.Text();
+            if (message.StartsWith("Unknown operation", StringComparison.Ordinal))
+            {
+                throw new ToolFailure("The active controller runs an earlier release, which does not have this command. Upgrade it first.");
+            }
+
             if (response.ErrorCode != ErrorCode.NotEnoughReplicas || given.Has(NoWait.Name)) throw new ToolFailure(message);
             if (message != shown) context.Say(shown = message);
             Pause("The command has not begun.");
@@ -88,8 +97,9 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
 
     /// <summary>Shows the progress of a command until it has finished. Ending the tool does not end the command.</summary>
     /// <param name="pending">What is still to happen; null when nothing is.</param>
+    /// <param name="wayOut">The arguments of kafka-broker that withdraw the command; null if there are none.</param>
     /// <returns>The last status; null with --no-wait.</returns>
-    public DescribeBalanceResponse? Follow(Func<DescribeBalanceResponse, string?> pending)
+    public DescribeBalanceResponse? Follow(Func<DescribeBalanceResponse, string?> pending, string? wayOut)
     {
         if (given.Has(NoWait.Name))
         {
@@ -100,6 +110,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         HashSet<string> obstacles = [];
         string? shown = null;
         long dueMs = 0;
+        long shownAtMs = context.NowMs;
         for (DescribeBalanceResponse status = Describe(); ; status = Describe())
         {
             string? line = pending(status);
@@ -113,14 +124,41 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
             {
                 context.Say(line);
                 shown = line;
+                shownAtMs = context.NowMs;
                 dueMs = context.NowMs + ProgressMs;
+            }
+
+            bool standsStill = context.NowMs - shownAtMs >= StandstillMs;
+            if (standsStill && obstacles.Add($"standstill {shownAtMs}"))
+            {
+                context.Say($"Nothing has changed for {StandstillMs / 1000} seconds. kafka-broker doctor may know why.");
+            }
+
+            if (wayOut is not null && obstacles.Count > 0)
+            {
+                context.Say($"Ctrl-C ends only this display. To withdraw the command: kafka-broker {wayOut}");
+                wayOut = null;
             }
 
             Pause("The command goes on; kafka-broker nodes shows its progress.");
         }
     }
 
-    private void Pause(string state)
+    private static ClusterClient Connect(ToolContext context, GivenOptions given)
+    {
+        ClientSettings settings = ClientProperties.Settings(
+            context, given.Value(Server.Name) ?? "localhost:9092", ClientProperties.Read(context, given.Value(Option.Config.Name)), false);
+
+        // --timeout also holds while no server responds.
+        long limitMs = Math.Max(1, given.Int(Timeout.Name) ?? int.MaxValue) * 1000L;
+        return new(settings with
+        {
+            ApiTimeoutMs = (int)Math.Min(settings.ApiTimeoutMs, limitMs),
+            RequestTimeoutMs = (int)Math.Min(settings.RequestTimeoutMs, limitMs),
+        });
+    }
+
+    public void Pause(string state)
     {
         if (context.NowMs >= _deadlineMs || context.Stop.WaitHandle.WaitOne(PollMs)) throw new ToolFailure($"Stopped waiting. {state}");
     }

@@ -21,6 +21,7 @@ internal static class BalanceTool
         new(Factor, "NUMBER", "Changes the replication factor of the topics instead of evening out."),
         new("pause", null, "No new move starts until --resume. Moves in progress finish."),
         new("resume", null, "Ends --pause."),
+        new("cancel", null, "Withdraws earlier balance commands, also for replication factors. Moves in progress finish."),
         new("adopt", "PATTERN", "Lets the balancer move topics that were placed by hand."));
 
     public static int Run(ToolContext context, string[] arguments)
@@ -28,6 +29,7 @@ internal static class BalanceTool
         (string[] words, string[] options) = NodesTool.Split(arguments, "topic", Factor, "adopt");
         GivenOptions given = Options.Parse([.. options, "--"]);
         if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
+        given.Exclude("cancel", "pause", "resume", "adopt", Factor, "dry-run");
         given.Exclude("pause", "resume", "adopt", Factor, "dry-run");
         given.Exclude("resume", "adopt", Factor, "dry-run");
         given.Exclude("adopt", Factor, "dry-run");
@@ -37,6 +39,11 @@ internal static class BalanceTool
         {
             client.Alter(given.Has("pause") ? BalanceOperation.Pause : BalanceOperation.Resume, new());
             context.Say(given.Has("pause") ? "The balancer is paused. Moves in progress will finish." : "The balancer is not paused.");
+        }
+        else if (given.Has("cancel"))
+        {
+            client.Alter(BalanceOperation.Cancel, new());
+            context.Say("Earlier balance commands are withdrawn. Moves in progress will finish.");
         }
         else if (given.Value("adopt") is { } pattern)
         {
@@ -73,10 +80,27 @@ internal static class BalanceTool
 
         DescribeBalanceResponse? last = client.Follow(status =>
             (factor is null ? status.IsBalancingOnce : status.ChangingTopics.Intersect(request.Topics).Any())
-                ? $"{BalanceClient.Progress(status)}." : null);
+                ? $"{BalanceClient.Progress(status)}." : null,
+            "balance --cancel");
         if (last is null) return;
+        if (factor is not null) RequireFactor(client, request.Topics, factor.Value);
         context.Say(factor is null
             ? "Nothing is left that the balancer can improve." : $"Replication factor {factor}: {string.Join(", ", request.Topics)}");
+    }
+
+    /// <summary>The request also disappears when somebody withdraws it.</summary>
+    public static void RequireFactor(BalanceClient client, string[] topics, int factor)
+    {
+        // The broker may learn of the last move a moment after the controller.
+        const int Attempts = 20;
+        for (int attempt = 1; client.Cluster.Metadata("describeTopics", topics).Topics.Any(Differs); attempt++)
+        {
+            if (attempt == Attempts) throw new ToolFailure("Another command has withdrawn or changed this one before it had finished.");
+            client.Pause("The command has ended.");
+        }
+
+        bool Differs(MetadataResponse.MetadataResponseTopic topic) =>
+            topic.Partitions.Any(partition => partition.ReplicaNodes.Length != factor);
     }
 
     /// <summary>A pattern names an internal topic only by its exact name.</summary>

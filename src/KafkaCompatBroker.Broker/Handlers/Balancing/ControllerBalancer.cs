@@ -76,7 +76,7 @@ public sealed class ControllerBalancer
     public Task<DescribeBalanceResponse> DescribeAsync(CancellationToken token) =>
         InTurnAsync((engine, view, quorum) => Task.FromResult(BalanceReport.Describe(engine, view, Disks(), StateOf(quorum))), token);
 
-    public Task<AlterBalanceResponse> AlterAsync(RequestContext client, AlterBalanceRequest request, CancellationToken token)
+    public async Task<AlterBalanceResponse> AlterAsync(RequestContext client, AlterBalanceRequest request, CancellationToken token)
     {
         // Brokers report only while the balancer is in use, so a command brings the sizes that are needed to check it.
         ReportDisksRequest[] given = Array.ConvertAll(request.Disks, static disk =>
@@ -84,7 +84,7 @@ public sealed class ControllerBalancer
             WireReader reader = new(disk.Report);
             return ReportDisksRequest.Read(ref reader, 0);
         });
-        return InTurnAsync(
+        AlterBalanceResponse response = await InTurnAsync(
             (engine, view, quorum) =>
             {
                 Decision<AlterBalanceResponse> decision =
@@ -92,7 +92,10 @@ public sealed class ControllerBalancer
                         .Decide(new DiskReports([.. Reports(), .. given]));
                 return _controller.ExecuteAsync(client, (_, _) => decision, token);
             },
-            token);
+            token).WithoutHostPool();
+        bool addsVoter = request is { Operation: (sbyte)BalanceOperation.AddVoter, ValidateOnly: false };
+        return addsVoter && response.ErrorCode == ErrorCode.None
+            ? await VoterAddition.RunAsync(_log, _cluster, request.BrokerId, token).WithoutHostPool() : response;
     }
 
     private async Task<T> InTurnAsync<T>(Func<BalanceEngine, BalanceView, QuorumDescription, Task<T>> work, CancellationToken token)
@@ -163,6 +166,15 @@ public sealed class ControllerBalancer
         return _disks.Value.Disks;
     }
 
-    private QuorumState StateOf(QuorumDescription quorum) =>
-        QuorumState.Of(quorum.Voters.ToArray(static voter => (voter.Key.Id, voter.LastCaughtUpMs)), _log.KRaftVersion > 0);
+    private QuorumState StateOf(QuorumDescription quorum)
+    {
+        return QuorumState.Of(Times(quorum.Voters), _log.KRaftVersion > 0, Times(quorum.Observers)) with
+        {
+            Directories =
+                quorum.Voters.ToDictionary(static voter => voter.Key.Id, static voter => VoterRecords.ToUuid(voter.Key.DirectoryId)),
+        };
+
+        static (int, long)[] Times(IReadOnlyList<ReplicaProgress> nodes) =>
+            nodes.ToArray(static node => (node.Key.Id, node.LastCaughtUpMs));
+    }
 }

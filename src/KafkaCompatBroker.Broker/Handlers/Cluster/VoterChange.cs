@@ -11,6 +11,16 @@ namespace KafkaCompatBroker.Broker.Handlers.Cluster;
 /// </summary>
 internal static class VoterChange
 {
+    public static ValueTask<AddRaftVoterResponse> AddAsync(
+        MetadataLog log, ClusterView cluster, AddRaftVoterRequest request, CancellationToken token) => RunAsync(
+        log,
+        cluster,
+        request.ClusterId,
+        requestId => VoterMessages.FromWire(request, requestId, cluster.NodeId),
+        response => VoterMessages.ToWire((AddVoterResponse)response),
+        (error, message) => new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
+        token);
+
     public static ValueTask<RemoveRaftVoterResponse> RemoveAsync(
         MetadataLog log, ClusterView cluster, RemoveRaftVoterRequest request, CancellationToken token) => RunAsync(
         log,
@@ -21,7 +31,7 @@ internal static class VoterChange
         (error, message) => new RemoveRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
         token);
 
-    public static async ValueTask<TResponse> RunAsync<TResponse>(
+    private static async ValueTask<TResponse> RunAsync<TResponse>(
         MetadataLog log,
         ClusterView cluster,
         string? clusterId,

@@ -1,0 +1,70 @@
+using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Balancing.Tests;
+
+public sealed class CommandSafetyTests
+{
+    [Theory]
+    [InlineData(3, 3, ErrorCode.InvalidRequest)]
+    [InlineData(4, 2, ErrorCode.NotEnoughReplicas)]
+    [InlineData(4, 3, ErrorCode.None)]
+    public void A_voter_is_decommissioned_only_if_the_others_can_spare_one(int voters, int caughtUp, ErrorCode expected)
+    {
+        BalancedCluster cluster = new(4);
+        cluster.Quorum = new([.. Enumerable.Range(1, voters)], [.. Enumerable.Range(1, caughtUp)], IsDynamic: true);
+
+        Assert.Equal(expected, cluster.Command(BalanceOperation.Decommission, voters).ErrorCode);
+        Assert.Equal(expected == ErrorCode.None, cluster.Image.IsDraining(voters));
+    }
+
+    [Fact]
+    public void A_balance_that_was_abandoned_replaces_no_broker_and_can_be_withdrawn()
+    {
+        BalancedCluster cluster = new(4);
+        cluster.Fixture.Create("orders", 12, 3);
+        cluster.Fixture.Heartbeat(4, wantFence: true);
+        cluster.Command(BalanceOperation.BalanceOnce);
+        cluster.Round();
+        cluster.Round(afterMs: 3_600_000);
+        cluster.Run(5);
+
+        Assert.Equal(9, cluster.ReplicasOn(4));
+        Assert.Contains(cluster.Status.Obstacles, static text => text.Contains("broker 4 is down. Start it"));
+        cluster.Command(BalanceOperation.Pause);
+        cluster.Command(BalanceOperation.ChangeReplicationFactor, topic: "orders", factor: 2);
+        cluster.Command(BalanceOperation.Cancel);
+        Assert.Equal([BalanceNotes.Paused], OwnNotes.Of(cluster.Image).Keys);
+    }
+
+    [Fact]
+    public void A_drain_names_the_topic_whose_other_partition_holds_it_up()
+    {
+        BalancedCluster cluster = new(4);
+        cluster.Fixture.Create("scratch", 4, 1);
+        cluster.Fixture.Commit(
+            [new ConfigRecord { ResourceType = 2, ResourceName = "scratch", Name = "min.insync.replicas", Value = "2" }]);
+        cluster.Fixture.Heartbeat(4, wantFence: true);
+        cluster.Command(BalanceOperation.Drain, 3);
+        cluster.Run(3);
+
+        Assert.Matches("^scratch .* cannot leave broker 3: another partition", Assert.Single(cluster.Status.Obstacles));
+        Assert.Equal(0, cluster.Status.MovesLeft);
+    }
+
+    [Fact]
+    public void A_dedicated_controller_stays_in_maintenance_and_counts_as_stopped()
+    {
+        BalancedCluster cluster = new(1) { Quorum = new([100, 101, 102], [100, 101, 102], IsDynamic: false) };
+
+        Assert.Equal(ErrorCode.None, cluster.Command(BalanceOperation.Maintenance, 100).ErrorCode);
+        cluster.Run(2);
+        Assert.Equal(["up", "up,maintenance", "up", "up"], cluster.Status.Nodes.Select(static node => node.State));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, cluster.Command(BalanceOperation.Maintenance, 101).ErrorCode);
+
+        cluster.Command(BalanceOperation.ResumeNode, 100);
+        cluster.Run(2);
+        Assert.Empty(OwnNotes.Of(cluster.Image));
+    }
+}
