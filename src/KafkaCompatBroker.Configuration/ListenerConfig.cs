@@ -30,6 +30,10 @@ public sealed record ListenerConfig(
     /// <summary>Whether connections are encrypted with TLS.</summary>
     public bool HasTls => SecurityProtocol.EndsWith("SSL", StringComparison.Ordinal);
 
+    /// <summary>Whether only this machine reaches it.</summary>
+    public bool IsLoopback => Host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(Host, out IPAddress? address) && IPAddress.IsLoopback(address));
+
     /// <summary>The endpoint that is advertised for this listener.</summary>
     /// <param name="boundPort">The port that the listener is bound to.</param>
     public NodeEndpoint Advertise(int boundPort)

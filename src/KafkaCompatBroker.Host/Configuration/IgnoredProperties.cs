@@ -74,7 +74,9 @@ internal static class IgnoredProperties
             properties.GetValueOrDefault("remote.log.metadata.manager.impl.prefix", "rlmm.config."), StringComparison.Ordinal);
 
     /// <summary>Kafka's properties that are accepted and change nothing. Harmless, so only check lists them.</summary>
+    /// <remarks>The type of a store is left out: a store of that type is read, as is one of any other.</remarks>
     public static IEnumerable<string> WithoutEffect(IReadOnlyDictionary<string, string> properties) =>
         properties.Keys.Where(PropertiesWithoutEffect.HasBroker).Except(Plugins.Select(plugin => plugin.Property))
+            .Where(static name => !name.EndsWith("store.type", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal).Select(name => $"Property '{name}' has no effect");
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
@@ -77,7 +76,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
 
     /// <summary>The listeners that accept unauthenticated clients from other machines.</summary>
     public IReadOnlyList<string> FindUnauthenticatedListeners() =>
-        config.Listeners.Where(listener => !IsLoopback(listener.Host) && !RequiresAuthentication(listener))
+        config.Listeners.Where(listener => !listener.IsLoopback && !RequiresAuthentication(listener))
             .ToArray(static listener => $"{listener.Name}://{listener.Host}:{listener.Port}");
 
     /// <summary>Logs <see cref="FindWarnings"/> now and once a day, until the result is disposed.</summary>
@@ -92,12 +91,18 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
         }
     }
 
-    /// <summary>Certificates that have expired or expire soon, and listeners that trust more than an operator is likely to mean.</summary>
-    public IEnumerable<string> FindWarnings()
+    /// <summary>Reads the stores again if their files have changed.</summary>
+    public IEnumerable<ExpiringCertificate> FindExpiring()
     {
         IEnumerable<TlsStores?> stores =
             [.. _made.Values.Select(static listener => listener.Tls?.Stores), .. _clients.Values.Select(static client => client.Stores)];
-        return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct().Concat(
+        return stores.SelectMany(store => store?.FindExpiring(time.GetUtcNow()) ?? []).Distinct();
+    }
+
+    /// <summary>Certificates that have expired or expire soon, and listeners that trust more than an operator is likely to mean.</summary>
+    public IEnumerable<string> FindWarnings()
+    {
+        return FindExpiring().Select(static certificate => certificate.Warning).Concat(
             from listener in _made.Values
             where listener.Tls is { RequestsCertificates: true } tls && tls.Stores.Now().Trusted is null
             select $"Listener {listener.Name} has no trust store, so it accepts client certificates of every authority that the system "
@@ -200,15 +205,11 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)));
 
-    private bool RequiresAuthentication(ListenerConfig listener)
+    public bool RequiresAuthentication(ListenerConfig listener)
     {
         ListenerProperties properties = PropertiesOf(listener.Name);
         return listener.HasSasl
             ? !properties.Items("sasl.enabled.mechanisms").Contains(SaslMechanisms.OAuth) || TokenIssuer.RequiresSignatures(properties)
             : listener.HasTls && "required".Equals(properties.Text("ssl.client.auth")?.Trim(), StringComparison.OrdinalIgnoreCase);
     }
-
-    private static bool IsLoopback(string host) =>
-        host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
-            || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
 }

@@ -7,7 +7,23 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Security.Tls;
 
 /// <summary>A certificate with its private key, and the certificates that lead from it to a root.</summary>
-public sealed record OwnCertificate(X509Certificate2 Certificate, X509Certificate2Collection Chain);
+public sealed record OwnCertificate(X509Certificate2 Certificate, X509Certificate2Collection Chain)
+{
+    internal bool IsIssuedBy(IEnumerable<string> authorities) => PathTo([]).Any(link => authorities.Contains(link.Issuer));
+
+    /// <summary>The certificate and its issuers. A store may hold further ones, such as those of its other keys.</summary>
+    internal List<X509Certificate2> PathTo(X509Certificate2Collection trusted)
+    {
+        List<X509Certificate2> path = [Certificate];
+        while (Chain.Concat(trusted).Where(issuer => issuer.Subject == path[^1].Issuer).MaxBy(static issuer => issuer.NotAfter) is { } next
+            && !path.Contains(next))
+        {
+            path.Add(next);
+        }
+
+        return path;
+    }
+}
 
 /// <summary>Opens stores in PEM, PKCS#12, JKS and JCEKS. The format is recognized by content, not by name or ssl.*.type.</summary>
 internal static class CertificateStores

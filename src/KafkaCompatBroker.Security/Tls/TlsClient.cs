@@ -46,12 +46,16 @@ public sealed class TlsClient(ListenerProperties properties, Action<string> warn
         TlsStores.Contents contents = Stores.Now();
         TlsAlgorithms algorithms = _algorithms.Current;
         bool checksNames = !string.IsNullOrWhiteSpace(properties.Text("ssl.endpoint.identification.algorithm"));
+        bool choosesKey = !IsForUser && contents.CanChooseInHandshake;
         return new SslClientAuthenticationOptions
         {
             TargetHost = host,
             EnabledSslProtocols = algorithms.Protocols,
             CipherSuitesPolicy = algorithms.Suites,
-            ClientCertificateContext = IsForUser ? null : contents.ClientContext,
+            ClientCertificateContext = IsForUser || choosesKey ? null : contents.ClientContext,
+            // It is called before the handshake, too. Without a result it is called again when the server asks for a certificate.
+            LocalCertificateSelectionCallback = !choosesKey ? null : (_, _, _, server, authorities) =>
+                server is null && authorities.Length == 0 ? null : contents.ChooseFor(authorities)?.Certificate,
             CertificateChainPolicy = PeerTrust.PolicyOf(contents.Trusted),
             RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
             {

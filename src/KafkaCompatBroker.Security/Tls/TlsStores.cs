@@ -60,8 +60,8 @@ public sealed class TlsStores
         }
     }
 
-    /// <summary>One line for each certificate in use that has expired or expires soon.</summary>
-    public IEnumerable<string> FindExpiring(DateTimeOffset now) => FindExpiring(Now(), _state.Keys, now);
+    /// <summary>The certificates in use, and their authorities, that have expired or expire soon.</summary>
+    public IEnumerable<ExpiringCertificate> FindExpiring(DateTimeOffset now) => FindExpiring(Now(), _state.Keys, now);
 
     /// <summary>Checks that the stores of other properties could replace these.</summary>
     /// <param name="changed">The other properties.</param>
@@ -90,25 +90,14 @@ public sealed class TlsStores
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static names =>
             names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static address => address.ToString())));
 
-    private IEnumerable<string> FindExpiring(Contents contents, StoreSource? source, DateTimeOffset now) =>
-        from certificate in (_isServer ? contents.Own : contents.OwnAsClient) is { } own ? PathOf(own) : []
+    private IEnumerable<ExpiringCertificate> FindExpiring(Contents contents, StoreSource? source, DateTimeOffset now) =>
+        from certificate in (_isServer ? contents.Own : contents.OwnAsClient) is { } own ? own.PathTo(contents.Trusted ?? []) : []
         let end = certificate.NotAfter.ToUniversalTime()
         where end < now.UtcDateTime + ExpiryNotice
-        select $"{source}: the certificate of {certificate.Subject} {(end < now.UtcDateTime ? "has expired" : "expires")} on "
-            + $"{end:yyyy-MM-dd HH:mm} UTC. Peers refuse an expired certificate; replace it.";
-
-    // A store may hold further certificates that are never sent.
-    private static List<X509Certificate2> PathOf(OwnCertificate own)
-    {
-        List<X509Certificate2> path = [own.Certificate];
-        while (own.Chain.Where(issuer => issuer.Subject == path[^1].Issuer).MaxBy(static issuer => issuer.NotAfter) is { } next
-            && !path.Contains(next))
-        {
-            path.Add(next);
-        }
-
-        return path;
-    }
+        let hasExpired = end < now.UtcDateTime
+        select new ExpiringCertificate(
+            $"{source}: the certificate of {certificate.Subject} {(hasExpired ? "has expired" : "expires")} on {end:yyyy-MM-dd HH:mm} UTC.",
+            hasExpired);
 
     private void TryChange(Action change)
     {
@@ -130,7 +119,7 @@ public sealed class TlsStores
             RequireSameNames(contents.Own, opened.Own);
             return opened;
         });
-        foreach (string warning in FindExpiring(renewed, source, DateTimeOffset.UtcNow)) _warn(warning);
+        foreach (ExpiringCertificate found in FindExpiring(renewed, source, DateTimeOffset.UtcNow)) _warn(found.Warning);
         return renewed;
     }
 
@@ -177,10 +166,23 @@ public sealed class TlsStores
         /// <summary>The certificate for accepted connections; null without a key store.</summary>
         public OwnCertificate? Own { get; } = Choose(keys, CertificateRules.ServerUsage);
 
-        internal OwnCertificate? OwnAsClient { get; } = Choose(keys, CertificateRules.ClientUsage);
+        // Both sides usually trust the same authority.
+        internal OwnCertificate? OwnAsClient { get; } = Choose(
+            keys.OrderByDescending(key => key.IsIssuedBy(trusted?.Select(static anchor => anchor.Subject) ?? [])),
+            CertificateRules.ClientUsage);
+
+        /// <summary>
+        /// Whether a client's key can be chosen during the handshake. .NET then sends the certificate alone, so none may need its chain.
+        /// </summary>
+        internal bool CanChooseInHandshake =>
+            keys.Count > 1 && keys.All(static key => key.PathTo([]).Skip(1).All(static issuer => issuer.Subject == issuer.Issuer));
 
         internal SslStreamCertificateContext? ClientContext => _clientContext ??=
             OwnAsClient is { } own ? SslStreamCertificateContext.Create(own.Certificate, own.Chain, offline: true) : null;
+
+        /// <summary>The key for a server that has named the authorities that it trusts.</summary>
+        internal OwnCertificate? ChooseFor(string[] authorities) =>
+            Choose(keys.Where(key => key.IsIssuedBy(authorities)), CertificateRules.ClientUsage) ?? OwnAsClient;
 
         internal string? Distrusts(OwnCertificate peer)
         {
@@ -191,7 +193,7 @@ public sealed class TlsStores
         }
 
         // A store may still hold the key of last year, or one key for each side of a connection.
-        private static OwnCertificate? Choose(IReadOnlyList<OwnCertificate> keys, string usage) => keys
+        private static OwnCertificate? Choose(IEnumerable<OwnCertificate> keys, string usage) => keys
             .OrderByDescending(key => CertificateRules.Permits(key.Certificate, usage))
             .ThenByDescending(static key => CertificateRules.IsValidAt(key.Certificate, DateTimeOffset.UtcNow))
             .FirstOrDefault();

@@ -63,7 +63,7 @@ public sealed class TlsListenerTests : IDisposable
         TlsStores stores = _tls.Listener.Stores;
         Assert.Empty(stores.FindExpiring(DateTimeOffset.UtcNow));
         Assert.Contains(
-            "CN=server expires on", Assert.Single(stores.FindExpiring(DateTimeOffset.UtcNow.AddDays(90))), StringComparison.Ordinal);
+            "CN=server expires on", Assert.Single(stores.FindExpiring(DateTimeOffset.UtcNow.AddDays(90))).Text, StringComparison.Ordinal);
         _tls.Write("keys", new TestCertificate("server", TestCertificate.Authority("branch", days: -1)).KeyStore);
         stores.Now();
         Assert.Contains("CN=branch has expired on", Assert.Single(_tls.Warnings), StringComparison.Ordinal);
