@@ -1,5 +1,7 @@
+using System.Text.Encodings.Web;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;
 
@@ -9,7 +11,8 @@ namespace KafkaCompatBroker.Metrics;
 /// The routes that say whether a node is live, ready and safe to stop, also under the paths that Kubernetes and Strimzi use. Liveness and
 /// readiness wait in no queue, so a busy node is not restarted for being slow to respond.
 /// </summary>
-internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCheck stop, ObservationConfig config, TimeProvider time)
+internal sealed class HealthRoutes(
+    NodeHealth health, IQuorumView quorum, QuorumEndpoints endpoints, StopCheck stop, ObservationConfig config, TimeProvider time)
 {
     private const string Json = "application/json";
     private const int PartitionsNamedMax = 10;
@@ -59,7 +62,16 @@ internal sealed class HealthRoutes(NodeHealth health, IQuorumView quorum, StopCh
         ? $$$"""{"brokerState":{{{(int)NodeState.Recovery}}},"recoveryState":{"remainingLogsToRecover":{{{all - done}}}}}"""
         : $$"""{"brokerState":{{(int)health.State}}}""";
 
-    private HttpResponse Ready(int status) => health.WhyNotReady(quorum) is { } reason
-        ? HttpResponse.Of(503, $$"""{"status":"not ready","reason":"{{reason}}"}""", Json)
-        : status == 204 ? new HttpResponse(status, Json, []) : HttpResponse.Of(status, """{"status":"ready"}""", Json);
+    private HttpResponse Ready(int status)
+    {
+        string? reason = health.WhyNotReady(quorum);
+        if (reason is null && status == 204) return new HttpResponse(status, Json, []);
+        string[] faults = (endpoints.Faults?.FindCurrent() ?? []).ToArray(static fault => $"\"Cannot use {Escape(fault.Text)}\"");
+        string causes = faults.Length == 0 ? "" : $$""","peers":[{{string.Join(',', faults)}}]""";
+        if (quorum.Leadership.LeaderId < 0 || faults.Length > 0) causes += $",\"voters\":\"{Escape(endpoints.DescribeVoters())}\"";
+        return reason is null ? HttpResponse.Of(status, $$"""{"status":"ready"{{causes}}}""", Json)
+            : HttpResponse.Of(503, $$"""{"status":"not ready","reason":"{{reason}}"{{causes}}}""", Json);
+
+        static string Escape(string text) => JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(text);
+    }
 }

@@ -50,7 +50,10 @@ internal sealed class BrokerRole
         _node = node;
         _directories = directories;
         BrokerLifecycle lifecycle = _lifecycle = CreateLifecycle(controller, cluster);
-        PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link);
+        PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link)
+        {
+            Faults = node.Observation.Peers,
+        };
         ILogger replicaLogger = node.Loggers.CreateLogger<PartitionHost>();
         IsrProposals proposals = new(controller, NodeId, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
         node.Stops.Add("ISR change requests", async _ =>
@@ -188,7 +191,10 @@ internal sealed class BrokerRole
         ReportedDirectories reported = new(
             () => _directories.IdsOf(cluster.BrokerValues().Get(LogDefinitions.CordonedLogDirs)),
             new DirectoryFailures(_directories.Logs, _node.Config.LogDirectories, failureTimeout, _node.Time, _node.Services.Fail));
-        return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger);
+        return new(controller, cluster, reported, controller.IsQuorumGoneAsync, _node.Time, _node.Logger)
+        {
+            Faults = _node.Observation.Peers,
+        };
     }
 
     private NodeService BrokerMetrics(CoordinatorRuntime<GroupShard> groups, ClusterView cluster, PeerListener peers)

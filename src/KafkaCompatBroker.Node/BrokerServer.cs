@@ -186,10 +186,10 @@ public sealed class BrokerServer : IAsyncDisposable
         MetadataPublisher publisher = _publisher;
         _services.Stops.Add("images", _ => _publishing.Dispose());
         if (_protection.FindUnauthenticatedListeners() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
-        QuorumEndpoints endpoints = ConfiguredControllers();
+        QuorumEndpoints endpoints = QuorumSetup.ReadEndpoints(context);
         RaftTransport transport = new(endpoints, ClusterId, NodeId, RaftTransportOptions.From(_config.Values));
         _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
-        MetadataLog metadataLog = OpenMetadataLog(directories);
+        MetadataLog metadataLog = QuorumSetup.OpenMetadataLog(context, directories);
         _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
         ClientQuotas quotas = new(_config.Values, timers, _time);
         quotas.Follow(publisher);
@@ -226,7 +226,7 @@ public sealed class BrokerServer : IAsyncDisposable
         });
         _services.Add(StartPhase.QuorumJoined, new TopicRuleWarnings(cluster, _logger).CreateService());
         _services.Add(StartPhase.Serving, new UnusedSecurity(_config, publisher, _logger).CreateService());
-        BindListeners(context, directories.Logs, cluster, metadataLog, quotas, (brokers, controllers));
+        BindListeners(context, directories.Logs, cluster, (metadataLog, endpoints), quotas, (brokers, controllers));
 
         ControllerActivation activation = new(shell, endpoints, metadataLog, NodeId, _loggers.CreateLogger<ControllerShell>());
         MetadataStateMachine machine = new(
@@ -297,35 +297,10 @@ public sealed class BrokerServer : IAsyncDisposable
         }
     }
 
-    private QuorumEndpoints ConfiguredControllers() => OpenOrFailStartup(() => new QuorumEndpoints(
-        QuorumAddresses.ParseVoters(_config.QuorumVoters), _config.QuorumBootstrapServers, _config.ControllerListener,
-        _protection.ForControllerConnections(), _config.Link));
-
-    private MetadataLog OpenMetadataLog(NodeDirectories directories) => OpenOrFailStartup(() =>
-    {
-        MetadataLogOptions options = MetadataLogOptions.From(_config.Values, directories.Metadata.Id) with
-        {
-            Scrub = _config.Damage is { IsScrubEnabled: true } scrub ? new(scrub.ScrubPeriodMs, scrub.ScrubBytesPerSecondMax) : null,
-        };
-        return MetadataLog.Open(options, directories.Logs, directories.Metadata, _time, _loggers.CreateLogger(MetadataLog.LogCategory));
-    });
-
-    private static T OpenOrFailStartup<T>(Func<T> open)
-    {
-        try
-        {
-            return open();
-        }
-        catch (Exception cause) when (cause is FormatException or IOException or QuorumException)
-        {
-            throw new BrokerStartException(cause.Message, cause);
-        }
-    }
-
     [MemberNotNull(nameof(_listeners))]
     private void BindListeners(
-        NodeContext context, LogStore logs, ClusterView cluster, IQuorumView quorum, ClientQuotas quotas,
-        (HandlerTable Brokers, HandlerTable Controllers) tables)
+        NodeContext context, LogStore logs, ClusterView cluster, (IQuorumView View, QuorumEndpoints Endpoints) quorum,
+        ClientQuotas quotas, (HandlerTable Brokers, HandlerTable Controllers) tables)
     {
         NetworkServer network = new(_config.NetworkOptions(), _time, _observation.Meter, _loggers.CreateLogger<NetworkServer>());
         _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTimeout : TimeSpan.Zero));
@@ -341,8 +316,8 @@ public sealed class BrokerServer : IAsyncDisposable
         IDisposable certificateWatch = _protection.WatchCertificates();
         _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
 
-        StopCheck stopCheck = new(cluster, quorum, _controller!.DescribeQuorumAsync);
-        _services.Add(StartPhase.Bound, _observation.CreateService(http, network, logs, cluster, quorum, stopCheck));
+        StopCheck stopCheck = new(cluster, quorum.View, _controller!.DescribeQuorumAsync);
+        _services.Add(StartPhase.Bound, _observation.CreateService(http, network, logs, cluster, quorum.View, quorum.Endpoints, stopCheck));
         if (_config.IsBroker)
         {
             _services.Add(StartPhase.Bound, NodeService.Passive("cluster metrics") with

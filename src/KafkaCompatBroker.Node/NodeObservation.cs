@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Measuring;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
@@ -35,6 +36,7 @@ internal sealed class NodeObservation : IDisposable
         _time = time;
         _loggers = loggers;
         Clients = new(Meter, time);
+        Peers = new(time, loggers.CreateLogger(NodeContext.LogCategory));
         Requests = new(Meter, new RequestTrace(_spans, config.SlowRequest, time, loggers.CreateLogger<RequestTrace>()));
     }
 
@@ -50,6 +52,8 @@ internal sealed class NodeObservation : IDisposable
     /// <summary>The metrics that clients have pushed.</summary>
     public ClientMetrics Clients { get; }
 
+    public PeerFaults Peers { get; }
+
     public RequestMetrics Requests { get; }
 
     /// <summary>What is damaged or lost in the replicas of this node; nothing on a controller.</summary>
@@ -61,9 +65,11 @@ internal sealed class NodeObservation : IDisposable
     /// <param name="logs">Supplies the progress of log recovery.</param>
     /// <param name="cluster">The newest image.</param>
     /// <param name="quorum">The quorum as this node sees it.</param>
+    /// <param name="endpoints">The voters, and why they cannot be reached.</param>
     /// <param name="stop">Decides whether the node can be stopped without harm.</param>
     public NodeService CreateService(
-        NodeHttp http, NetworkServer network, LogStore logs, ClusterView cluster, IQuorumView quorum, StopCheck stop)
+        NodeHttp http, NetworkServer network, LogStore logs, ClusterView cluster, IQuorumView quorum, QuorumEndpoints endpoints,
+        StopCheck stop)
     {
         NodeHealth health = new(() => State, () => network.Threads, () => logs.LoadProgress);
         // Created at the start, when all services have been added.
@@ -80,7 +86,7 @@ internal sealed class NodeObservation : IDisposable
 
         IEnumerable<HttpRoute> CreateRoutes() =>
         [
-            .. new HealthRoutes(health, quorum, stop, _config, _time).CreateRoutes(),
+            .. new HealthRoutes(health, quorum, endpoints, stop, _config, _time).CreateRoutes(),
             .. http.GuardMetrics(new MetricsRoutes(metrics.Value, Clients, _time).CreateRoutes()),
             .. http.GuardMetrics([new JolokiaRoutes(new NodeBeans(metrics.Value, _time), _time).CreateRoute()]),
         ];

@@ -29,9 +29,13 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     /// <summary>Fills in the hosts that are not configured, and returns the endpoints that this node advertises from now on.</summary>
     /// <param name="configured">The endpoints of this node's controller listeners.</param>
     /// <param name="recorded">The voters in the log; null if it has none.</param>
-    internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(IReadOnlyList<VoterEndpoint> configured, VoterSet? recorded) =>
+    internal IReadOnlyList<VoterEndpoint> CompleteOwnEndpoints(IReadOnlyList<VoterEndpoint> configured, VoterSet? recorded)
+    {
         OwnEndpoints = OwnAddress.Complete(
             configured, recorded?.Voters.FirstOrDefault(voter => voter.Key.Id == nodeId)?.Endpoints ?? [], Endpoints.BootstrapServers);
+        Endpoints.LearnListeners(nodeId, OwnEndpoints);
+        return OwnEndpoints;
+    }
 
     internal void Send(RaftMessage request, Action<RaftMessage> response)
     {
@@ -43,7 +47,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         if (!_connections.TryGetValue(address, out var connection) || connection.IsBroken)
         {
             connection?.Dispose();
-            _connections[address] = connection = new(address, $"raft-client-{nodeId}", Endpoints.Security) { Link = Endpoints.Link };
+            _connections[address] = connection = Endpoints.Connect(request.Destination, address, $"raft-client-{nodeId}");
             connection.Traffic = Traffic;
         }
         _ = SendAsync(connection, request, response);
@@ -103,9 +107,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         RaftVoteRequest vote => await VoteAsync(connection, vote).WithoutHostPool(),
         RaftBeginQuorumEpochRequest begin => await BeginAsync(connection, begin).WithoutHostPool(),
         RaftEndQuorumEpochRequest end => await EndAsync(connection, end).WithoutHostPool(),
-        AddVoterRequest add => VoterMessages.FromWire(
-            await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
-                VoterMessages.ToWire(add, clusterId, options.RequestTimeoutMs), _requestTimeout).WithoutHostPool(), add),
+        AddVoterRequest add => await JoinAsync(connection, add).WithoutHostPool(),
         RemoveVoterRequest remove => VoterMessages.FromWire(
             await connection.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
                 VoterMessages.ToWire(remove, clusterId), _requestTimeout).WithoutHostPool(), remove),
@@ -121,6 +123,9 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         var response = await connection.CallAsync<FetchRequest, FetchResponse>(
             version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
+        var log = response.Responses is [{ Partitions: [var only] }] ? only : null;
+        if (log?.CurrentLeader?.LeaderId == nodeId && Endpoints.VoterIds.Count == 0) connection.Peer?.NamedOwnId();
+        else connection.Peer?.FetchedMetadata(log?.ErrorCode ?? response.ErrorCode);
         return FetchMessages.FromWire(response, request);
     }
 
@@ -145,6 +150,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
         var response = await connection.CallAsync<VoteRequest, VoteResponse>(
             ElectionMessages.ToWire(request, clusterId), _requestTimeout).WithoutHostPool();
+        connection.Peer?.Responded(ApiKey.Vote, response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode);
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
     }
@@ -153,6 +159,8 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     {
         var response = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
+        connection.Peer?.Responded(
+            ApiKey.BeginQuorumEpoch, response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode);
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
     }
@@ -163,6 +171,14 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
+    }
+
+    private async Task<RaftResponse?> JoinAsync(NodeConnection connection, AddVoterRequest request)
+    {
+        var response = await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
+            VoterMessages.ToWire(request, clusterId, options.RequestTimeoutMs), _requestTimeout).WithoutHostPool();
+        connection.Peer?.Responded(ApiKey.AddRaftVoter, response.ErrorCode, response.ErrorMessage);
+        return VoterMessages.FromWire(response, request);
     }
 
     private async Task<RaftResponse?> RequestVersionAsync(NodeConnection connection, KRaftVersionRequest request)

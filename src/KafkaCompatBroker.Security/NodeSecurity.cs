@@ -28,6 +28,8 @@ public sealed class NodeSecurity
     /// <summary>Neither TLS nor SASL.</summary>
     public static NodeSecurity None { get; } = new(null, null);
 
+    public bool HasSasl => _createSaslClient is not null;
+
     /// <summary>Null without TLS.</summary>
     internal TlsStores? Stores => _tls?.Stores;
 

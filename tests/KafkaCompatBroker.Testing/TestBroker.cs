@@ -93,6 +93,8 @@ public sealed class TestBroker : IAsyncDisposable
     /// <summary>Starts the node on what is in its directory.</summary>
     public Task RunAsync() => _node.RunAsync();
 
+    public Task RunAsync(CancellationToken token) => _node.RunAsync(token: token);
+
     public async ValueTask DisposeAsync()
     {
         if (_node.Server is not null) await Server.StopAsync();

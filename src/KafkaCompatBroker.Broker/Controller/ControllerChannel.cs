@@ -57,6 +57,12 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
                 {
                     Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left).Observed();
                     TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).WithoutHostPool();
+                    // The error in the response to a forwarded request is about its client.
+                    if (TRequest.ApiKey is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration)
+                    {
+                        connection.Peer?.Responded(TRequest.ApiKey, errorOf(response));
+                    }
+
                     if (errorOf(response) != ErrorCode.NotController) return response;
                 }
             }
@@ -111,7 +117,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
             if (endpoints.LeaderId == nodeId || endpoints.Leader is not { } address) return null;
             if (_connection is { IsBroken: false } connection && connection.Address.Equals(address)) return connection;
             _connection?.Dispose();
-            return _connection = new NodeConnection(address, clientId, endpoints.Security) { Link = endpoints.Link };
+            return _connection = endpoints.Connect(endpoints.LeaderId, address, clientId);
         }
     }
 }

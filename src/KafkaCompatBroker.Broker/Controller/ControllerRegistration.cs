@@ -16,6 +16,7 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     private static readonly TimeSpan UpgradePause = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly RepeatedFailures _failures = new(time);
     private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(5));
 
     /// <summary>Registers in the background and retries until an active controller accepts the registration.</summary>
@@ -73,13 +74,18 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
             if (response.ErrorCode == ErrorCode.None) return null;
             // Metadata versions before 3.7 have no controller registrations; a retry succeeds after an upgrade.
             if (response.ErrorCode == ErrorCode.UnsupportedVersion) return UpgradePause;
-            BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
+            LogFailure(response.ErrorCode.ToString());
         }
         catch (TimeoutException cause)
         {
-            BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, cause.Message);
+            LogFailure(cause.Message);
         }
 
         return _pause.Next();
+    }
+
+    private void LogFailure(string reason)
+    {
+        if (_failures.ShouldLog("registration", reason)) BrokerLog.ControllerRegistrationFailed(logger, cluster.NodeId, reason);
     }
 }

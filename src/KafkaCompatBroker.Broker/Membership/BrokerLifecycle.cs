@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -22,10 +23,14 @@ public sealed class BrokerLifecycle(
     private static readonly TimeSpan LeavePause = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _stopping = new();
+    private readonly RepeatedFailures _failures = new(time);
     private Task _heartbeats = Task.CompletedTask;
     private Completion _early = new();
     private long _epoch = -1;
     private BrokerRegistrationRequest? _registration;
+
+    /// <summary>Explains a start that fails because no controller responds.</summary>
+    public PeerFaults? Faults { get; init; }
 
     /// <summary>The broker epoch; -1 before registration.</summary>
     public long BrokerEpoch => Interlocked.Read(ref _epoch);
@@ -37,7 +42,6 @@ public sealed class BrokerLifecycle(
     public async Task RegisterAsync(BrokerRegistrationRequest request, TimeSpan timeout, CancellationToken token)
     {
         long startedTicks = time.GetTimestamp();
-        RepeatedFailures refusals = new(time);
         while (true)
         {
             string refusal;
@@ -60,10 +64,11 @@ public sealed class BrokerLifecycle(
 
             if (time.GetElapsedTime(startedTicks) >= timeout)
             {
-                throw new BrokerStartException($"The cluster does not register broker {cluster.NodeId}: {refusal}");
+                string causes = string.Concat(Faults?.FindCurrent().Select(static fault => $"\nCannot use {fault.Text}") ?? []);
+                throw new BrokerStartException($"The cluster does not register broker {cluster.NodeId}: {refusal}{causes}");
             }
 
-            if (refusals.ShouldLog("registration", refusal)) BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
+            if (_failures.ShouldLog("registration", refusal)) BrokerLog.RegistrationDelayed(logger, cluster.NodeId, refusal);
             await Task.Delay(RetryPause, time, token).OnWorker().WithoutHostPool();
         }
     }
@@ -117,7 +122,7 @@ public sealed class BrokerLifecycle(
             }
             catch (TimeoutException cause)
             {
-                BrokerLog.HeartbeatFailed(logger, cluster.NodeId, cause.Message);
+                LogHeartbeatFailure(cause.Message);
             }
 
             await Task.Delay(RetryPause, time, token).OnWorker().WithoutHostPool();
@@ -155,7 +160,7 @@ public sealed class BrokerLifecycle(
             Task<bool> isGone = isQuorumGone();
             if (await Task.WhenAny(leaving, isGone).WithoutHostPool() == leaving || !await isGone.WithoutHostPool()) continue;
 
-            BrokerLog.HeartbeatFailed(logger, cluster.NodeId, "too few controllers are running");
+            LogHeartbeatFailure("too few controllers are running");
             await givenUp.CancelOnWorkerAsync().WithoutHostPool();
             return;
         }
@@ -171,7 +176,7 @@ public sealed class BrokerLifecycle(
             {
                 if (response.ErrorCode != ErrorCode.None)
                 {
-                    BrokerLog.HeartbeatFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
+                    LogHeartbeatFailure(response.ErrorCode.ToString());
                     return;
                 }
 
@@ -181,7 +186,7 @@ public sealed class BrokerLifecycle(
         catch (TimeoutException cause)
         {
             // Without a controller no leadership can move. The session expires when a controller is active again.
-            BrokerLog.HeartbeatFailed(logger, cluster.NodeId, cause.Message);
+            LogHeartbeatFailure(cause.Message);
         }
     }
 
@@ -200,17 +205,22 @@ public sealed class BrokerLifecycle(
                 await PauseAsync(interval, token).WithoutHostPool();
                 if (MustRegisterDirectories()) await controller.RegisterAsync(_registration!, token).WithoutHostPool();
                 BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).WithoutHostPool();
-                if (response.ErrorCode != ErrorCode.None) BrokerLog.HeartbeatFailed(logger, cluster.NodeId, response.ErrorCode.ToString());
+                if (response.ErrorCode != ErrorCode.None) LogHeartbeatFailure(response.ErrorCode.ToString());
             }
             catch (TimeoutException cause)
             {
-                BrokerLog.HeartbeatFailed(logger, cluster.NodeId, cause.Message);
+                LogHeartbeatFailure(cause.Message);
             }
             catch (OperationCanceledException)
             {
                 return;
             }
         }
+    }
+
+    private void LogHeartbeatFailure(string reason)
+    {
+        if (_failures.ShouldLog("heartbeat", reason)) BrokerLog.HeartbeatFailed(logger, cluster.NodeId, reason);
     }
 
     // Whether the metadata version supports log directories now (KIP-858) but did not at registration. Checked before each heartbeat.

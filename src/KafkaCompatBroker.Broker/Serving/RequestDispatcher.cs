@@ -50,7 +50,7 @@ public sealed class RequestDispatcher(
             RequestHead head = RequestHead.Read(frame);
             HandlerEntry? entry = table.Find(head.Key);
             if (entry is null && ConnectionHandover.TryTake(connection, head, table.Authorizer, logger)) return true;
-            if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, head, entry);
+            if (entry is null || !entry.Versions.Contains(head.Version)) return Refuse(connection, session, head, entry);
             if (connection.OpenRequests > 0 && (!entry.MayOverlap || session.InFlightApi != entry.Key)) return false;
             Start(connection, session, entry, head, frame);
         }
@@ -129,11 +129,11 @@ public sealed class RequestDispatcher(
     }
 
     /// <summary>KIP-511: only ApiVersions responds to an unsupported version, with a v0 response that any client can read.</summary>
-    private static bool Refuse(Connection connection, RequestHead head, HandlerEntry? entry)
+    private static bool Refuse(Connection connection, ClientSession session, RequestHead head, HandlerEntry? entry)
     {
         if (head.Key != ApiKey.ApiVersions || entry is null)
         {
-            CloseFor(connection, $"{head.Key} v{head.Version} is not served here");
+            CloseFor(connection, WhyNotServed(session, head, entry));
             return true;
         }
         if (connection.OpenRequests > 0) return false;
@@ -148,6 +148,16 @@ public sealed class RequestDispatcher(
         connection.OpenSlot().Complete(new ResponseFrame(buffer.ToArray()));
         buffer.Dispose();
         return true;
+    }
+
+    private static string WhyNotServed(ClientSession session, RequestHead head, HandlerEntry? entry)
+    {
+        const int ClientIdLengthMax = 200;
+        string request = $"{head.Key} v{head.Version}";
+        if (entry is null || head.Version < 0 || head.Version > entry.Versions.Lowest) return $"{request} is not served here";
+        head.ReadBody(session, out string? clientId);
+        string client = clientId is null ? "without a client id" : $"'{clientId[..Math.Min(clientId.Length, ClientIdLengthMax)]}'";
+        return $"{request} is not served here: Kafka 4 has removed it (KIP-896). Upgrade the client {client}, or let it use newer versions";
     }
 
     /// <summary>Earlier responses are still sent, in order.</summary>

@@ -35,11 +35,16 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private long _reauthenticateAtMs = long.MaxValue;
     private int _lastCorrelationId;
     private bool _hasTried;
+    private volatile ConnectionStage _stage;
+    private int _isReported;
 
     public DnsEndPoint Address { get; } = address;
 
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
+
+    /// <summary>Is told whether the connection gets as far as its first response; null if the caller reports failures itself.</summary>
+    public WatchedPeer? Peer { get; init; }
 
     /// <summary>Sent before all other requests, so that the connection acts as a user's principal; null to keep this node's.</summary>
     public EnvelopeRequest? Introduction { get; init; }
@@ -85,9 +90,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         try
         {
             short version = await OpenAsync(api, deadline.Token).WithoutHostPool();
-            return ClientFrames.Decode<TResponse>(
-                await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).WithoutHostPool(),
-                api, version);
+            ReadOnlyMemory<byte> response =
+                await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).WithoutHostPool();
+            Report(null);
+            return ClientFrames.Decode<TResponse>(response, api, version);
         }
         catch (Exception cause) when (IsCallFailure(cause))
         {
@@ -109,14 +115,25 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
     }
 
-    public void Dispose() => Break(new IOException("The connection was closed."));
+    public void Dispose()
+    {
+        // What fails from now on says nothing about the peer.
+        Volatile.Write(ref _isReported, 1);
+        Break(new IOException("The connection was closed."));
+    }
 
     private static bool IsCallFailure(Exception cause) =>
         cause is OperationCanceledException or IOException or SocketException or ObjectDisposedException or ServerErrorException;
 
+    private void Report(PeerFault? fault)
+    {
+        if (_isReported == 0 && Interlocked.Exchange(ref _isReported, 1) == 0) Peer?.Faults.Note(Peer, api: null, fault);
+    }
+
     /// <summary>The exception for the caller. All but a timeout break the connection.</summary>
     private Exception Fail(ApiKey api, TimeSpan timeout, Exception cause)
     {
+        if (_stage == ConnectionStage.FirstRequest) Report(PeerFault.Of(_stage, cause));
         if (cause is OperationCanceledException)
         {
             return new TimeoutException($"{api}: no response from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
@@ -135,6 +152,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             try
             {
                 _versions ??= await ConnectAsync(token).WithoutHostPool();
+                _stage = ConnectionStage.FirstRequest;
+            }
+            catch (Exception cause) when (IsCallFailure(cause) || cause is WireFormatException)
+            {
+                Report(PeerFault.Of(_stage, cause));
+                throw;
             }
             finally
             {
@@ -142,8 +165,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             }
         }
 
-        return _versions.Choose(api)
-            ?? throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
+        if (_versions.Choose(api) is { } version) return version;
+        Report(api is ApiKey.Vote or ApiKey.BeginQuorumEpoch ? PeerFault.NoControllerListener : null);
+        throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
     }
 
     private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
@@ -153,6 +177,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _hasTried = true;
         Link?.Add(this);
         IPAddress[] addresses = await SocketCalls.ResolveAsync(Address.Host, token).WithoutHostPool();
+        _stage = ConnectionStage.Connecting;
         Completion<Stream> connected = new();
         void Run() => _ = ConnectAndReceiveAsync(addresses, connected, token);
         if (HasThread) new Thread(Run) { IsBackground = true, Name = ThreadName }.StartDetached();
@@ -169,6 +194,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             throw;
         }
 
+        _stage = security.HasSasl ? ConnectionStage.Authenticating : ConnectionStage.Negotiating;
         await AuthenticateAsync(token).WithoutHostPool();
         if (Introduction is not null) await IntroduceAsync(Introduction, token).WithoutHostPool();
         return new(await SetUpAsync<ApiVersionsRequest, ApiVersionsResponse>(
@@ -202,6 +228,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         async Task<Stream> OpenStreamAsync()
         {
             Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).WithoutHostPool();
+            _stage = ConnectionStage.TlsHandshake;
             return await security.SecureAsync(plain, Address.Host, token).WithoutHostPool();
         }
     }

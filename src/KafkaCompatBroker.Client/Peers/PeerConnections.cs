@@ -29,6 +29,14 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         where TResponse : IMessage<TResponse> =>
         Connection(brokerId).CallAsync<TRequest, TResponse>(request, timeout, frame);
 
+    /// <inheritdoc cref="WatchedPeer.Responded"/>
+    public void Responded(int brokerId, ApiKey api, ErrorCode error)
+    {
+        WatchedPeer? peer;
+        lock (_lock) peer = _connections.GetValueOrDefault(brokerId)?.Peer;
+        peer?.Responded(api, error);
+    }
+
     public void Drop(int brokerId)
     {
         lock (_lock)
@@ -47,11 +55,21 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         }
     }
 
+    private IOException NoListener(int brokerId)
+    {
+        if (listener.Faults is { } faults && image().Brokers.GetValueOrDefault(brokerId)?.Endpoints is [var other, ..])
+        {
+            faults.Note(new(faults, "broker", brokerId, new(other.Host, other.Port)), null, PeerFault.NoListener(listener.Name));
+        }
+
+        return new($"Broker {brokerId} has no listener {listener.Name}.");
+    }
+
     private NodeConnection Connection(int brokerId)
     {
         NodeEndpoint? endpoint = image().Brokers.GetValueOrDefault(brokerId)?.EndpointOf(listener.Name);
         DnsEndPoint address = Shortcut?.Invoke(brokerId) ?? (endpoint is { } registered
-            ? new(registered.Host, registered.Port) : throw new IOException($"Broker {brokerId} has no listener {listener.Name}."));
+            ? new(registered.Host, registered.Port) : throw NoListener(brokerId));
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -64,6 +82,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
             return _connections[brokerId] = new(address, clientId, listener.Security, receiveBufferBytes)
             {
                 Link = listener.Link,
+                Peer = listener.Faults is { } faults ? new(faults, "broker", brokerId, address) : null,
                 Introduction = listener.Introduction,
                 ThreadName = ThreadName,
             };

@@ -9,4 +9,7 @@ public sealed record PeerListener(string Name, NodeSecurity Security, NetworkLin
 {
     /// <inheritdoc cref="NodeConnection.Introduction"/>
     public EnvelopeRequest? Introduction { get; init; }
+
+    /// <summary>Null for connections that are made for a user, whose failures say nothing about the cluster.</summary>
+    public PeerFaults? Faults { get; init; }
 }

@@ -30,7 +30,8 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
         RequestContext context, BeginQuorumEpochRequest request, CancellationToken token)
     {
         RaftBeginQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (result, leader, error) = await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(request.ClusterId, raftRequest, token)
+        var (result, leader, error) =
+            await _quorum.SubmitAsync<RaftBeginQuorumEpochResponse>(context, request.ClusterId, raftRequest, token)
             .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         if (result.Error == RaftError.None)
@@ -38,7 +39,7 @@ public sealed class BeginQuorumEpochHandler(MetadataLog log, ClusterView cluster
             endpoints.Learn(
                 raftRequest!.Source,
                 request.LeaderEndpoints.ToArray(static endpoint => new VoterEndpoint(endpoint.Name, endpoint.Host, endpoint.Port)));
-            leader = endpoints.Find(result.LeaderId);
+            leader = endpoints.Find(result.LeaderId, context.ListenerName);
         }
 
         BeginQuorumEpochResponse response = ElectionMessages.ToWire(result);

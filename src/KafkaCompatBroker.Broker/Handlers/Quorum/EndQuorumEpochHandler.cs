@@ -29,7 +29,7 @@ public sealed class EndQuorumEpochHandler(MetadataLog log, ClusterView cluster, 
         RequestContext context, EndQuorumEpochRequest request, CancellationToken token)
     {
         RaftEndQuorumEpochRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (result, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(request.ClusterId, raftRequest, token)
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftEndQuorumEpochResponse>(context, request.ClusterId, raftRequest, token)
             .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         EndQuorumEpochResponse response = ElectionMessages.ToWire(result);

@@ -31,8 +31,8 @@ public sealed class FetchHandler(MetadataLog log, ClusterView cluster, QuorumEnd
         context.Quota?.ExemptTime();
         context.IsOfFollower = true;
         RaftFetchRequest? raftRequest = FetchMessages.FromWire(request, context.ApiVersion, 0, cluster.NodeId);
-        var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(request.ClusterId, raftRequest, token, request.MaxBytes)
-            .WithoutHostPool();
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchResponse>(
+            context, request.ClusterId, raftRequest, token, request.MaxBytes).WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         FetchResponse response = FetchMessages.ToWire(result, log.StartOffset);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

@@ -30,7 +30,7 @@ public sealed class FetchSnapshotHandler(MetadataLog log, ClusterView cluster, Q
     {
         RaftFetchSnapshotRequest? raftRequest = SnapshotMessages.FromWire(request, 0, cluster.NodeId);
         var (result, leader, error) = await _quorum.SubmitAsync<RaftFetchSnapshotResponse>(
-            request.ClusterId, raftRequest, token, request.MaxBytes).WithoutHostPool();
+            context, request.ClusterId, raftRequest, token, request.MaxBytes).WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         FetchSnapshotResponse response = SnapshotMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

@@ -27,7 +27,7 @@ public sealed class UpdateRaftVoterHandler(MetadataLog log, ClusterView cluster,
         RequestContext context, UpdateRaftVoterRequest request, CancellationToken token)
     {
         var (response, leader, error) = await _quorum.SubmitAsync<UpdateVoterResponse>(
-            request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).WithoutHostPool();
+            context, request.ClusterId, VoterMessages.FromWire(request, 0, cluster.NodeId), token).WithoutHostPool();
         if (response is null) return new() { ErrorCode = error };
         return new()
         {

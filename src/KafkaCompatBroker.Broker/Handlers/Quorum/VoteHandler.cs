@@ -28,7 +28,8 @@ public sealed class VoteHandler(MetadataLog log, ClusterView cluster, QuorumEndp
     public async ValueTask<VoteResponse> HandleAsync(RequestContext context, VoteRequest request, CancellationToken token)
     {
         RaftVoteRequest? raftRequest = ElectionMessages.FromWire(request, 0, cluster.NodeId);
-        var (result, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(request.ClusterId, raftRequest, token).WithoutHostPool();
+        var (result, leader, error) = await _quorum.SubmitAsync<RaftVoteResponse>(context, request.ClusterId, raftRequest, token)
+            .WithoutHostPool();
         if (result is null) return new() { ErrorCode = error };
         VoteResponse response = ElectionMessages.ToWire(result);
         if (context.ApiVersion >= FirstVersionWithEndpoints && leader is not null)

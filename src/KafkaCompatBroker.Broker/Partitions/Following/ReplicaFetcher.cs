@@ -151,6 +151,10 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             lock (_lock) _isWaiting = false;
             FetchResponse response = await call.WithoutHostPool();
             _isReachable = true;
+
+            // A leader that does not authorize a follower says so for each partition.
+            bool isRefused = response.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.TopicAuthorizationFailed }, ..] }, ..];
+            peers.Responded(leaderId, ApiKey.Fetch, isRefused ? ErrorCode.ClusterAuthorizationFailed : response.ErrorCode);
             FetchCount++;
             IReadOnlyList<FollowerStep> steps;
             bool mustPause;
