@@ -21,12 +21,16 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
 
     private string Chosen => properties.GetValueOrDefault(Property, "").Trim();
 
+    private bool IsOnlyStaticVoter => config.QuorumVoters.Count == 1;
+
     /// <summary>Whether this node is to share its quorum with other controllers, which must have the same cluster id.</summary>
     public bool NeedsClusterId => config.IsController && (Chosen == None || Chosen.Contains(',', StringComparison.Ordinal));
 
     /// <summary>Why <see cref="FormatOptions"/> is null, and what to set.</summary>
-    public string Refusal =>
-        $"controller.quorum.bootstrap.servers={string.Join(',', config.QuorumBootstrapServers)} names other controllers, and this node "
+    public string Refusal => IsOnlyStaticVoter
+        ? $"controller.quorum.voters names only this node, which would form a cluster of its own in spite of {Property}={None}. If the "
+        + "cluster has grown since, remove controller.quorum.voters."
+        : $"controller.quorum.bootstrap.servers={string.Join(',', config.QuorumBootstrapServers)} names other controllers, and this node "
         + $"would form a cluster of its own. Set {Property} (KAFKA_INITIAL_CONTROLLERS) on every controller to the same list "
         + "ID@HOST:PORT:DIRECTORY_ID,... with directory ids from 'kafka-storage.sh random-uuid'; or to "
         + $"'{Standalone}' on the first controller and '{None}' on those that join it.";
@@ -35,6 +39,7 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
     public string[]? FormatOptions() => Chosen switch
     {
         _ when !config.IsController => [],
+        None when IsOnlyStaticVoter && !config.QuorumBootstrapServers.All(IsThisNode) => null,
         "" or None when config.QuorumVoters.Count > 0 => [],
         "" => config.QuorumBootstrapServers.All(IsThisNode) ? ["--standalone"] : null,
         Standalone => ["--standalone"],

@@ -19,6 +19,8 @@ public sealed class InitialQuorumTests
     [InlineData("--no-initial-controllers", "controller.quorum.bootstrap.servers=localhost:9094", "initial.controllers=none")]
     [InlineData("--initial-controllers " + Voters, "controller.quorum.bootstrap.servers=a:9093,b:9093", "initial.controllers=" + Voters)]
     [InlineData("", "controller.quorum.voters=1@a:9093,2@b:9093")]
+    [InlineData(
+        null, "controller.quorum.voters=1@a:9093", "controller.quorum.bootstrap.servers=localhost:9094", "initial.controllers=none")]
     public void A_controller_is_standalone_only_if_no_other_is_named(string? expected, params string[] lines)
     {
         Dictionary<string, string> properties = Node(lines);
