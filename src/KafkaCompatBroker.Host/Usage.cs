@@ -15,8 +15,8 @@ internal static class Usage
           kafka-broker check [FILE] [--override property=value]...
                                             says what is wrong in properties, key stores and users; writes a test object to a remote store.
           kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
-          kafka-broker nodes [maintenance | resume | drain | decommission ID]
-                                            shows the brokers and what moves between them; takes one out of service or back in.
+          kafka-broker doctor [--json]      says what is wrong or unsafe in a running cluster, and the commands that cure it.
+          kafka-broker nodes [COMMAND]      shows the nodes; grow, or maintenance | resume | drain | decommission | add-voter and an ID.
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
           kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
           kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted, those that it has kept.

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers.Balancing;
 using KafkaCompatBroker.Broker.Image;
@@ -25,6 +26,9 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
 
     private readonly ILogger _logger = node.Loggers.CreateLogger<ControllerBalancer>();
     private ControllerBalancer? _balancer;
+    private ControllerChannel? _channel;
+
+    public bool IsInUse => BalanceView.IsInUse(cluster.Image, cluster.Configs);
 
     private bool IsForeign => cluster.Image.IsForeignController(cluster.ActiveControllerId);
 
@@ -43,7 +47,7 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
     public void AddBroker(PartitionHost host, LogStore logs, QuorumEndpoints endpoints, HandlerTable brokers)
     {
         // A command may plan for a second, so it has a connection on which no other request waits behind it.
-        ControllerChannel channel = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-balancer", node.Time);
+        ControllerChannel channel = _channel = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-balancer", node.Time);
         node.Stops.Add("connection to the balancer", _ => channel.Dispose());
         HandlerTable? here = _balancer is null ? null : controllers;
         TimeSpan timeout = TimeSpan.FromMilliseconds(node.Config.Values.Get(NetworkDefinitions.RequestTimeoutMs));
@@ -56,6 +60,13 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
             new(cluster, channel, _balancer, new LocalDisks(host, logs, cluster, node.Time, _logger, Audit), node.Time, _logger);
         node.Services.Add(StartPhase.Serving, new NodeService("disk reports", reporter.Start, reporter.StopAsync));
     }
+
+    /// <summary>Asks the active controller in this node's name. A node that is no broker gets an empty response.</summary>
+    public Task<DescribeBalanceResponse> DescribeAsync(TimeSpan timeout) =>
+        _channel?.CallAsync<DescribeBalanceRequest, DescribeBalanceResponse>(
+            static () => new(), _balancer is { } here ? () => here.DescribeAsync(CancellationToken.None) : null,
+            static response => response.ErrorCode, timeout, CancellationToken.None)
+        ?? Task.FromResult(new DescribeBalanceResponse());
 
     private void Audit(AuditedAction change) => node.Audit?.OnOwnChange(change);
 

@@ -23,6 +23,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Node.Doctor;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
@@ -69,6 +70,7 @@ internal sealed class BrokerRole
         DirectoryAssignments assignments = new(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         _reporter = new ReplicaReporter(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         QueryPeersAfterFaults(cluster, peers);
+        HangingTransactions = new(host, cluster, peers, node.Time);
         CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
         ShareServices shares = new(context, peers, creation);
         GroupCoordinator coordinator = new(
@@ -116,6 +118,8 @@ internal sealed class BrokerRole
     public bool AreLogsOpen { get; private set; }
 
     public WaitingFetches WaitingFetches { get; }
+
+    public HangingTransactions HangingTransactions { get; }
 
     private int NodeId => _node.Config.NodeId;
 

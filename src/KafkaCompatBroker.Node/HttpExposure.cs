@@ -43,6 +43,27 @@ internal static partial class HttpExposure
         WarnOfLocalUsers(node, "the Schema Registry", [endpoint]);
     }
 
+    /// <summary>What other machines can read there without a log-in, and how to end that. The parameters are those of Warn.</summary>
+    public static IEnumerable<string> FindOpen(IConsoleNode node, IPEndPoint[] endpoints, IPEndPoint? metricsOnly)
+    {
+        if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node))
+        {
+            yield return $"the console at {console} shows messages. Set console.mode=off, or console.listener.name to a listener with "
+                + "SASL.";
+        }
+
+        if (node.Config.Observation.MetricsRequireAuthentication is null
+            && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } metrics)
+        {
+            yield return $"the metrics at {metrics} show the names of topics, groups and users. Set "
+                + $"{ObservationConfig.MetricsAuthenticationProperty.Name}=true, or false to accept this.";
+        }
+    }
+
+    /// <summary>The same for a listener of a Schema Registry that needs no authentication.</summary>
+    public static IEnumerable<string> FindOpenRegistry(IPEndPoint endpoint) => IPAddress.IsLoopback(endpoint.Address) ? []
+        : [$"the Schema Registry at {endpoint} is open. Require a log-in, or bind {RegistryConfig.ListenersProperty.Name} to 127.0.0.1."];
+
     // These users are not refused, because a node whose listeners are all behind a proxy on its machine has no others.
     private static void WarnOfLocalUsers(IConsoleNode node, string service, IEnumerable<IPEndPoint> endpoints)
     {

@@ -110,6 +110,12 @@ internal sealed class NodeFacade(
         node.Audit?.OnHttpRequest(user, request.RemoteAddress, service.Listener, action, outcome);
     }
 
+    /// <summary>Remembers HTTP ports that need no log-in, for the doctor.</summary>
+    public void AddOpenPorts(IEnumerable<string> descriptions)
+    {
+        foreach (string description in descriptions) node.Observation.OpenPorts.Enqueue(description);
+    }
+
     public void Add(ListenerIdentity listener) => _listeners[listener.Name] = listener;
 
     // Without an authorizer there are no ACLs to apply, so the user's principal is not forwarded.

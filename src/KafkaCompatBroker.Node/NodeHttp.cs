@@ -54,7 +54,10 @@ internal sealed class NodeHttp(NodeFacade node, NetworkServer network)
         if (Config.Port is { } port) Listen(port, _server);
         IEnumerable<IPEndPoint> shared =
             node.Listeners.Where(IsShared).Select(listener => node.Endpoints.GetValueOrDefault(listener.Name)).OfType<IPEndPoint>();
-        HttpExposure.Warn(node, Endpoint is null ? shared : shared.Prepend(Endpoint), ListenForScrapes(routes));
+        IPEndPoint[] endpoints = [.. Endpoint is null ? shared : shared.Prepend(Endpoint)];
+        IPEndPoint? metricsOnly = ListenForScrapes(routes);
+        HttpExposure.Warn(node, endpoints, metricsOnly);
+        node.AddOpenPorts(HttpExposure.FindOpen(node, endpoints, metricsOnly));
     }
 
     private bool IsShared(ListenerIdentity listener) =>

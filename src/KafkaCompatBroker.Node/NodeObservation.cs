@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Image;
@@ -53,6 +54,9 @@ internal sealed class NodeObservation : IDisposable
     public ClientMetrics Clients { get; }
 
     public PeerFaults Peers { get; }
+
+    /// <inheritdoc cref="Diagnosis.NodeFacts.OpenHttpPorts"/>
+    public ConcurrentQueue<string> OpenPorts { get; } = new();
 
     public RequestMetrics Requests { get; }
 

@@ -74,6 +74,7 @@ internal sealed partial class NodeRegistry(NodeFacade node, NetworkServer networ
             _listeners[^1].Start();
             Listening(node.Logger, hasTls ? "https" : "http", _listeners[^1].LocalEndPoint);
             HttpExposure.WarnOfRegistry(node, _listeners[^1].LocalEndPoint, !access.IsRequired, tls is { RequestsCertificates: true });
+            if (!access.IsRequired) node.AddOpenPorts(HttpExposure.FindOpenRegistry(_listeners[^1].LocalEndPoint));
         }
     }
 

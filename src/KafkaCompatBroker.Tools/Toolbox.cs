@@ -3,6 +3,7 @@ using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.Cluster;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Configs;
+using KafkaCompatBroker.Tools.Doctor;
 using KafkaCompatBroker.Tools.Groups;
 using KafkaCompatBroker.Tools.Logs;
 using KafkaCompatBroker.Tools.Measuring;
@@ -88,6 +89,7 @@ public static class Toolbox
         "share-consumer-perf-test" => ShareConsumerPerfTool.Run,
         "replica-verification" => ReplicaVerificationTool.Run,
         "metadata-shell" => MetadataShellTool.Run,
+        "doctor" => DoctorTool.Run,
         "nodes" => NodesTool.Run,
         "balance" => BalanceTool.Run,
         "backup" => BackupTool.Run,

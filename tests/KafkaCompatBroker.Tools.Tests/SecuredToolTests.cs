@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Testing;
 
@@ -35,6 +36,29 @@ public sealed class SecuredToolTests : IAsyncLifetime, IDisposable
     {
         _certificates.Dispose();
         _files.Dispose();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Of_two_keys_the_one_that_the_broker_trusts_is_shown(bool isTrustedFirst)
+    {
+        using TestCertificates root = new();
+        using TestCertificates foreign = new(root);
+        X509Certificate2[] keys = [foreign.Issue("CN=there"), _certificates.Issue("CN=here")];
+        if (isTrustedFirst) Array.Reverse(keys);
+        File.WriteAllBytes(_files["two.p12"], new X509Certificate2Collection(keys).Export(X509ContentType.Pkcs12, "secret")!);
+
+        await ToolRun.OutputAsync($"topics --list {At("SSL", $"ssl.keystore.location={_files["two.p12"]}\nssl.keystore.password=secret")}");
+    }
+
+    [Fact]
+    public async Task The_doctor_finds_the_open_listener_and_the_certificate_of_one_day()
+    {
+        CommandResult result = await ToolRun.ToEndAsync($"doctor {At("SASL_SSL", AsAda)}");
+
+        Assert.Matches(@"WARNING openListener: .*\n  node 1: PLAINTEXT://127.0.0.1:0\n", result.Output);
+        Assert.Matches("WARNING expiringCertificate: .*\n.*CN=broker expires", result.Output);
     }
 
     [Fact]

@@ -59,6 +59,9 @@ public sealed class PartitionHost(
     /// <summary>How many replicas have lost records while the broker was down, and are not in sync again.</summary>
     public int IncompleteCount => logs.Incomplete.FormerEnds.Count;
 
+    /// <inheritdoc cref="IncompleteReplicas.Lost"/>
+    public IReadOnlyList<LostOffsets> LostOffsets => _incomplete.Lost;
+
     /// <summary>The broker whose replicas these are.</summary>
     public int BrokerId => _brokerId;
 

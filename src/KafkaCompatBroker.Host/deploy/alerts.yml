@@ -98,3 +98,14 @@ groups:
         expr: increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
         labels: { severity: warning }
         annotations: { summary: The log of a node has errors. }
+      # Every other finding of kafka-broker doctor. Those that are left out here have a rule of their own above.
+      - alert: KafkaDoctorCritical
+        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="critical", finding!~"offline|underMinIsr|refusingDisk|lostRecords"}) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }
+      - alert: KafkaDoctorWarning
+        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="warning", finding!~"underReplicated|damage|oldBackup|mirrorBehind"}) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }

@@ -10,12 +10,13 @@ public static class OwnNodes
 
     /// <summary>
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
-    /// <see cref="MirrorNotes"/>.
+    /// <see cref="MirrorNotes"/> and serve DescribeFindings. Each release raises it, so that a cluster of mixed releases is recognized.
     /// </summary>
     public const short Level = 3;
 
     private const short LevelOfReplicaReports = 2;
     private const short LevelOfMirrors = 3;
+    private const short LevelOfFindings = 3;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -24,6 +25,9 @@ public static class OwnNodes
     /// <summary>Whether a broker sends ReportReplicas to a controller that accepts it.</summary>
     public static bool ReportsReplicas(this BrokerImage broker) =>
         broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports;
+
+    /// <summary>Whether a broker serves DescribeFindings.</summary>
+    public static bool HasFindings(this BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfFindings;
 
     /// <summary>Whether a controller is known to accept ReportReplicas.</summary>
     public static bool AcceptsReplicaReports(this MetadataImage image, int controllerId) =>

@@ -73,6 +73,12 @@ public sealed class TopicRules
         return new([.. rules], warnings, dynamic, properties.RegistryTopic);
     }
 
+    /// <summary>A sentence for each rule that names topics, of which none exists.</summary>
+    public IEnumerable<string> FindUnmatched(MetadataImage image) =>
+        from rule in _rules
+        where rule.Topics is { } pattern && !image.TopicsByName.Keys.Any(pattern.Matches)
+        select $"{TopicRule.Prefix}{rule.Name}.topics matches no topic.";
+
     public string? CheckDeleteRecords(string topic, string? principal) =>
         CheckOperation(topic, principal, TopicRule.DeleteRecords, "deleting records of");
 

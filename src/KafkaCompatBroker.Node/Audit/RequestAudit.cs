@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -12,7 +13,7 @@ internal static class RequestAudit
     public static bool HasChanges(ApiKey api) => api is ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete
         or ApiKey.OffsetCommit or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets or ApiKey.AddRaftVoter
         or ApiKey.RemoveRaftVoter or ApiKey.AlterReplicaLogDirs or ApiKey.IncrementalAlterConfigs or ApiKey.UpdateFeatures
-        or ApiKey.DescribeDeleted;
+        or ApiKey.DescribeDeleted or ApiKey.AlterBalance;
 
     /// <summary>The changes that succeeded. Offsets count only when they are set from outside the group.</summary>
     public static IEnumerable<AuditedAction> Changes(IMessage request, IMessage? result, MetadataImage image) => (request, result) switch
@@ -43,6 +44,8 @@ internal static class RequestAudit
             select new AuditedAction("delete-offsets", $"group:{deletion.GroupId}", ("topic", topic.TopicName)),
         (AddRaftVoterRequest voter, AddRaftVoterResponse { ErrorCode: ErrorCode.None }) =>
             [new("add-voter", $"controller:{voter.VoterId}", ("directoryId", voter.VoterDirectoryId.ToString()))],
+        (AlterBalanceRequest { Operation: (sbyte)BalanceOperation.AddVoter, ValidateOnly: false } voter,
+            AlterBalanceResponse { ErrorCode: ErrorCode.None }) => [new("add-voter", $"controller:{voter.BrokerId}")],
         (RemoveRaftVoterRequest voter, RemoveRaftVoterResponse { ErrorCode: ErrorCode.None }) =>
             [new("remove-voter", $"controller:{voter.VoterId}", ("directoryId", voter.VoterDirectoryId.ToString()))],
         (AlterReplicaLogDirsRequest move, AlterReplicaLogDirsResponse moved) => Moves(move, moved),
@@ -54,7 +57,7 @@ internal static class RequestAudit
             select new AuditedAction("discard-deleted", $"topic:{topic.Name}", ("id", topic.TopicId.ToString())),
         (UpdateFeaturesRequest { ValidateOnly: false } update, UpdateFeaturesResponse { ErrorCode: ErrorCode.None }) =>
             from feature in update.FeatureUpdates
-            // The quorum keeps its own version outside the metadata records.
+                // The quorum keeps its own version outside the metadata records.
             where feature.Feature == FeatureNames.KRaftVersion
             select new AuditedAction("update-feature", $"feature:{feature.Feature}", ("new", feature.MaxVersionLevel)),
         _ => [],

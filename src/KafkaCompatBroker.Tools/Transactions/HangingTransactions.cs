@@ -41,19 +41,11 @@ internal static class HangingTransactions
         }
 
         long now = context.NowMs;
-        List<(TopicPartition Partition, Producer Producer)> open =
-        [
-            .. TransactionsTool.Producers(client, partitions, broker).SelectMany(entry => entry.Value
-                .Where(producer => producer.CurrentTxnStartOffset >= 0 && now - producer.LastTimestamp > limitMs)
-                .Select(producer => (entry.Key, producer))),
-        ];
-        HashSet<(long Producer, TopicPartition Partition)> known = open.Count == 0 ? [] : Known(client, open);
         TextTable table = new(
             new("Topic", 0), new("Partition", 0), new("ProducerId", 0), new("ProducerEpoch", 0), new("CoordinatorEpoch", 0),
                 new("StartOffset", 0),
             new("LastTimestamp", 0), new("Duration(min)", 0));
-        foreach ((TopicPartition partition, Producer producerState) in open.Where(
-            transaction => !known.Contains((transaction.Producer.ProducerId, transaction.Partition))))
+        foreach ((TopicPartition partition, Producer producerState) in FindIn(client, partitions, broker, now - limitMs))
         {
             table.Add(
                 partition.Topic, $"{partition.Partition}", $"{producerState.ProducerId}", $"{producerState.ProducerEpoch}",
@@ -63,6 +55,20 @@ internal static class HangingTransactions
 
         table.WriteWithTabs(context);
         return 0;
+    }
+
+    /// <summary>The hanging transactions whose last record is older than a time, as the leaders or one broker know them.</summary>
+    public static List<(TopicPartition Partition, Producer Producer)> FindIn(
+        ClusterClient client, List<TopicPartition> partitions, int? broker, long beforeMs)
+    {
+        List<(TopicPartition Partition, Producer Producer)> open =
+        [
+            .. TransactionsTool.Producers(client, partitions, broker).SelectMany(entry => entry.Value
+                .Where(producer => producer.CurrentTxnStartOffset >= 0 && producer.LastTimestamp < beforeMs)
+                .Select(producer => (entry.Key, producer))),
+        ];
+        HashSet<(long Producer, TopicPartition Partition)> known = open.Count == 0 ? [] : Known(client, open);
+        return open.FindAll(transaction => !known.Contains((transaction.Producer.ProducerId, transaction.Partition)));
     }
 
     /// <summary>The open transactions that a coordinator will end.</summary>

@@ -18,6 +18,7 @@ public sealed class BalanceAuthorizationTests
         await bob.AuthenticateAsync(new PlainClient("bob", "secret"));
         Assert.Equal((Denied, Denied), (await PauseAsync(), (await DescribeAsync()).ErrorCode));
 
+        Assert.Equal(Denied, (await bob.CallAsync<DescribeFindingsRequest, DescribeFindingsResponse>(new(), 0)).ErrorCode);
         await broker.AllowAsync("User:bob", AclOperation.Describe, AclResourceType.Cluster, "kafka-cluster");
         await UntilAsync(DescribeAsync, static status => status.ErrorCode == ErrorCode.None);
         Assert.Equal((Denied, false), (await PauseAsync(), (await DescribeAsync()).IsPaused));

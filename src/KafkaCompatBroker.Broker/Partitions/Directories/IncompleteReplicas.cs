@@ -11,6 +11,13 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// </summary>
 internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, ILogger logger)
 {
+    // The ends at the start of this run, of the logs that are still incomplete.
+    private readonly Dictionary<TopicPartition, long> _ends = [];
+    private volatile LostOffsets[] _lost = [];
+
+    /// <summary>What is missing in the logs that have become leaders all the same, in this run. Thread-safe.</summary>
+    public IReadOnlyList<LostOffsets> Lost => _lost;
+
     /// <summary>Logs what is missing, and adds the logs that no checkpoint remembers. For the first current image of a run.</summary>
     public void Confirm(MetadataImage image)
     {
@@ -18,6 +25,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
         foreach ((TopicPartition name, long formerEnd) in logs.Incomplete.FormerEnds)
         {
             long end = logs.Find(name)?.LogEndOffset ?? 0;
+            _ends[name] = end;
             if (PlacementOf(image, name)!.Replicas.Length > 1) Incomplete(logger, name, end, formerEnd);
             else OnlyReplicaIncomplete(logger, name, end, formerEnd);
         }
@@ -44,6 +52,16 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
     public void Update(MetadataImage image)
     {
         if (logs.Incomplete.IsEmpty) return;
+        foreach ((TopicPartition name, long formerEnd) in logs.Incomplete.FormerEnds)
+        {
+            // A tiered log may go on after its remote segments.
+            if (PlacementOf(image, name)?.Leader == brokerId && _ends.Remove(name, out long end) && end < formerEnd
+                && logs.Find(name)?.Config.Tiering is null)
+            {
+                _lost = [.. _lost, new(name, end, formerEnd - 1)];
+            }
+        }
+
         logs.Incomplete.Remove(name => PlacementOf(image, name) is not { } placement || !placement.Replicas.Contains(brokerId)
             || (placement.Leader != PartitionImage.NoLeader && placement.Isr.Contains(brokerId)));
     }

@@ -1,0 +1,147 @@
+namespace KafkaCompatBroker.Diagnosis;
+
+/// <summary>Every kind of finding. The names of kinds are labels of a metric, so they never change.</summary>
+public static class Findings
+{
+    public static readonly Finding NoController = new(
+        "noController", IsCritical: true, "No active controller responds.",
+        "Start a majority of the voters. If they run, their /health/ready says why they cannot reach each other.");
+
+    public static readonly Finding Offline = new(
+        "offline", IsCritical: true, "Partitions have no leader: nobody can read or write them.",
+        "Start the brokers that have their replicas.")
+    { Command = "kafka-topics.sh --describe --unavailable-partitions" };
+
+    public static readonly Finding UnderMinIsr = new(
+        "underMinIsr", IsCritical: true, "Partitions refuse writes with acks=all: too few replicas are in sync.",
+        "Start the brokers that are down.")
+    { Command = "kafka-topics.sh --describe --under-min-isr-partitions" };
+
+    public static readonly Finding FailedDirectory = new(
+        "failedDirectory", IsCritical: true, "A log directory has failed or completes no writes.",
+        "Check the disk. After a failure, repair or replace it and restart the node.");
+
+    public static readonly Finding RefusingDisk = new(
+        "refusingDisk", IsCritical: true, "A disk is full and refuses records.",
+        "Delete a topic, shorten a retention or enlarge the volume.");
+
+    public static readonly Finding LostRecords = new(
+        "lostRecords", IsCritical: true, "Records were damaged, and no replica had a good copy.",
+        "Check the disk. Produce those records again, or restore the topic from a backup. This finding ends when you delete the "
+        + ".lost file beside the segment; if there is none, when the node restarts.");
+
+    public static readonly Finding ExpiredCertificate = new(
+        "expiredCertificate", IsCritical: true, "A certificate has expired.",
+        "Replace the file of the store; the node needs no restart.");
+
+    public static readonly Finding Fenced = new(
+        "fenced", IsCritical: false, "Brokers are down.",
+        "Start them. Remove one that will not return with kafka-broker nodes decommission ID.");
+
+    public static readonly Finding DeadInMaintenance = new(
+        "deadInMaintenance", IsCritical: false, "A node is down in maintenance, so its replicas are never replaced.",
+        "Start it and end its maintenance. If it will not return, decommission it.");
+
+    public static readonly Finding VoterDown = new(
+        "voterDown", IsCritical: false, "Voters of the controller quorum are down or behind.",
+        "Start them. One that has a new disk needs kafka-broker nodes add-voter ID.");
+
+    public static readonly Finding Silent = new(
+        "silent", IsCritical: false, "Brokers do not respond at their advertised address.",
+        "Check that they run, and that their advertised.listeners can be reached from here.");
+
+    public static readonly Finding PeerFault = new(
+        "peerFault", IsCritical: false, "A node cannot use another node.",
+        "Follow the advice for each peer.");
+
+    public static readonly Finding UnderReplicated = new(
+        "underReplicated", IsCritical: false, "Replicas are not in sync.",
+        "Start the brokers that are down. If all run, look for a slow disk or network.")
+    { Command = "kafka-topics.sh --describe --under-replicated-partitions" };
+
+    public static readonly Finding Damage = new(
+        "damage", IsCritical: false, "Damaged records wait for a repair.",
+        "Start all brokers that have a replica of these partitions, and check the disk.");
+
+    public static readonly Finding FullDisk = new(
+        "fullDisk", IsCritical: false, "A disk is nearly full.",
+        "Shorten a retention, enlarge the volume, or move replicas to other brokers.");
+
+    public static readonly Finding SingleInternalReplica = new(
+        "singleInternalReplica", IsCritical: false, "Internal topics have one replica: without that broker, groups or transactions stop.",
+        "Give them more replicas.");
+
+    public static readonly Finding SingleReplica = new(
+        "singleReplica", IsCritical: false, "Topics have one replica: they are lost with that broker.",
+        "Give them more replicas.");
+
+    public static readonly Finding SingleDefault = new(
+        "singleDefault", IsCritical: false, "New topics will get one replica.",
+        "Set these properties to 3 in the file of every node, and restart the nodes one after the other.");
+
+    public static readonly Finding FewVoters = new(
+        "fewVoters", IsCritical: false, "The controller quorum has no voter to spare: one failure stops the cluster.",
+        "Run three nodes that have controller in process.roles, and make them voters.");
+
+    public static readonly Finding MinIsrOne = new(
+        "minIsrOne", IsCritical: false, "min.insync.replicas is 1: acks=all may be acknowledged by a single disk.",
+        "Set it to 2.");
+
+    public static readonly Finding MinIsrBlocks = new(
+        "minIsrBlocks", IsCritical: false, "min.insync.replicas needs all replicas: writes stop when any broker restarts.",
+        "Give the topics more replicas, or lower it.");
+
+    public static readonly Finding Maintenance = new(
+        "maintenance", IsCritical: false, "A node is in maintenance.",
+        "End the maintenance when your work on it is done.");
+
+    public static readonly Finding StuckMove = new(
+        "stuckMove", IsCritical: false, "Replicas cannot move.",
+        "Start the brokers that are down, or withdraw the command.");
+
+    public static readonly Finding HangingTransaction = new(
+        "hangingTransaction", IsCritical: false, "A transaction will never end: read_committed consumers stop at it.",
+        "Find its start offset, and end it with kafka-transactions.sh abort.");
+
+    public static readonly Finding OpenListener = new(
+        "openListener", IsCritical: false, "A listener needs no authentication, although another one does.",
+        "Give it SASL or ssl.client.auth=required, or remove it.");
+
+    public static readonly Finding OpenHttp = new(
+        "openHttp", IsCritical: false, "An HTTP port needs no log-in, although a listener does.",
+        "Follow the advice for each port.");
+
+    public static readonly Finding IgnoredAcls = new(
+        "ignoredAcls", IsCritical: false, "The cluster has ACLs that a node does not enforce.",
+        "Set authorizer.class.name in its file, and restart it.");
+
+    public static readonly Finding ExpiringCertificate = new(
+        "expiringCertificate", IsCritical: false, "A certificate expires within 21 days.",
+        "Replace the file of the store; the node needs no restart.");
+
+    public static readonly Finding MixedVersions = new(
+        "mixedVersions", IsCritical: false, "The nodes run different releases.",
+        "Finish the upgrade. Until then, features of the later release may be off.");
+
+    public static readonly Finding UnusedRule = new(
+        "unusedRule", IsCritical: false, "A rule for topics has no effect.",
+        "Correct the rule, or delete it.")
+    { Command = "kafka-configs.sh --describe --entity-type brokers --entity-default" };
+
+    public static readonly Finding OldBackup = new(
+        "oldBackup", IsCritical: false, "The last recorded backup is more than 26 hours old.",
+        "Run the backup, and read the log of its job. If it is no longer wanted, run kafka-broker backup forget-time.");
+
+    public static readonly Finding MirrorBehind = new(
+        "mirrorBehind", IsCritical: false, "Mirrored topics have not been complete for ten minutes.",
+        "Start kafka-broker mirror run, or read its log.");
+
+    /// <summary>The most urgent first.</summary>
+    public static readonly Finding[] All =
+    [
+        NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
+        VoterDown, Silent, PeerFault, UnderReplicated, Damage, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault, FewVoters,
+        MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls, ExpiringCertificate,
+        MixedVersions, UnusedRule, OldBackup, MirrorBehind,
+    ];
+}

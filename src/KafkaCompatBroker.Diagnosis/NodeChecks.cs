@@ -1,0 +1,71 @@
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Diagnosis;
+
+/// <summary>The findings about one node.</summary>
+public static class NodeChecks
+{
+    private const int FreePercentMin = 10;
+
+    // Growth is judged only on a disk that is mostly used, because a burst on an empty one says little.
+    private const int FreePercentWithGrowthMin = 25;
+
+    private static readonly TimeSpan TimeLeftMin = TimeSpan.FromHours(6);
+
+    public static IEnumerable<Finding> FindAll(NodeFacts node)
+    {
+        ListenerFacts[] secured = [.. node.Listeners.Where(static listener => listener.RequiresAuthentication)];
+        Finding[] all =
+        [
+            OfDirectories(Findings.FailedDirectory, static directory => directory.HasFailed),
+            OfDirectories(Findings.RefusingDisk, static directory => directory is { RefusesRecords: true, HasFailed: false }),
+            OfDirectories(
+                Findings.FullDisk, static directory => directory is { RefusesRecords: false, HasFailed: false } && Fills(directory)),
+            OfDamage(Findings.LostRecords, isLost: true),
+            OfDamage(Findings.Damage, isLost: false),
+            Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
+            Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
+            Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),
+            Of(Findings.SingleDefault, node.SingleDefaults.Count == 0 ? [] : [string.Join(", ", node.SingleDefaults)]),
+            Of(Findings.OpenListener, node.Listeners.Where(open => IsOpenBeside(open, secured)).Select(static open => open.Address)),
+            Of(Findings.OpenHttp, secured.Length > 0 ? node.OpenHttpPorts : []),
+            Of(Findings.IgnoredAcls, node.IgnoresAcls ? ["it allows every request"] : []),
+            .. node.HangingTransactions.GroupBy(static partition => partition.Topic).Select(topic =>
+                Of(Findings.HangingTransaction, topic.Select(static partition => partition.ToString())) with
+                {
+                    Topics = [topic.Key],
+                    Command = $"kafka-transactions.sh find-hanging --topic {topic.Key}",
+                }),
+        ];
+        return all.Where(static finding => finding.Details.Length > 0);
+
+        Finding Of(Finding kind, IEnumerable<string> details) =>
+            kind with { Nodes = [node.Id], Details = details.ToArray(detail => $"node {node.Id}: {detail}") };
+
+        Finding OfDirectories(Finding kind, Func<DirectoryFacts, bool> has) => Of(kind, node.Directories.Where(has).Select(Describe));
+
+        Finding OfDamage(Finding kind, bool isLost)
+        {
+            DamageFacts[] ranges = [.. node.Damage.Where(range => range.IsLost == isLost)];
+            return Of(kind, ranges.Select(static range => $"{range.Partition}, offsets {range.FirstOffset} to {range.LastOffset}")) with
+            {
+                Topics = [.. ranges.Select(static range => range.Partition.Topic).Distinct()],
+            };
+        }
+    }
+
+    private static double FreePercent(DirectoryFacts directory) =>
+        directory.TotalBytes > 0 ? 100.0 * directory.UsableBytes / directory.TotalBytes : 100;
+
+    private static bool Fills(DirectoryFacts directory) =>
+        FreePercent(directory) < (directory.TimeLeft < TimeLeftMin ? FreePercentWithGrowthMin : FreePercentMin);
+
+    private static string Describe(DirectoryFacts directory) => directory.HasFailed || directory.RefusesRecords ? directory.Path
+        : $"{directory.Path} has {(int)FreePercent(directory)} % free"
+            + (directory.TimeLeft is { } left && left < TimeLeftMin ? $", for about {(int)left.TotalMinutes} minutes" : "");
+
+    // A listener on loopback counts only if the secured ones are there too, and not if only the node itself uses it.
+    private static bool IsOpenBeside(ListenerFacts listener, ListenerFacts[] secured) =>
+        !listener.RequiresAuthentication && secured.Length > 0
+        && (!listener.IsLoopback || (!listener.IsController && Array.TrueForAll(secured, static other => other.IsLoopback)));
+}

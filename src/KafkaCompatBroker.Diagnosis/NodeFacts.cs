@@ -1,0 +1,55 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Diagnosis;
+
+/// <summary>What only a node itself knows. What could not be found out stays empty.</summary>
+public sealed record NodeFacts(int Id)
+{
+    public IReadOnlyList<DirectoryFacts> Directories { get; init; } = [];
+
+    public IReadOnlyList<ListenerFacts> Listeners { get; init; } = [];
+
+    /// <summary>For each HTTP port that other machines can use without a log-in: what it shows, and how to close it.</summary>
+    public IReadOnlyList<string> OpenHttpPorts { get; init; } = [];
+
+    public IReadOnlyList<string> ExpiredCertificates { get; init; } = [];
+
+    public IReadOnlyList<string> ExpiringCertificates { get; init; } = [];
+
+    public IReadOnlyList<DamageFacts> Damage { get; init; } = [];
+
+    public IReadOnlyList<TopicPartition> HangingTransactions { get; init; } = [];
+
+    public IReadOnlyList<string> PeerFaults { get; init; } = [];
+
+    /// <summary>The properties for replication factors that are 1, if the cluster has several brokers.</summary>
+    public IReadOnlyList<string> SingleDefaults { get; init; } = [];
+
+    public bool IgnoresAcls { get; init; }
+}
+
+/// <param name="Path">The log directory.</param>
+/// <param name="TotalBytes">The size of its volume; not positive if it is not known.</param>
+/// <param name="UsableBytes">The free space.</param>
+public sealed record DirectoryFacts(string Path, long TotalBytes, long UsableBytes)
+{
+    public bool HasFailed { get; init; }
+
+    public bool RefusesRecords { get; init; }
+
+    /// <summary>When it is full at the growth of the last hour; null without growth.</summary>
+    public TimeSpan? TimeLeft { get; init; }
+
+    public static DirectoryFacts Of(DescribeLogDirsResponse.DescribeLogDirsResult directory) =>
+        new(directory.LogDir, directory.TotalBytes, directory.UsableBytes) { HasFailed = directory.ErrorCode != ErrorCode.None };
+}
+
+/// <param name="Address">As in the property listeners.</param>
+/// <param name="IsLoopback">Whether only the node's own machine reaches it.</param>
+/// <param name="IsController">Whether it is in controller.listener.names.</param>
+/// <param name="RequiresAuthentication">By SASL or by a certificate.</param>
+public sealed record ListenerFacts(string Address, bool IsLoopback, bool IsController, bool RequiresAuthentication);
+
+/// <summary>Offsets of a replica that wait for a repair, or are lost; both ends are inclusive.</summary>
+public sealed record DamageFacts(TopicPartition Partition, long FirstOffset, long LastOffset, bool IsLost);

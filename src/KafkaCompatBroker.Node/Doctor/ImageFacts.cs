@@ -1,0 +1,64 @@
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Node.Doctor;
+
+/// <summary>Gathers the facts of the whole cluster from this node's metadata, and from what the active controller has said.</summary>
+internal static class ImageFacts
+{
+    /// <param name="cluster">The newest image.</param>
+    /// <param name="voters">The ids of the voters.</param>
+    /// <param name="behind">Those of them that are known not to follow the metadata log.</param>
+    /// <param name="nowMs">The Unix time.</param>
+    public static ClusterFacts Gather(ClusterView cluster, IReadOnlyList<int> voters, int[] behind, long nowMs)
+    {
+        MetadataImage image = cluster.Image;
+        TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
+        return new(image.Brokers.Keys.Union(voters).Order().ToArray(DescribeMember), image.TopicsByName.Values.ToArray(DescribeTopic))
+        {
+            HasController = cluster.ActiveControllerId >= 0,
+            HasBalancer = !image.IsForeignController(cluster.ActiveControllerId),
+            UnusedRules = [.. cluster.TopicRules.Warnings, .. cluster.TopicRules.FindUnmatched(image)],
+            BackupAgeMs = image.BackupCompleteAtMs() is >= 0 and var backupMs ? nowMs - backupMs : null,
+        };
+
+        MemberFacts DescribeMember(int id)
+        {
+            BrokerImage? broker = image.Brokers.GetValueOrDefault(id);
+            var features = broker?.Features ?? image.Controllers.GetValueOrDefault(id)?.Features;
+            return new(id)
+            {
+                IsBroker = broker is not null,
+                IsFenced = broker is { IsFenced: true },
+                IsVoter = voters.Contains(id),
+                IsBehind = behind.Contains(id),
+                IsInMaintenance = image.IsInMaintenance(id),
+                Release = features is null ? null : ReleaseOf(features.GetValueOrDefault(OwnNodes.Feature)?.Highest),
+            };
+        }
+
+        TopicFacts DescribeTopic(TopicImage topic) => new(topic.Name, topic.Partitions.ToArray(DescribePartition))
+        {
+            MinInSync = settings.Of(image, topic.Name).MinInSyncReplicas,
+            HasOwnMinimum = image.ConfigsOf(ConfigResource.Topic(topic.Name)).ContainsKey(TopicDefinitions.MinInsyncReplicas.Name),
+            MirrorAgeMs = image.MirrorNoteOf(topic.Id) is { IsStopped: false, Source.Kind: MirrorSourceKind.Cluster } note
+                ? nowMs - (note.CompleteAtMs >= 0 ? note.CompleteAtMs : note.CreatedAtMs) : null,
+        };
+    }
+
+    private static PartitionFacts DescribePartition(PartitionImage partition) =>
+        new(partition.Leader, partition.Replicas, partition.Isr, partition.AddingReplicas);
+
+    private static string ReleaseOf(short? level) => level switch
+    {
+        null => "Apache Kafka, or release 0.1.0",
+        < OwnNodes.Level => "an earlier release",
+        OwnNodes.Level => $"release {NodeDoctor.Release}",
+        _ => "a later release",
+    };
+}

@@ -1,0 +1,58 @@
+using KafkaCompatBroker.Broker.Image;
+using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Storage;
+
+namespace KafkaCompatBroker.Node.Doctor;
+
+/// <summary>Gathers what only this node knows. It reads files, so it must not run on a network thread.</summary>
+internal static class LocalFacts
+{
+    public static NodeFacts Gather(NodeContext node, ClusterView cluster, PartitionHost? host)
+    {
+        MetadataImage image = cluster.Image;
+        DynamicBrokerConfigs dynamic = image.DynamicConfigsOf(cluster.NodeId);
+        ExpiringCertificate[] certificates = [.. node.Protection.FindExpiring()];
+        return new(cluster.NodeId)
+        {
+            Directories = node.Directories.ToArray(Describe),
+            Listeners = node.Config.With(dynamic).Listeners.ToArray(listener => new ListenerFacts(
+                $"{listener.Name}://{listener.Host}:{listener.Port}", listener.IsLoopback, listener.IsController,
+                node.Protection.RequiresAuthentication(listener))),
+            OpenHttpPorts = [.. node.Observation.OpenPorts],
+            ExpiredCertificates = certificates.Where(static found => found.HasExpired).ToArray(static found => found.Text),
+            ExpiringCertificates = certificates.Where(static found => !found.HasExpired).ToArray(static found => found.Text),
+            Damage =
+            [
+                .. node.Observation.FindDamage()
+                    .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, range.IsLost)),
+                .. (host?.LostOffsets ?? []).Where(range => image.Topic(range.Partition.Topic) is not null)
+                    .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
+            ],
+
+            // A broker that is down has a finding of its own.
+            PeerFaults = node.Observation.Peers.FindCurrent()
+                .Where(fault => image.Brokers.GetValueOrDefault(fault.NodeId)?.IsFenced != true)
+                .ToArray(static fault => fault.Text),
+            SingleDefaults = SingleDefaults.Find(
+                image.Brokers.Count, property => cluster.Configs.BrokerValue(property, dynamic), image.TopicsByName.ContainsKey),
+            IgnoresAcls = !image.Acls.IsEmpty && string.IsNullOrWhiteSpace(node.Config.Values.Get(SecurityDefinitions.AuthorizerClassName)),
+        };
+    }
+
+    private static DirectoryFacts Describe(LogDirectory directory)
+    {
+        if (directory.IsOffline || directory.Disk.IsStalled) return new(directory.Path, -1, -1) { HasFailed = true };
+        var space = directory.Store.Space();
+        return new(directory.Path, space?.TotalBytes ?? -1, space?.FreeBytes ?? -1)
+        {
+            RefusesRecords = directory.Reserve.IsReached,
+            TimeLeft = directory.Reserve.TimeLeft,
+        };
+    }
+}

@@ -1,0 +1,93 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Doctor;
+
+/// <summary>kafka-broker doctor: prints what is wrong or unsafe in a cluster. The exit codes are those of monitoring plug-ins.</summary>
+internal static class DoctorTool
+{
+    private const int NotExamined = 3;
+    private const int TopicsNamedMax = 20;
+
+    // A cluster that is down is reported soon.
+    private const string TimeoutMs = "10000";
+
+    private static readonly OptionTable Options = new(
+        """
+        kafka-broker doctor says what is wrong or unsafe in a running cluster, and how to cure it. It changes nothing.
+        It exits with 0 without findings, 1 with warnings, 2 with a critical finding, and 3 if it cannot examine the cluster.
+        """,
+        BalanceClient.Server, Option.Config, new("json", null, "Prints one JSON object instead of text."));
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        (string[] words, string[] options) = NodesTool.Split(arguments);
+        GivenOptions given = Options.Parse([.. options, "--"]);
+        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
+        try
+        {
+            Dictionary<string, string> properties = ClientProperties.Read(context, given.Value(Option.Config.Name));
+            properties.TryAdd("request.timeout.ms", TimeoutMs);
+            properties.TryAdd("default.api.timeout.ms", properties["request.timeout.ms"]);
+            using ClusterClient client =
+                new(ClientProperties.Settings(context, given.Value(Option.Server.Name) ?? "localhost:9092", properties, false));
+            Examination examination = new(client);
+            Finding[] findings = examination.Run(context.NowMs)
+                .ToArray(finding => finding.WithConnection(ConnectionOf(given)));
+            if (given.Has("json")) PrintJson(context, findings, examination.NotChecked);
+            else PrintText(context, findings, examination.NotChecked);
+            return findings.Length == 0 ? 0 : findings[0].IsCritical ? 2 : 1;
+        }
+        catch (Exception problem) when (ToolFailure.Covers(problem))
+        {
+            string message = $"The cluster cannot be examined: {(problem.InnerException ?? problem).Message}";
+            if (given.Has("json")) context.Out.WriteLine($$"""{"error":{{Json.Quote(message)}}}""");
+            else context.Error.WriteLine(message);
+            return NotExamined;
+        }
+    }
+
+    private static string ConnectionOf(GivenOptions given) =>
+        $"--{Option.Server.Name} {Quote(given.Value(Option.Server.Name) ?? "localhost:9092")}"
+        + (given.Value(Option.Config.Name) is { } file ? $" --{Option.Config.Name} {Quote(file)}" : "");
+
+    private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,".Contains(letter))
+        ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+
+    private static void PrintText(ToolContext context, Finding[] findings, List<string> notChecked)
+    {
+        foreach (Finding finding in findings)
+        {
+            context.Out.WriteLine($"{finding.Severity.ToUpperInvariant()} {finding.Kind}: {finding.Summary}");
+            string more = finding.Topics.Length > TopicsNamedMax ? $" and {finding.Topics.Length - TopicsNamedMax} more" : "";
+            if (finding.Topics.Length > 0) Line($"Topics: {string.Join(", ", finding.Topics.Take(TopicsNamedMax))}{more}");
+            if (finding is { Nodes.Length: > 0, Details: [] }) Line($"Nodes: {string.Join(", ", finding.Nodes)}");
+            foreach (string detail in finding.Details) Line(detail);
+            Line(finding.Remedy);
+            if (finding.Command is not null) Line($"  {finding.Command}");
+            context.Out.WriteLine();
+        }
+
+        foreach (string line in notChecked) context.Out.WriteLine($"Not checked: {line}");
+        int critical = findings.Count(static finding => finding.IsCritical);
+        context.Out.WriteLine(findings.Length == 0 ? "No findings." : $"Critical: {critical}. Warnings: {findings.Length - critical}.");
+
+        // Details quote certificates, rules and other nodes, which must not control the terminal.
+        void Line(string text) =>
+            context.Out.WriteLine("  " + string.Concat(text.Select(static letter => char.IsControl(letter) ? ' ' : letter)));
+    }
+
+    private static void PrintJson(ToolContext context, Finding[] findings, List<string> notChecked)
+    {
+        IEnumerable<string> objects = findings.Select(static finding =>
+            $"\n{{\"kind\":{Json.Quote(finding.Kind)},\"severity\":\"{finding.Severity}\",\"summary\":{Json.Quote(finding.Summary)},"
+            + $"\"topics\":{List(finding.Topics)},\"nodes\":[{string.Join(',', finding.Nodes)}],\"details\":{List(finding.Details)},"
+            + $"\"remedy\":{Json.Quote(finding.Remedy)},\"command\":{Json.Quote(finding.Command)}}}");
+        context.Out.WriteLine($$"""{"findings":[{{string.Join(',', objects)}}],"notChecked":{{List(notChecked)}}}""");
+
+        static string List(IEnumerable<string> texts) => $"[{string.Join(',', texts.Select(Json.Quote))}]";
+    }
+}

@@ -1,0 +1,94 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Tools.Doctor;
+
+/// <summary>Collects the findings of every broker. It only reads.</summary>
+internal sealed class Examination(ClusterClient client)
+{
+    private const short FirstVersionWithFencedBrokers = 2;
+
+    private readonly List<Finding> _findings = [];
+    private readonly HashSet<int> _examined = [];
+
+    // The brokers that do not have DescribeFindings.
+    private readonly Dictionary<int, string> _releases = [];
+    private bool _hasCluster;
+
+    /// <summary>What could not be looked at, and why.</summary>
+    public List<string> NotChecked { get; } = [];
+
+    public Finding[] Run(long nowMs)
+    {
+        bool listsFenced =
+            client.Retry("apiVersions", () => client.Any().VersionOf(ApiKey.DescribeCluster) >= FirstVersionWithFencedBrokers);
+        var brokers = client.Describe(listsFenced).Brokers;
+
+        // The bootstrap server comes first, because the advertised addresses may not work from here.
+        bool hasBalancer = client.Retry("describeFindings", () => Ask(client.Any(), id: null));
+        List<int> silent = [];
+        foreach (int id in brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId))
+        {
+            if (_examined.Contains(id)) continue;
+            if (!client.Attempt(() => Ask(client.Broker(id), id))) silent.Add(id);
+        }
+
+        if (silent.Count > 0) _findings.Add(Findings.Silent with { Nodes = [.. silent] });
+        if (_releases.Count > 0 || !_hasCluster)
+        {
+            ProtocolFacts facts = new(client, brokers, NotChecked);
+            foreach (int id in _releases.Keys) _findings.AddRange(NodeChecks.FindAll(facts.OfBroker(id, nowMs)));
+            if (!_hasCluster) _findings.AddRange(new ClusterChecks(facts.OfCluster(_releases, hasBalancer)).FindAll());
+        }
+
+        if (_releases.Count > 0)
+        {
+            NotChecked.Add(
+                $"certificates, damage, HTTP ports and connections of brokers {string.Join(", ", _releases.Keys.Order())}: they run Apache "
+                + "Kafka or an earlier release");
+        }
+
+        return Finding.Merge(_findings);
+    }
+
+    private static bool Serves(ServerConnection server, ApiKey api) => server.Served.ApiKeys.Any(served => served.ApiKey == (short)api);
+
+    /// <returns>Whether the server has a balancer.</returns>
+    private bool Ask(ServerConnection server, int? id)
+    {
+        bool hasBalancer = Serves(server, ApiKey.AlterBalance);
+        if (!Serves(server, ApiKey.DescribeFindings))
+        {
+            short level =
+                server.Served.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.MetadataVersion)?.MaxVersion ?? 0;
+            if (id is { } known)
+            {
+                _releases[known] = hasBalancer ? "an earlier release" : $"Apache Kafka with metadata.version up to {level}";
+            }
+
+            return hasBalancer;
+        }
+
+        var response = server.Call<DescribeFindingsRequest, DescribeFindingsResponse>(new() { IncludeCluster = !_hasCluster });
+        if (response.ErrorCode != ErrorCode.None)
+        {
+            throw new ServerErrorException(response.ErrorCode, "The doctor needs DESCRIBE on the cluster.");
+        }
+
+        // The first node is the one that has responded.
+        if (id is { } asked && response.Nodes is [{ NodeId: var other }, ..] && other != asked)
+        {
+            _findings.Add(
+                Findings.Silent with { Nodes = [asked], Details = [$"node {asked}: its advertised address is that of node {other}"] });
+        }
+
+        NotChecked.AddRange(response.Nodes.Where(static node => node.Release.Length == 0)
+            .Select(static node => $"controller {node.NodeId}: the principal of the brokers needs DESCRIBE on the cluster"));
+        _hasCluster = true;
+        _examined.UnionWith(response.Nodes.Select(static node => node.NodeId));
+        _findings.AddRange(response.Findings.Select(Finding.FromWire));
+        return hasBalancer;
+    }
+}

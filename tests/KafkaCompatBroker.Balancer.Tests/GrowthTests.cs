@@ -1,0 +1,137 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
+using static KafkaCompatBroker.Balancer.Tests.Commands;
+using static KafkaCompatBroker.Testing.Eventually;
+
+namespace KafkaCompatBroker.Balancer.Tests;
+
+/// <summary>The commands that add and remove voters, and what the doctor says before and after them.</summary>
+public sealed class GrowthTests
+{
+    private static readonly Dictionary<string, string> Properties =
+        new() { ["balance.disk.percent"] = "100", ["http.listener"] = "127.0.0.1:0" };
+
+    [Fact]
+    public async Task One_node_with_a_static_quorum_grows_to_three_and_the_commands_of_the_doctor_cure_the_rest()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: false, Properties);
+        TestBroker first = quorum.Nodes[0];
+        await RunAsync(first, "topics --create --topic or.ders --partitions 2");
+        Assert.Empty(await ExamineAsync(first));
+        await quorum.Prepare(Properties).RunAsync();
+        Assert.Contains("Nothing was changed", await RunAsync(first, "nodes grow", exitCode: 1));
+        await quorum.Prepare(Properties).RunAsync();
+        await UntilFoundAsync(first, "singleReplica singleDefault fewVoters");
+        await UntilAsync(async () => (await RunAsync(first, "nodes")).Split("broker,controller").Length == 4);
+        using HttpClient http = new();
+        Assert.Matches(
+            @"kafka_doctor_finding\{.*fewVoters.*warning.*\} 1", await http.GetStringAsync($"http://{first.Server.HttpEndpoint}/metrics"));
+
+        await RunAsync(first, "nodes grow");
+        string cure = $"{(await UntilFoundAsync(first, "singleDefault minIsrOne"))[1]["command"]}";
+        await RunAsync(first, cure.Replace("kafka-configs.sh", "configs").Split(" --bootstrap-server")[0]);
+        await UntilFoundAsync(first, "singleDefault");
+
+        await quorum.Nodes[2].Server.StopAsync();
+        await UntilFoundAsync(first, "fenced voterDown underReplicated singleDefault");
+        Assert.DoesNotContain("in service", await RunAsync(first, "nodes resume 3 --timeout 2", exitCode: 1));
+    }
+
+    [Fact]
+    public async Task A_decommissioned_voter_does_not_join_again_by_itself()
+    {
+        Dictionary<string, string> joining = new(Properties) { ["controller.quorum.auto.join.enable"] = "true" };
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, joining);
+        TestBroker first = quorum.Nodes[0];
+        TestBroker third = quorum.Nodes[2];
+        Assert.Contains("no voter to spare", await RunAsync(first, "nodes decommission 3", exitCode: 1));
+        await RunAsync(first, "nodes decommission 3 --accept-unavoidable");
+        await third.Server.StopAsync();
+        await UntilAsync(async () => !(await RunAsync(first, "nodes")).Contains("\n3 "));
+
+        await third.RunAsync();
+        using HttpClient http = new();
+        await UntilAsync(async () =>
+            (await (await http.GetAsync($"http://{third.Server.HttpEndpoint}/health/ready")).Content.ReadAsStringAsync())
+                .Contains("Node 3 was decommissioned"));
+        Assert.Matches(@"\n3 +- +up +no ", await RunAsync(first, "nodes"));
+
+        await RunAsync(first, "nodes add-voter 3");
+        Assert.Matches(@"\n3 +- +up +yes ", await RunAsync(first, "nodes"));
+    }
+
+    [Fact]
+    public async Task A_transaction_that_no_coordinator_has_and_a_rule_without_topics_are_found()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(new Dictionary<string, string>
+        {
+            ["transaction.partition.verification.enable"] = "false",
+            ["policy.keep.topics"] = "ordres",
+            ["policy.keep.refuse"] = "delete",
+        });
+        await broker.CreateTopicAsync("orders");
+        using TestClient client = await broker.ConnectAsync();
+        ProduceRequest request = new()
+        {
+            Acks = -1,
+            TimeoutMs = 30_000,
+            TransactionalId = "gone",
+            TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Transactional("open") }] }],
+        };
+        await client.CallAsync<ProduceRequest, ProduceResponse>(request, 11);
+
+        JsonNode[] found = await UntilFoundAsync(broker, "hangingTransaction unusedRule");
+        Assert.Equal(
+            $"kafka-transactions.sh --bootstrap-server 127.0.0.1:{broker.Port} find-hanging --topic orders", $"{found[0]["command"]}");
+    }
+
+    [Fact]
+    public async Task The_lost_end_of_an_only_replica_is_found()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync();
+        await broker.CreateTopicAsync("orders");
+        using (TestClient client = await broker.ConnectAsync())
+        {
+            ProduceRequest request = new()
+            {
+                Acks = -1,
+                TimeoutMs = 30_000,
+                TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Of("lost") }] }],
+            };
+            await client.CallAsync<ProduceRequest, ProduceResponse>(request, 11);
+        }
+
+        await broker.Server.StopAsync();
+        string log = Assert.Single(Directory.GetDirectories(broker.Directory, "orders-0", SearchOption.AllDirectories));
+        await File.WriteAllBytesAsync(Path.Combine(log, $"{0:D20}.log"), []);
+
+        await broker.RunAsync();
+
+        Assert.Equal("node 1: orders-0, offsets 0 to 0", $"{(await UntilFoundAsync(broker, "lostRecords"))[0]["details"]![0]}");
+    }
+
+    [Fact]
+    public async Task A_cluster_that_does_not_respond_has_an_exit_code_of_its_own()
+    {
+        using ScratchDirectory files = new();
+        string config = files.Write("client", "request.timeout.ms=200");
+
+        Assert.StartsWith(
+            "{\"error\":", (await RunAsync(Ports.Next(), $"doctor --json --command-config {config}", exitCode: 3)).Split('\n')[^2]);
+    }
+
+    private static Task<JsonNode[]> UntilFoundAsync(TestBroker broker, string kinds) =>
+        UntilAsync(() => ExamineAsync(broker), found => KindsOf(found) == kinds, static found => string.Join<JsonNode>('\n', found));
+
+    private static string KindsOf(JsonNode[] findings) => string.Join(' ', findings.Select(static finding => finding["kind"]));
+
+    // The disk of the machine that runs the test may be nearly full.
+    private static async Task<JsonNode[]> ExamineAsync(TestBroker broker)
+    {
+        (int exitCode, string text) = await TryAsync(broker.Port, "doctor --json");
+        JsonNode[] found = [.. JsonNode.Parse(text[text.IndexOf("{\"findings\"")..])!["findings"]!.AsArray().OfType<JsonNode>()];
+        Assert.Equal(found.Length == 0 ? 0 : found.Any(static finding => $"{finding["severity"]}" == "critical") ? 2 : 1, exitCode);
+        return Array.FindAll(found, static finding => $"{finding["kind"]}" != "fullDisk");
+    }
+}
