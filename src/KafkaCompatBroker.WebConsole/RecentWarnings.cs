@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -9,10 +9,17 @@ internal sealed class RecentWarnings(ILoggerFactory inner, TimeProvider time) : 
     private const int LinesMax = 20;
     private const int LineLengthMax = 1_000;
 
-    private readonly ConcurrentQueue<Line> _lines = new();
+    private readonly Lock _lock = new();
+    private readonly List<(string Kind, Line Line)> _lines = [];
 
     /// <summary>The newest first.</summary>
-    public IEnumerable<Line> Lines => _lines.Reverse();
+    public IEnumerable<Line> Lines
+    {
+        get
+        {
+            lock (_lock) return _lines.ToArray(static entry => entry.Line);
+        }
+    }
 
     public ILogger CreateLogger(string categoryName) => new RememberingLogger(inner.CreateLogger(categoryName), this);
 
@@ -24,11 +31,21 @@ internal sealed class RecentWarnings(ILoggerFactory inner, TimeProvider time) : 
 
     private void Remember(LogLevel level, string text)
     {
-        _lines.Enqueue(new(time.GetUtcNow().ToUnixTimeMilliseconds(), level, text[..Math.Min(text.Length, LineLengthMax)]));
-        if (_lines.Count > LinesMax) _lines.TryDequeue(out _);
+        text = text[..Math.Min(text.Length, LineLengthMax)];
+
+        // A client that retries causes the same line with another port and another connection id each time.
+        string kind = string.Concat(text.Where(static letter => !char.IsAsciiDigit(letter)));
+        lock (_lock)
+        {
+            int at = _lines.FindIndex(entry => entry.Kind == kind);
+            long count = at < 0 ? 1 : _lines[at].Line.Count + 1;
+            if (at >= 0 || _lines.Count == LinesMax) _lines.RemoveAt(at >= 0 ? at : LinesMax - 1);
+            _lines.Insert(0, (kind, new(time.GetUtcNow().ToUnixTimeMilliseconds(), level, text, count)));
+        }
     }
 
-    public sealed record Line(long AtMs, LogLevel Level, string Text);
+    /// <summary>The last of <c>Count</c> lines that differ only in their numbers.</summary>
+    public sealed record Line(long AtMs, LogLevel Level, string Text, long Count);
 
     private sealed class RememberingLogger(ILogger inner, RecentWarnings warnings) : ILogger
     {

@@ -19,6 +19,7 @@ public sealed class ReferenceGraphTests
         ["Replication"] = ["Metadata"],
         ["Balancing"] = ["Controller"],
         ["Mirroring"] = ["Metadata"],
+        ["Diagnosis"] = ["Metadata"],
         ["Configuration"] = ["Metadata", "Network", "Raft", "Storage"],
         ["ObjectStorage"] = ["Configuration"],
         ["S3"] = ["ObjectStorage", "Security"],
@@ -36,8 +37,8 @@ public sealed class ReferenceGraphTests
         ],
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "RegistryClient"],
-        ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Http", "RegistryClient"],
-        ["Tools"] = ["Balancing", "Client", "Coordinators", "Mirroring", "Storage", "RegistryClient", "Tiering"],
+        ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Http", "RegistryClient"],
+        ["Tools"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Mirroring", "Storage", "RegistryClient", "Tiering"],
         ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["Aspire"] = [],
@@ -55,6 +56,7 @@ public sealed class ReferenceGraphTests
         ["Replication"] = [],
         ["Balancing"] = [],
         ["Mirroring"] = [],
+        ["Diagnosis"] = [],
         ["Schemas"] = ["Google.Protobuf"],
     };
 

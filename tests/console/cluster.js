@@ -34,7 +34,7 @@ play(async ports => {
     await sees('Time (UTC)');
     await follow('Overview');
     await third.stop('SIGTERM');
-    for (const text of ['down: Broker 3', 'read or write: logs', /not in sync: .*orders/, 'down: Controller 3']) {
+    for (const text of ['are down. Node 3', 'write them. logs', /not in sync. .*orders/, 'or behind. Node 3']) {
         await sees(text);
     }
     await look('degraded');

@@ -1,6 +1,6 @@
-// The page of nodes on three of them: replication factor, maintenance, a refused drain, a reassignment, an election.
+// Three nodes: replication factor, maintenance, a refused drain, a reassignment, an election; findings, defaults, several topics at once.
 // Arguments: nine ports.
-const { connected, openBrowser, play, startBroker } = require('./stage.js');
+const { connected, openBrowser, play, startBroker, until } = require('./stage.js');
 
 play(async ports => {
     const ids = [1, 2, 3];
@@ -10,7 +10,7 @@ play(async ports => {
     const admin = await connected(first.client().admin());
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 6, replicationFactor: 1 }], waitForLeaders: false });
 
-    const { page, sees, press, look } = await openBrowser();
+    const { page, sees, press, follow, type, named, look } = await openBrowser();
     const row = index => page.locator('tbody tr').nth(index);
     const submit = () => page.locator('dialog button.primary').click();
     // The page recovers by itself from a first load that fails.
@@ -46,4 +46,29 @@ play(async ports => {
     await look('nodes-dark');
     await row(1).getByRole('button', { name: 'Resume' }).click();
     await row(1).getByRole('button', { name: 'Drain' }).waitFor();
+
+    await follow('Overview');
+    await sees('min.insync.replicas is 1');
+    await look('findings-dark');
+    await page.emulateMedia({ colorScheme: 'light' });
+    await look('findings');
+    await follow('Cluster defaults');
+    await type('Filter', 'log.retention.ms');
+    await press('Edit log.retention.ms');
+    await type('Value', '1.5 days');
+    await submit();
+    await sees('129600000');
+    await look('defaults');
+    await page.goto(`${first.url}/console/#/b/2/partitions`);
+    await sees('Log directories');
+    await look('broker');
+
+    await admin.createTopics({ topics: ['tmp-1', 'tmp-2'].map(topic => ({ topic, numPartitions: 1 })), waitForLeaders: false });
+    await follow('Topics');
+    for (const topic of ['tmp-1', 'tmp-2']) await named('checkbox', `Select ${topic}`).click();
+    await look('selected');
+    await press('Delete topics');
+    await type('Type “2” to confirm', '2');
+    await submit();
+    await until(async () => String(await admin.listTopics()) === 'orders');
 });

@@ -122,6 +122,19 @@ async function subjects(browser, broker) {
     await lookInBothThemes(browser, 'subject');
 }
 
+async function deleteSubject(browser, broker, registry) {
+    const { page, sees, press, type } = browser;
+    const versions = async () => (await fetch(`${registry}/subjects/orders-value/versions`)).json();
+    for (const [action, left] of [['Delete version', '[1]'], ['Delete subject', '"error_code":40401']]) {
+        await page.goto(`${broker.url}/console/#/s/orders-value`);
+        await press(action);
+        await type('Type “orders-value” to confirm', 'orders-value');
+        await press('Delete');
+        await sees(action === 'Delete version' ? 'Deleted orders-value 2.' : 'Deleted orders-value.');
+        assert.ok(JSON.stringify(await versions()).includes(left));
+    }
+}
+
 play(async ports => {
     const registry = `http://127.0.0.1:${ports[6]}`;
     const broker = await startBroker(ports, {
@@ -141,4 +154,5 @@ play(async ports => {
     await browser.type('Type “orders” to confirm', 'orders');
     await browser.press('Delete');
     await browser.sees('No messages here');
+    await deleteSubject(browser, broker, registry);
 });

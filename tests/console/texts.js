@@ -6,7 +6,11 @@ const path = require('node:path');
 const folder = path.join(__dirname, '../../src/KafkaCompatBroker.WebConsole/page');
 const read = name => fs.readFileSync(path.join(folder, name), 'utf8');
 const files = fs.readdirSync(folder);
-const used = new Set(files.flatMap(name => [...read(name).matchAll(/\bt\('([^']+)'/g)].map(match => match[1])));
+const findings = fs.readFileSync(path.join(__dirname, '../../src/KafkaCompatBroker.Diagnosis/Findings.cs'), 'utf8');
+const used = new Set([
+    ...files.flatMap(name => [...read(name).matchAll(/\bt\('([^']+)'/g)]),
+    ...findings.matchAll(/IsCritical: \w+,\s+"([^"]+)"/g),
+].map(match => match[1]));
 const places = text => text.match(/\{\d\}/g)?.sort();
 
 for (const name of files.filter(file => file.startsWith('texts-'))) {

@@ -40,6 +40,19 @@ public sealed class ConfigResolver
         dynamic.OfCluster.OrderBy(static pair => pair.Key, StringComparer.Ordinal).ToArray(pair =>
             DescribeBrokerProperty(pair.Key, dynamic, static synonym => synonym.Source == ConfigSource.DynamicDefaultBroker, pair.Value));
 
+    /// <summary>
+    /// Every property that can be set for all brokers, with the value that it has on this one without a setting of its own.
+    /// </summary>
+    public IReadOnlyList<EffectiveConfig> DescribeClusterWide(IReadOnlyDictionary<string, string> clusterDefaults)
+    {
+        DynamicBrokerConfigs dynamic = DynamicBrokerConfigs.None with { OfCluster = clusterDefaults };
+        return ConfigDefinitions.Broker.Definitions.Concat(OwnSettings.WithFixedNames)
+            .Where(static definition => definition is { UpdateMode: ConfigUpdateMode.ClusterWide, IsInternal: false })
+            .Select(static definition => definition.Name).Union(clusterDefaults.Keys).Union(_static.Keys.Where(OwnSettings.Has))
+            .ToArray(name =>
+                DescribeBrokerProperty(name, dynamic, static _ => true, BrokerValue(name, dynamic) ?? OwnSettings.Find(name)?.Default));
+    }
+
     /// <summary>Every property of a topic with its value, source and synonyms.</summary>
     public IReadOnlyList<EffectiveConfig> DescribeTopic(IReadOnlyDictionary<string, string> topicConfigs, DynamicBrokerConfigs dynamic)
     {

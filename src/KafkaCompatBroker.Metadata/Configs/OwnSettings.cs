@@ -13,6 +13,11 @@ public static class OwnSettings
     private static readonly Func<string, ConfigDefinition?>[] Families =
         [BalanceDefinitions.Find, TopicRule.FindDefinition, DeletionDefinitions.Find];
 
+    /// <summary>All settings but the rules for topics, whose names the operator chooses.</summary>
+    internal static IEnumerable<ConfigDefinition> WithFixedNames => BalanceDefinitions.All.Append(DeletionDefinitions.KeepMs);
+
+    internal static bool Has(string name) => Find(name) is not null;
+
     /// <summary>The definition of a setting; null for any other name.</summary>
     public static ConfigDefinition? Find(string name)
     {

@@ -11,6 +11,8 @@ internal static class ApiCalls
     {
         ["overview"] = OverviewCalls.DescribeAsync,
         ["nodes"] = NodeCalls.DescribeAsync,
+        ["broker/directories"] = BrokerCalls.ListDirectoriesAsync,
+        ["broker/replicas"] = BrokerCalls.ListReplicasAsync,
         ["topics"] = TopicCalls.ListAsync,
         ["topics/deleted"] = CopyCalls.ListDeletedAsync,
         ["topic"] = TopicCalls.DescribeAsync,
@@ -47,6 +49,7 @@ internal static class ApiCalls
         ["records/delete"] = RecordCalls.DeleteAllAsync,
         ["subjects/register"] = SubjectCalls.RegisterAsync,
         ["subjects/level"] = SubjectCalls.SetLevelAsync,
+        ["subjects/delete"] = SubjectCalls.DeleteAsync,
         ["groups/delete"] = GroupCalls.DeleteAsync,
         ["members/remove"] = GroupCalls.RemoveMemberAsync,
         ["offsets/set"] = OffsetCalls.SetAsync,

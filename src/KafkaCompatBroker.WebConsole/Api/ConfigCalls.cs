@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
@@ -25,7 +26,7 @@ internal static class ConfigCalls
         var response = await call.Link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         ListPage<DescribeConfigsResponse.DescribeConfigsResourceResult> page = new(
-            call.Given, response.Results[0].Configs, static config => config.Name,
+            call.Given, name.Length == 0 ? ListDefaults(call.Node) : response.Results[0].Configs, static config => config.Name,
             isPinned: static config => config.ConfigSource != (sbyte)ConfigSource.Default);
         return page.ToJson(static config => new JsonObject
         {
@@ -85,9 +86,28 @@ internal static class ConfigCalls
                 result.Configs.Select(static config => KeyValuePair.Create(config.Name, (JsonNode?)config.Value))));
     }
 
+    // For the defaults of the cluster, Kafka's response has only those that are set. It has still authorized the user.
+    private static DescribeConfigsResponse.DescribeConfigsResourceResult[] ListDefaults(IConsoleNode node) =>
+        node.Config.Resolver.DescribeClusterWide(node.Image.ConfigsOf(ConfigResource.AllBrokers)).ToArray(static config =>
+            new DescribeConfigsResponse.DescribeConfigsResourceResult
+            {
+                Name = config.Name,
+                Value = config.Value,
+                ConfigSource = (sbyte)config.Source,
+                IsSensitive = config.IsSensitive,
+                Documentation = config.Documentation,
+                Synonyms = config.Synonyms.ToArray(static synonym => new DescribeConfigsResponse.DescribeConfigsSynonym
+                {
+                    Name = synonym.Name,
+                    Value = synonym.Value,
+                    Source = (sbyte)synonym.Source,
+                }),
+            });
+
     // Only the broker itself knows its static configuration.
     private static (sbyte Type, string Name, int? Broker) ResourceOf(Arguments given)
     {
+        if (given.TextOrNull("type") == "DefaultBroker") return ((sbyte)ConfigResourceType.Broker, "", null);
         ConfigResourceType type = given.Choice<ConfigResourceType>("type");
         return ((sbyte)type, given.Text("name"), type == ConfigResourceType.Broker ? given.Number<int>("name") : null);
     }

@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Threading;
 
@@ -10,6 +11,7 @@ internal sealed class ListPage<T>
 
     // Each word is searched for in each item.
     private const int FilterWordsMax = 16;
+    private const int PatternLengthMax = 249;
 
     private readonly int _total;
     private readonly int _page;
@@ -53,8 +55,10 @@ internal sealed class ListPage<T>
         return ToJson(new JsonArray([.. rows]));
     }
 
-    private static bool ContainsAll(string name, string[] words) =>
-        Array.TrueForAll(words, word => name.Contains(word, StringComparison.OrdinalIgnoreCase));
+    // A word with * is a pattern for the whole name. The * of an ACL is still found as text.
+    private static bool ContainsAll(string name, string[] words) => Array.TrueForAll(words, word =>
+        name.Contains(word, StringComparison.OrdinalIgnoreCase)
+        || (word.Length is > 1 and <= PatternLengthMax && word.Contains('*') && FileSystemName.MatchesSimpleExpression(word, name)));
 
     private JsonObject ToJson(JsonArray rows) => new() { ["total"] = _total, ["page"] = _page, ["pageSize"] = RowsMax, ["rows"] = rows };
 }

@@ -20,16 +20,21 @@ internal static class NodeCalls
         var listed = await call.Link.SendAsync<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(new())
             .WithoutHostPool();
         RefusedCallException.ThrowIfError(listed.ErrorCode, listed.ErrorMessage);
+        ClusterSnapshot snapshot = (await call.GetOverviewAsync().WithoutHostPool()).Snapshot;
+        ILookup<int, string> releases = (await ClusterFindings.FindAsync(call.Node, call.Link, snapshot).WithoutHostPool()).Releases;
+        DiskReports disks =
+            new(snapshot.Directories.Select(static broker => DiskReports.Condense(broker.Key, new() { Results = broker.Value })));
         return new JsonObject
         {
             ["mode"] = status.Mode,
             ["isPaused"] = status.IsPaused,
+            ["isBalancing"] = status.IsBalancingOnce || status.ChangingTopics.Length > 0,
             ["movesLeft"] = status.MovesLeft,
             ["bytesLeft"] = status.BytesLeft,
             ["secondsLeft"] = status.SecondsLeft,
             ["obstacles"] = status.Obstacles.ToJson(),
             ["pinned"] = status.PinnedTopics.ToJson(),
-            ["nodes"] = status.Nodes.ToJson(static node => new JsonObject
+            ["nodes"] = status.Nodes.ToJson(node => new JsonObject
             {
                 ["id"] = node.BrokerId,
                 ["rack"] = node.Rack,
@@ -37,6 +42,11 @@ internal static class NodeCalls
                 ["replicas"] = node.Replicas,
                 ["leaders"] = node.Leaders,
                 ["stopObstacle"] = node.StopObstacle,
+                ["isBroker"] = node.IsBroker,
+                ["isVoter"] = node.IsVoter,
+                ["isController"] = node.IsController,
+                ["release"] = releases[node.BrokerId].FirstOrDefault(),
+                ["diskPercent"] = disks.DiskOf(node.BrokerId) is null ? null : disks.UsedPercent(node.BrokerId),
             }),
             ["reassignments"] = listed.Topics.SelectMany(static topic => topic.Partitions, static (topic, partition) => new JsonObject
             {
@@ -55,7 +65,8 @@ internal static class NodeCalls
         {
             Operation = (sbyte)call.Given.Choice<BalanceOperation>("operation"),
             BrokerId = call.Given.NumberOrNull<int>("broker") ?? -1,
-            Topics = call.Given.TextOrNull("topic") is { } topic ? [topic] : [],
+            Topics = call.Given.TextOrNull("topic") is { } topic ? [topic]
+                : call.Given.Items("topics").ToArray(static item => item.Text("topic")),
             ReplicationFactor = call.Given.NumberOrNull<short>("factor") ?? 0,
             AcceptsUnavoidable = call.Given.Flag("acceptsUnavoidable"),
             ValidateOnly = call.Given.Flag("isDryRun"),

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -18,20 +20,28 @@ internal static class OverviewCalls
     {
         ClusterOverview overview = await call.GetOverviewAsync().WithoutHostPool();
         ClusterSnapshot snapshot = overview.Snapshot;
+        Task<ClusterFindings> examining = ClusterFindings.FindAsync(call.Node, call.Link, snapshot).Observed();
         bool hasController = call.Node.HasActiveController;
         bool asksQuorum = hasController && snapshot.AuthorizedOperations.Has(AclOperation.Describe);
         JsonArray? voters = asksQuorum ? await DescribeVotersAsync(call).WithoutHostPool() : null;
+        Finding[] findings = (await examining.WithoutHostPool()).Findings;
+        IReadOnlyDictionary<string, long> sinceMs = call.Session.Cache.NoteFindings(findings.Select(static finding => finding.Kind));
         return new()
         {
             ["hasController"] = asksQuorum ? voters is not null : hasController,
             ["foreignController"] = call.Node.ForeignController,
-            ["problems"] = overview.Problems.ToJson(static problem => new JsonObject
+            ["problems"] = findings.ToJson(finding => new JsonObject
             {
-                ["kind"] = problem.Kind,
-                ["since"] = problem.SinceMs,
-                ["brokers"] = problem.Brokers.ToJson(),
-                ["topics"] = problem.Topics.Order(StringComparer.Ordinal).Take(TopicsNamedMax).ToJson(),
-                ["moreTopics"] = Math.Max(0, problem.Topics.Length - TopicsNamedMax),
+                ["kind"] = finding.Kind,
+                ["severity"] = finding.Severity,
+                ["summary"] = finding.Summary,
+                ["since"] = sinceMs[finding.Kind],
+                ["brokers"] = finding.Nodes.ToJson(),
+                ["topics"] = finding.Topics.Take(TopicsNamedMax).ToJson(),
+                ["moreTopics"] = Math.Max(0, finding.Topics.Length - TopicsNamedMax),
+                ["details"] = finding.Details.ToJson(),
+                ["remedy"] = finding.Remedy,
+                ["command"] = finding.Command,
             }),
             ["damage"] = await Workers.Run(() => DescribeDamage(call.Node, snapshot)).WithoutHostPool(),
             ["topics"] = snapshot.Topics.Count(static topic => !topic.IsInternal),
@@ -39,7 +49,8 @@ internal static class OverviewCalls
             ["groups"] = snapshot.Groups.Count,
             ["traffic"] = overview.Traffic.ToJson(),
             ["stock"] = overview.Stock.ToJson(),
-            ["brokers"] = snapshot.Cluster.Brokers.OrderBy(static broker => broker.BrokerId).ToJson(broker => Describe(broker, overview)),
+            ["brokers"] = snapshot.Cluster.Brokers.OrderBy(static broker => broker.BrokerId)
+                .ToJson(broker => Describe(broker, overview, call.Node.Image)),
             ["voters"] = voters,
             // Log lines may name any topic, group or user, so only users who could grant themselves every right see them.
             ["warnings"] = !snapshot.AuthorizedOperations.Has(AclOperation.Alter) ? null
@@ -48,6 +59,7 @@ internal static class OverviewCalls
                     ["at"] = line.AtMs,
                     ["level"] = line.Level == LogLevel.Warning ? "WARN" : "ERROR",
                     ["text"] = line.Text,
+                    ["count"] = line.Count,
                 }),
         };
     }
@@ -64,7 +76,7 @@ internal static class OverviewCalls
             ["isLost"] = range.IsLost,
         });
 
-    private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterOverview overview)
+    private static JsonObject Describe(DescribeClusterResponse.DescribeClusterBroker broker, ClusterOverview overview, MetadataImage image)
     {
         ClusterSnapshot snapshot = overview.Snapshot;
         List<TopicPartition> led =
@@ -79,8 +91,9 @@ internal static class OverviewCalls
             ["address"] = $"{broker.Host}:{broker.Port}",
             ["rack"] = broker.Rack,
             ["state"] = isUp ? "running" : broker.IsFenced ? "fenced" : "silent",
+            ["isInMaintenance"] = image.IsInMaintenance(broker.BrokerId),
             ["leads"] = led.Count,
-            ["written"] = isUp ? overview.WrittenTo(led) : null,
+            ["written"] = isUp ? overview.WrittenTo(led.Where(ClusterOverview.IsOfUsers)) : null,
             ["consumed"] = isUp ? overview.ConsumedOf(led) : null,
             ["bytes"] = directories?.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
                 .Sum(static replica => replica.PartitionSize),

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -125,12 +127,16 @@ internal static class RecordCalls
             .WithoutHostPool();
         foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
         {
-            RefusedCallException.ThrowIfError(
-                result.ErrorCode,
-                result.ErrorCode == ErrorCode.PolicyViolation ? "Only a topic whose cleanup.policy includes delete can be emptied." : null);
+            RefusedCallException.ThrowIfError(result.ErrorCode, result.ErrorCode == ErrorCode.PolicyViolation ? Explain() : null);
         }
 
         return [];
+
+        // The response has no message.
+        string Explain() => call.Node.Image.CopyRefusal(topic.Name!)
+            ?? TopicRules.None.Update(call.Node.Config.Resolver, call.Node.Image)
+                .CheckDeleteRecords(topic.Name!, call.Session.Principal.Text)
+            ?? "Only a topic whose cleanup.policy includes delete can be emptied.";
     }
 
     /// <summary>The bytes of the key or the value. With a subject, the given bytes are JSON for its latest schema.</summary>

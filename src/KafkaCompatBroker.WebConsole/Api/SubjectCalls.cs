@@ -5,7 +5,7 @@ using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole.Api;
 
-/// <summary>Shows the subjects of the Schema Registry, registers versions and sets compatibility levels.</summary>
+/// <summary>Shows the subjects of the Schema Registry, registers and deletes versions, and sets compatibility levels.</summary>
 internal static class SubjectCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
@@ -54,6 +54,15 @@ internal static class SubjectCalls
         };
         string target = $"{RegistryLink.PathOf(call.Given.Text("subject"))}/versions";
         return call.DemandRegistry().SendAsync(AclOperation.Write, "POST", target, body, static id => id.AsObject(), call.Cancellation);
+    }
+
+    /// <summary>Deletes one version, or all. The deletion is soft, so records with these schemas can still be read.</summary>
+    public static Task<JsonObject> DeleteAsync(ConsoleCall call)
+    {
+        string version = call.Given.NumberOrNull<uint>("version") is { } number ? $"/versions/{number}" : "";
+        return call.DemandRegistry().SendAsync(
+            AclOperation.Write, "DELETE", RegistryLink.PathOf(call.Given.Text("subject")) + version, null, static _ => new JsonObject(),
+            call.Cancellation);
     }
 
     public static Task<JsonObject> SetLevelAsync(ConsoleCall call) => call.DemandRegistry().SendAsync(

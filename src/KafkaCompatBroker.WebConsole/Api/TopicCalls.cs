@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -108,7 +109,9 @@ internal static class TopicCalls
         {
             ["name"] = topic.Name,
             ["isInternal"] = topic.IsInternal,
-            ["problem"] = overview.Problems.Find(problem => problem.Topics.Contains(topic.Name))?.Kind,
+            ["problem"] = topic.Partitions.Any(static partition => partition.LeaderId < 0) ? Findings.Offline.Kind
+                : topic.Partitions.Any(static partition => partition.IsrNodes.Length < partition.ReplicaNodes.Length)
+                    ? Findings.UnderReplicated.Kind : null,
         };
         foreach (string figure in Figures) summary[figure] = FigureOf(topic, figure, overview);
         return summary;

@@ -2,7 +2,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
 
-/// <summary>A snapshot with what follows from earlier ones: rates, trends, and since when a problem exists. Immutable.</summary>
+/// <summary>A snapshot with what follows from earlier ones: rates and trends. Immutable.</summary>
 internal sealed class ClusterOverview
 {
     // Only the groups with the largest lag have a trend; each takes up to 2 KB.
@@ -32,7 +32,7 @@ internal sealed class ClusterOverview
         {
             _hasRates = true;
             Compare(earlier._ratesSince, (snapshot.AtMs - earlier._ratesSince.AtMs) / 1000.0);
-            Traffic = Traffic.With(snapshot.AtMs, _written.Values.Sum(), _consumed.Values.Sum());
+            Traffic = Traffic.With(snapshot.AtMs, WrittenTo(_written.Keys.Where(IsOfUsers)) ?? 0, _consumed.Values.Sum());
         }
 
         Stock = (earlier?.Stock ?? Trend.Empty).With(
@@ -40,11 +40,6 @@ internal sealed class ClusterOverview
             snapshot.Groups.Values.Sum(static summary => summary.Lag ?? 0));
         _groups = snapshot.Groups.Values.OrderByDescending(static summary => summary.Lag).Take(GroupTrendsMax)
             .ToDictionary(static summary => summary.Name, summary => Continue(earlier?.TrendOf(summary.Name) ?? Trend.Empty, summary));
-        Problems =
-        [
-            .. ClusterProblem.FindAll(snapshot).Select(
-                now => now with { SinceMs = earlier?.Problems.Find(old => old.Kind == now.Kind)?.SinceMs ?? now.SinceMs }),
-        ];
     }
 
     public ClusterSnapshot Snapshot { get; }
@@ -55,7 +50,8 @@ internal sealed class ClusterOverview
     /// <summary>Bytes of all partitions, and the lag of all groups.</summary>
     public Trend Stock { get; }
 
-    public List<ClusterProblem> Problems { get; }
+    /// <summary>Offset commits and the state of transactions are records too, but no consumer commits them.</summary>
+    public static bool IsOfUsers(TopicPartition partition) => !TopicName.IsInternal(partition.Topic);
 
     /// <summary>The sums of a group's end offsets and of its committed ones.</summary>
     public Trend TrendOf(string group) => _groups.GetValueOrDefault(group, Trend.Empty);

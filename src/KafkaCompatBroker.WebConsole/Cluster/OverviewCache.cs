@@ -14,6 +14,7 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
     private long _freshUntilMs;
     private object? _acls;
     private object? _topics;
+    private Dictionary<string, long> _findingsSinceMs = [];
 
     /// <summary>The timestamps of the records at the groups' committed offsets.</summary>
     public RecordTimes Times { get; } = new(link);
@@ -30,6 +31,16 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
             _freshUntilMs = node.NowMs + FreshMs;
             return _current = Workers.Run(
                 async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).WithoutHostPool(), _last));
+        }
+    }
+
+    /// <summary>Takes the kinds of findings that exist now, and returns when this session saw each first.</summary>
+    public IReadOnlyDictionary<string, long> NoteFindings(IEnumerable<string> kinds)
+    {
+        lock (_lock)
+        {
+            return _findingsSinceMs = kinds.Distinct()
+                .ToDictionary(static kind => kind, kind => _findingsSinceMs.GetValueOrDefault(kind, node.NowMs));
         }
     }
 

@@ -9,6 +9,7 @@ import { View } from './view.js';
 const pages = new Map([
     ['', ['overview', '']],
     ['b', ['broker', '']],
+    ['defaults', ['defaults', '']],
     ['nodes', ['nodes', 'nodes']],
     ['topics', ['topics', 'topics']],
     ['t', ['topic', 'topics']],

@@ -1,9 +1,10 @@
-// The properties of a topic or a broker; those that somebody has set come first.
+// The properties of a topic, a broker or the cluster; those that somebody has set come first.
 import { badge, button, h, toast } from './dom.js';
 import { duration, size, unknown } from './format.js';
 import { checkbox, field, input, openForm } from './forms.js';
 import { actions, column, list } from './table.js';
 import { t } from './texts.js';
+import { unitHint, withoutUnit } from './units.js';
 
 export function configList(view, type, name, isEditable) {
     const isOwn = config => config.source === `Dynamic${type}`;
@@ -18,10 +19,14 @@ export function configList(view, type, name, isEditable) {
         const onchange = event => value.toggleAttribute('disabled', event.target.checked);
         const dialog = openForm({
             title: config.name,
-            content: [field(t('Value'), value, config.text), isOwn(config) && checkbox(t('Go back to the default'), { onchange })],
+            content: [
+                field(t('Value'), value, [config.text, unitHint(config.name)].filter(Boolean).join(' ')),
+                isOwn(config) && checkbox(t('Go back to the default'), { onchange }),
+            ],
             action: t('Save'),
             async submit(values) {
-                await view.change('configs/set', { type, name, configs: [{ name: config.name, value: values.value }] });
+                const configs = [{ name: config.name, value: withoutUnit(config.name, values.value) }];
+                await view.change('configs/set', { type, name, configs });
                 toast(t('Saved {0}.', config.name));
                 dialog.close();
                 // What is set has moved to the top.

@@ -8,6 +8,14 @@ import { t } from './texts.js';
 
 const tones = { up: 'good', down: 'bad', lost: 'bad', unregistered: 'bad' };
 
+const accept = label => checkbox(label, { name: 'acceptsUnavoidable', value: 'true' });
+
+// An estimate would mislead while nothing is being copied, and when it is shorter than the balancer's rounds.
+const progressOf = status => status.movesLeft === 0 ? t('Nothing moves.')
+    : status.secondsLeft < 10 || status.reassignments.length === 0
+        ? t('{0} steps and {1} are left.', status.movesLeft, size(status.bytesLeft))
+        : t('{0} steps and {1} are left, about {2}.', status.movesLeft, size(status.bytesLeft), duration(1000 * status.secondsLeft));
+
 const topicField = () => field(t('Topic'), input('topic', { required: true }));
 
 const reassign = view => openForm({
@@ -31,6 +39,20 @@ async function elect(view) {
     toast(t('{0} of {1} partitions have their preferred leader back.', elected, needed));
 }
 
+const nodeColumns = () => [
+    column(t('Name'), node => node.isBroker ? link(t('Broker {0}', node.id), 'b', node.id) : t('Controller {0}', node.id)),
+    column(t('Rack'), 'rack'),
+    column(t('State'), node => [
+        node.states.map(state => [badge(state, tones[state] ?? 'warn'), ' ']),
+        node.states.includes('maintenance') && h('small', node.stopObstacle ?? t('May be stopped')),
+    ], 'wrap'),
+    column(t('Quorum'), node => node.isVoter ? badge(t('Voter'), 'accent') : null),
+    column(t('Version'), 'release', 'minor'),
+    figure(t('Disk'), 'diskPercent', percent => percent === null ? null : `${percent} %`),
+    figure(t('Replicas'), 'replicas'),
+    figure(t('Leaders'), 'leaders'),
+];
+
 export default async function nodesPage(view) {
     const mayAlter = mayChange('Alter');
     const alter = parameters => view.change('nodes/alter', parameters);
@@ -43,10 +65,14 @@ export default async function nodesPage(view) {
     const nodeActions = node => node.states.length > 1 && !node.states.includes('returning')
         ? button(t('Resume'), () => report(alter({ operation: 'ResumeNode', broker: node.id })), 'quiet')
         : [
-            nodeButton(t('Maintenance'), t('Broker {0} hands over its leaderships.', node.id), 'Maintenance', node,
-                checkbox(t('Also if a topic has no replica to spare'), { name: 'acceptsUnavoidable', value: 'true' })),
-            nodeButton(t('Drain'), t('All replicas leave broker {0}.', node.id), 'Drain', node),
-            nodeButton(t('Decommission'), t('Broker {0} is drained, and unregistered once it has stopped.', node.id), 'Decommission', node),
+            node.isController && !node.isVoter
+                && nodeButton(t('Make a voter'), t('Node {0} joins the controller quorum.', node.id), 'AddVoter', node),
+            nodeButton(t('Maintenance'), t('Node {0} hands over its leaderships.', node.id), 'Maintenance', node,
+                accept(t('Also if a topic has no replica to spare'))),
+            node.isBroker && nodeButton(t('Drain'), t('All replicas leave broker {0}.', node.id), 'Drain', node),
+            nodeButton(t('Decommission'), t('Node {0} is drained, and unregistered once it has stopped.', node.id), 'Decommission', node,
+                node.isVoter && h('p', t('It also leaves the controller quorum.')),
+                node.isVoter && accept(t('Also if the quorum then has no voter to spare'))),
         ];
     const balance = async () => {
         const plan = await view.change('nodes/alter', { operation: 'BalanceOnce', isDryRun: true });
@@ -58,21 +84,15 @@ export default async function nodesPage(view) {
     const content = h('div.stack');
     await view.watch(async () => {
         const status = await view.ask('nodes');
-        const progress = status.movesLeft === 0 ? t('Nothing moves.')
-            : t('{0} steps and {1} are left, about {2}.', status.movesLeft, size(status.bytesLeft), duration(1000 * status.secondsLeft));
         patch(content, [
-            h('div.row', h('p.grow', h('code', `balance.mode=${status.mode}`), ' ', progress), mayAlter && button(
-                status.isPaused ? t('Resume') : t('Pause'), () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' })))),
+            h('div.row', h('p.grow', h('code', `balance.mode=${status.mode}`), ' ', progressOf(status)), mayAlter && [
+                status.isBalancing && button(t('Cancel balancing'), () => report(alter({ operation: 'Cancel' }))),
+                button(status.isPaused ? t('Resume') : t('Pause'),
+                    () => report(alter({ operation: status.isPaused ? 'Resume' : 'Pause' }))),
+            ]),
             status.obstacles.map(obstacle => notice('warn', obstacle)),
-            card(t('Brokers'), table([
-                column(t('Broker'), node => link(node.id, 'b', node.id)),
-                column(t('Rack'), 'rack'),
-                column(t('State'), node => [
-                    node.states.map(state => [badge(state, tones[state] ?? 'warn'), ' ']),
-                    node.states.includes('maintenance') && h('small', node.stopObstacle ?? t('May be stopped')),
-                ], 'wrap'),
-                figure(t('Replicas'), 'replicas'),
-                figure(t('Leaders'), 'leaders'),
+            card(t('Nodes'), table([
+                ...nodeColumns(),
                 mayAlter && actions(nodeActions),
             ], status.nodes)),
             status.reassignments.length > 0 && card(t('Reassignments'), table([

@@ -1,10 +1,10 @@
 // One subject: #/s/NAME for its latest version, or #/s/NAME/VERSION; ?since=VERSION shows the difference from another.
-import { mayChange, session } from './api.js';
+import { call, mayChange, session } from './api.js';
 import { isJson } from './bytes.js';
 import { difference } from './difference.js';
-import { address, button, figures, h, heading, link, patch } from './dom.js';
+import { address, button, figures, h, heading, link, patch, toast } from './dom.js';
 import { copyButton } from './export.js';
-import { field, openForm, select } from './forms.js';
+import { confirmByName, field, openForm, select } from './forms.js';
 import { indent, indentedText } from './json.js';
 import { formatOf, referenceTable, registerSchema } from './subjects.js';
 import { t } from './texts.js';
@@ -43,12 +43,25 @@ export default async function subjectPage(view, subject, version = undefined) {
 
 const summary = (view, shown) => [
     heading(shown.subject, link(t('Schemas'), 'schemas'),
+        mayChange('Write', session.registry) && [
+            button(t('Delete subject'), () => remove(t('Delete subject'), shown), 'bad'),
+            shown.versions.length > 1 && button(t('Delete version'), () => remove(t('Delete version'), shown, shown.version), 'bad'),
+        ],
         mayChange('Alter', session.registry) && button(t('Set compatibility'), () => setLevel(view, shown)),
         mayChange('Write', session.registry)
             && button(t('New version'), () => registerSchema(view, { ...shown, text: textOf(shown) }), 'primary')),
     figures([[t('Type'), formatOf(shown)], [t('Schema ID'), shown.id], [t('Versions'), shown.versions.length],
         [t('Compatibility'), shown.level]]),
 ];
+
+const remove = (title, { subject }, version) => confirmByName(
+    version ? `${title} ${version}` : title,
+    t('Producers can no longer use it. Messages that were written with it stay readable.'), subject,
+    async () => {
+        await call('subjects/delete', { subject, version });
+        toast(t('Deleted {0}.', version ? `${subject} ${version}` : subject));
+        location.hash = address('schemas');
+    });
 
 const setLevel = (view, { subject, level }) => openForm({
     title: t('Set compatibility'),

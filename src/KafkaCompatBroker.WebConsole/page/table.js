@@ -1,6 +1,6 @@
 // Tables. A column is { title, cell(row), look, sort }: look names classes, sort the figure by which the broker sorts.
 import { address, button, empty, h, patch, tabs } from './dom.js';
-import { number, unknown } from './format.js';
+import { number, size, unknown } from './format.js';
 import { input } from './forms.js';
 import { t } from './texts.js';
 
@@ -10,6 +10,9 @@ export const column = (title, cell, look = '') => ({ title, look, cell: typeof c
 
 export const figure = (title, key, format = number, look = '') =>
     ({ ...column(title, row => format(row[key]), `number.${look}`), key });
+
+export const diskColumn = () => column(t('Disk'), ({ diskBytes, freeBytes }) => diskBytes
+    && [h('progress', { max: diskBytes, value: diskBytes - freeBytes, 'aria-label': t('Disk') }), ' ', t('{0} free', size(freeBytes))]);
 
 export const sortable = (plain, sort = plain.key) => ({ ...plain, sort });
 

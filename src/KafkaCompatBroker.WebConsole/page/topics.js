@@ -4,15 +4,22 @@ import { address, badge, button, empty, heading, link } from './dom.js';
 import { duration, number, size } from './format.js';
 import { checkbox, columns, field, input, openForm, pairsOf } from './forms.js';
 import { prefer, preferences } from './preferences.js';
+import { topicSelection } from './selection.js';
 import { column, figure, list, sortable } from './table.js';
 import { t } from './texts.js';
+import { withoutUnit } from './units.js';
 import { rest } from './view.js';
 
 export default async function topicsPage(view) {
     // The right to create may be given for names and prefixes, so only a try tells.
     const create = session.mayChange && button(t('Create topic'), createTopic, 'primary');
-    return [heading(t('Topics'), null, create), await list(view, {
-        load: choices => view.ask('topics', { ...choices, stars: preferences.stars.map(topic => ({ topic })) }),
+    const selection = topicSelection(view);
+    return [heading(t('Topics'), null, create), selection.bar, await list(view, {
+        async load(choices) {
+            const response = await view.ask('topics', { ...choices, stars: preferences.stars.map(topic => ({ topic })) });
+            selection.show(response.rows);
+            return response;
+        },
         tools: checkbox(t('Show internal topics'), {
             checked: view.query.has('internal'),
             onchange(event) {
@@ -21,8 +28,10 @@ export default async function topicsPage(view) {
             },
         }),
         columns: [
+            session.mayChange && selection.column,
             sortable(column(t('Name'), row => [star(view, row.name), link(row.name, 't', row.name), ' ', badges(row)], 'wrap'), 'name'),
             sortable(figure(t('Partitions'), 'partitions', number, 'minor')),
+            sortable(figure(t('Replicas'), 'replicas', number, 'minor')),
             sortable(figure(t('Messages'), 'records')),
             sortable(figure(t('Messages/s'), 'rate', number, 'minor')),
             sortable(figure(t('Size'), 'bytes', size)),
@@ -58,12 +67,12 @@ function createTopic() {
         content: [
             field(t('Name'), input('topic', { required: true }), t('Letters, digits, dots, underscores and hyphens.')),
             columns(field(t('Partitions'), count('partitions')), field(t('Replicas'), count('replicas'))),
-            field(t('Settings'), input('configs', { placeholder: 'retention.ms=86400000' }, 'textarea'), t('Optional, one in each line.')),
+            field(t('Settings'), input('configs', { placeholder: 'retention.ms=7d' }, 'textarea'), t('Optional, one in each line.')),
         ],
         action: t('Create'),
         async submit(values) {
             const topic = values.topic.trim();
-            const configs = pairsOf(values.configs, '=').map(([name, value]) => ({ name, value }));
+            const configs = pairsOf(values.configs, '=').map(([name, value]) => ({ name, value: withoutUnit(name, value) }));
             await call('topics/create', { ...values, topic, configs });
             // The controller responds before the brokers have heard of it.
             const isServed = () => call('topic', { topic }).then(found => found.records !== null, () => false);

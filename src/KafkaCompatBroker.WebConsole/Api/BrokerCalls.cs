@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.WebConsole.Cluster;
+
+namespace KafkaCompatBroker.WebConsole.Api;
+
+/// <summary>The log directories of one broker, and its replicas.</summary>
+internal static class BrokerCalls
+{
+    public static async Task<JsonObject> ListDirectoriesAsync(ConsoleCall call)
+    {
+        ClusterSnapshot snapshot = (await call.GetOverviewAsync().WithoutHostPool()).Snapshot;
+        return new()
+        {
+            ["rows"] = snapshot.Directories.GetValueOrDefault(call.Given.Number<int>("broker"), [])
+                .ToJson(static directory => new JsonObject
+                {
+                    ["path"] = directory.LogDir,
+                    ["hasFailed"] = directory.ErrorCode != ErrorCode.None,
+                    ["isCordoned"] = directory.IsCordoned,
+                    ["replicas"] = directory.Topics.Sum(static topic => topic.Partitions.Length),
+                    ["bytes"] = directory.Topics.SelectMany(static topic => topic.Partitions).Sum(static replica => replica.PartitionSize),
+                    ["diskBytes"] = directory.TotalBytes > 0 ? directory.TotalBytes : null,
+                    ["freeBytes"] = directory.TotalBytes > 0 ? directory.UsableBytes : null,
+                }),
+        };
+    }
+
+    public static async Task<JsonObject> ListReplicasAsync(ConsoleCall call)
+    {
+        int id = call.Given.Number<int>("broker");
+        ClusterSnapshot snapshot = (await call.GetOverviewAsync().WithoutHostPool()).Snapshot;
+        Dictionary<TopicPartition, (string Directory, long Bytes)> logs = [];
+        foreach (var directory in snapshot.Directories.GetValueOrDefault(id, []))
+        {
+            foreach (var topic in directory.Topics)
+            {
+                foreach (var log in topic.Partitions.Where(static log => !log.IsFutureKey))
+                {
+                    logs[new(topic.Name, log.PartitionIndex)] = (directory.LogDir, log.PartitionSize);
+                }
+            }
+        }
+
+        IEnumerable<Replica> replicas =
+            from topic in snapshot.Topics
+            from partition in topic.Partitions.OrderBy(static partition => partition.PartitionIndex)
+            where partition.ReplicaNodes.Contains(id)
+            select new Replica(new(topic.Name!, partition.PartitionIndex), partition);
+        ListPage<Replica> page = new(
+            call.Given, replicas, static replica => replica.Name.Topic, (replica, column) => column == "bytes" ? BytesOf(replica) : null);
+        return page.ToJson(replica => new JsonObject
+        {
+            ["topic"] = replica.Name.Topic,
+            ["partition"] = replica.Name.Partition,
+            ["isLeader"] = replica.State.LeaderId == id,
+            ["isInSync"] = replica.State.IsrNodes.Contains(id),
+            ["bytes"] = BytesOf(replica),
+            ["directory"] = logs.GetValueOrDefault(replica.Name).Directory,
+        });
+
+        long? BytesOf(Replica replica) => logs.TryGetValue(replica.Name, out var log) ? log.Bytes : null;
+    }
+
+    private sealed record Replica(TopicPartition Name, MetadataResponse.MetadataResponsePartition State);
+}

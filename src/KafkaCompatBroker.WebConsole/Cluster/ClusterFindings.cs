@@ -1,0 +1,50 @@
+using KafkaCompatBroker.Diagnosis;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
+
+namespace KafkaCompatBroker.WebConsole.Cluster;
+
+/// <summary>The list of kafka-broker doctor, as far as a user may see it, and the release of each node that was examined.</summary>
+internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> Releases)
+{
+    public static async Task<ClusterFindings> FindAsync(IConsoleNode node, ClusterLink link, ClusterSnapshot snapshot)
+    {
+        bool mayDescribe = snapshot.AuthorizedOperations.Has(AclOperation.Describe);
+        int[] asked =
+            [.. snapshot.Directories.Keys.Where(id => mayDescribe && node.Image.Brokers.GetValueOrDefault(id)?.HasFindings() == true)];
+        DescribeFindingsResponse?[] responses = await Task.WhenAll(asked.ToArray(id =>
+            link.TrySendAsync<DescribeFindingsRequest, DescribeFindingsResponse>(new() { IncludeCluster = id == asked.Min() }, id)))
+            .WithoutHostPool();
+        DescribeFindingsResponse[] received = [.. responses.OfType<DescribeFindingsResponse>()];
+        ILookup<int, string> releases =
+            received.SelectMany(static response => response.Nodes).ToLookup(static found => found.NodeId, static found => found.Release);
+        List<Finding> findings = [.. received.SelectMany(static response => response.Findings).Select(Finding.FromWire)];
+        if (asked.Length == 0 || !releases.Contains(asked.Min()))
+        {
+            findings.AddRange(new ClusterChecks(FactsOf(node, snapshot)).FindOutages());
+        }
+
+        foreach ((int id, var directories) in snapshot.Directories.Where(broker => !releases.Contains(broker.Key)))
+        {
+            findings.AddRange(NodeChecks.FindAll(new(id) { Directories = directories.ToArray(DirectoryFacts.Of) }));
+        }
+
+        if (snapshot.Unresponsive.Length > 0) findings.Add(Diagnosis.Findings.Silent with { Nodes = snapshot.Unresponsive });
+
+        // A broker chooses the host that it advertises, and the command is pasted into a shell.
+        string server = snapshot.Cluster.Brokers.FirstOrDefault(static broker => !broker.IsFenced) is { } first
+            && Uri.CheckHostName(first.Host) is UriHostNameType.Dns or UriHostNameType.IPv4 ? $"{first.Host}:{first.Port}" : "HOST:PORT";
+        return new(Finding.Merge(findings).ToArray(finding => finding.WithConnection($"--bootstrap-server {server}")), releases);
+    }
+
+    private static ClusterFacts FactsOf(IConsoleNode node, ClusterSnapshot snapshot) => new(
+        snapshot.Cluster.Brokers.ToArray(static broker => new MemberFacts(broker.BrokerId) { IsBroker = true, IsFenced = broker.IsFenced }),
+        snapshot.Topics.ToArray(static topic => new TopicFacts(
+            topic.Name!,
+            topic.Partitions.ToArray(
+                static partition => new PartitionFacts(partition.LeaderId, partition.ReplicaNodes, partition.IsrNodes, [])))))
+    { HasController = node.HasActiveController };
+}

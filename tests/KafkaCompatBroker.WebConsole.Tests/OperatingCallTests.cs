@@ -1,0 +1,58 @@
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.WebConsole.Tests;
+
+public sealed class OperatingCallTests
+{
+    [Fact]
+    public async Task Defaults_of_the_cluster_are_listed_before_they_are_set_and_can_be_changed()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties());
+        using Browser visitor = new(broker);
+        var query = new { type = "DefaultBroker", filter = "balance.mode" };
+        Assert.Equal(["manual"], await visitor.ListAsync("configs", "value", query));
+
+        object[] configs = [new { name = "balance.mode", value = "repair" }, new { name = "min.insync.replicas", value = "2" }];
+        await visitor.CallAsync("configs/set", new { query.type, configs });
+
+        await UntilAsync(async () => await visitor.ListAsync("configs", "value", query) is ["repair"]);
+        Assert.Empty(await visitor.ListAsync("configs", "name", new { query.type, filter = "node.id" }));
+    }
+
+    [Fact]
+    public async Task A_broker_shows_its_replicas_and_a_rule_its_own_refusal()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(("policy.keep.refuse", "delete-records")));
+        using Browser visitor = new(broker);
+        await broker.CreateTopicAsync("orders-eu", 2);
+        await broker.CreateTopicAsync("orders-eu-old");
+
+        await UntilAsync(async () => await visitor.ListAsync("broker/directories", "replicas", new { broker = 1 }) is ["3"]);
+        Assert.Equal(["0", "1"], await visitor.ListAsync("broker/replicas", "partition", new { broker = 1, filter = "o*-eu" }));
+        Assert.Contains("keep", (await visitor.PostAsync("records/delete", """{"topic":"orders-eu"}""")).Body, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_overview_has_the_findings_and_one_row_for_a_repeated_warning()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(), new Broker.Tests.Observability.LineLog());
+        using Browser visitor = new(broker);
+        await visitor.CallAsync("nodes/alter", new { operation = "Maintenance", broker = 1, acceptsUnavoidable = true });
+        for (int attempt = 0; attempt < 3; attempt++)
+        {
+            using TestClient client = await broker.ConnectAsync();
+            await client.SendRawAsync((byte[])[0, 0, 0, 1, 0]);
+            await client.IsClosedByBrokerAsync();
+        }
+
+        await UntilPassesAsync(async () =>
+        {
+            JsonNode overview = await visitor.CallAsync("overview");
+            JsonNode? problem = Assert.Single(overview["problems"]!.AsArray());
+            Assert.Matches(@"^kafka-broker nodes resume 1 --bootstrap-server \S+:\d+$", $"{problem!["command"]}");
+            Assert.True((bool)overview["brokers"]![0]!["isInMaintenance"]!);
+            Assert.Contains(overview["warnings"]!.AsArray(), static line => (int)line!["count"]! == 3);
+        });
+    }
+}
