@@ -41,6 +41,12 @@ public sealed partial class DocumentTests
         Assert.DoesNotContain(lines, line => !Repository.ProductSources.Any(file => file.Text.Contains(line, StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public void The_page_of_the_doctor_has_every_finding_with_its_severity() => Assert.Equal(
+        FindingKind().Matches(Repository.Read("src/KafkaCompatBroker.Diagnosis/Findings.cs"))
+            .Select(match => $"{match.Groups[1]} {(match.Groups[2].Value == "true" ? "critical" : "warning")}"),
+        FindingRow().Matches(Repository.Read("docs/doctor.md")).Select(match => $"{match.Groups[1]} {match.Groups[2]}"));
+
     private static IEnumerable<string> Anchors(string page) => Heading().Matches(Repository.Read(page))
         .Select(heading => Punctuation().Replace(heading.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
 
@@ -49,6 +55,12 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"\]\((?!\w+:)(?<file>[^)#\s]*)(#(?<anchor>[^)]+))?\)")]
     private static partial Regex RelativeLink();
+
+    [GeneratedRegex("\"(\\w+)\", IsCritical: (\\w+)")]
+    private static partial Regex FindingKind();
+
+    [GeneratedRegex(@"^\| `(\w+)` \| (critical|warning) ", RegexOptions.Multiline)]
+    private static partial Regex FindingRow();
 
     [GeneratedRegex("^#+ (.*)$", RegexOptions.Multiline)]
     private static partial Regex Heading();
