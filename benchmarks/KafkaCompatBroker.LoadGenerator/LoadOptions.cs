@@ -77,6 +77,12 @@ internal sealed class LoadOptions
         [.. Text("replicas", "").Split(',', StringSplitOptions.RemoveEmptyEntries)
             .Select(static id => int.Parse(id, CultureInfo.InvariantCulture))];
 
+    /// <summary>Whether the replicas take turns as leaders. Otherwise the first leads all partitions.</summary>
+    public bool SpreadsLeaders => _values.ContainsKey("spread");
+
+    /// <summary>Whether each librdkafka consumer joins a group of its own and commits its offsets.</summary>
+    public bool Commits => _values.ContainsKey("commit");
+
     public bool IsIdempotent => _values.ContainsKey("idempotent");
 
     /// <summary>The broker's certificate in DER; null without TLS.</summary>
@@ -88,6 +94,9 @@ internal sealed class LoadOptions
     public bool Verify => _values.ContainsKey("verify");
 
     public IReadOnlyList<string> Configs => Values("config");
+
+    /// <summary>Properties of librdkafka's producers and consumers alike.</summary>
+    public IReadOnlyList<string> ClientConfigs => Values("client-config");
 
     public static LoadOptions Parse(ReadOnlySpan<string> arguments)
     {

@@ -6,8 +6,8 @@ using KafkaCompatBroker.Protocol.Records;
 namespace KafkaCompatBroker.LoadGenerator;
 
 /// <summary>
-/// From produce to acknowledgement: one connection sends requests at a fixed rate, however many are in flight. Latency counts from the
-/// moment at which a request was due, so waiting behind a late one counts.
+/// From produce to acknowledgement: the connections take turns to send requests at a fixed rate, however many are in flight. Latency counts
+/// from the moment at which a request was due, so waiting behind a late one counts. Responses are read in the order of the requests.
 /// </summary>
 internal static class PacedProduceLoad
 {
@@ -15,19 +15,35 @@ internal static class PacedProduceLoad
 
     public static LoadResult Run(LoadOptions options)
     {
-        using var client = new WireClient(options.Bootstrap);
-        client.Socket.ReceiveTimeout = ResponseTimeoutMs;
+        WireClient[] clients = [.. Enumerable.Range(0, options.Connections).Select(_ => new WireClient(options.Bootstrap))];
+        try
+        {
+            foreach (WireClient client in clients) client.Socket.ReceiveTimeout = ResponseTimeoutMs;
+            return Run(options, [.. clients.Select(static client => client.Socket)]);
+        }
+        finally
+        {
+            foreach (WireClient client in clients) client.Dispose();
+        }
+    }
+
+    private static LoadResult Run(LoadOptions options, Socket[] sockets)
+    {
         var frames = new ProduceFrames(options);
         byte[] request = frames.Request(partition: 0, frames.Batch(new RecordBatchOptions { Codec = options.Codec }, seed: 0));
-        (long unmeasured, long measured) = ((long)(options.WarmupSeconds * options.Rate), (long)(options.Seconds * options.Rate));
+        long unmeasured = Math.Max(sockets.Length, (long)(options.WarmupSeconds * options.Rate));
+        long measured = (long)(options.Seconds * options.Rate);
         var schedule = new Schedule(Stopwatch.GetTimestamp(), Stopwatch.Frequency / options.Rate, unmeasured + measured);
-        new Thread(() => Send(client.Socket, request, schedule)) { IsBackground = true }.Start();
+        new Thread(() => Send(sockets, request, schedule)) { IsBackground = true }.Start();
 
         var latency = new LatencyHistogram();
-        using var responses = new BufferedStream(new NetworkStream(client.Socket), 64 * 1024);
+        Stream[] streams = [.. sockets.Select(static socket => new BufferedStream(new NetworkStream(socket)))];
+        CpuWindow? window = null;
         byte[] response = new byte[4096];
         for (long index = 0; index < schedule.Count; index++)
         {
+            if (index == unmeasured) window = new CpuWindow(options);
+            Stream responses = streams[index % streams.Length];
             responses.ReadExactly(response, 0, sizeof(int));
             responses.ReadExactly(response, 0, BinaryPrimitives.ReadInt32BigEndian(response));
             if (index >= unmeasured) latency.Record(Stopwatch.GetTimestamp() - schedule.Due(index));
@@ -41,19 +57,20 @@ internal static class PacedProduceLoad
             Records = measured * options.BatchRecords,
             Bytes = measured * options.BatchRecords * options.RecordBytes,
             Latency = latency,
+            BrokerCpuMs = window?.End().BrokerCpuMs,
         };
         foreach ((long floorNs, long count) in latency.Buckets()) result.Extra[$"bucketNs{floorNs}"] = count;
         return result;
     }
 
-    private static void Send(Socket socket, byte[] request, Schedule schedule)
+    private static void Send(Socket[] sockets, byte[] request, Schedule schedule)
     {
         try
         {
             for (long index = 0; index < schedule.Count; index++)
             {
                 PreciseSleep.Until(schedule.Due(index));
-                socket.Send(request);
+                sockets[index % sockets.Length].Send(request);
             }
         }
         catch (Exception cause) when (cause is SocketException or ObjectDisposedException)

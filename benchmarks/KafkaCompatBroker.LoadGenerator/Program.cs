@@ -7,7 +7,7 @@ internal static class Program
 {
     private const string Usage = """
         load-generator VERB --bootstrap HOST:PORT [options]; prints one JSON line
-          topic    --topic T [--partitions N] [--replicas 1,2,3] [--config key=value]...
+          topic    --topic T [--partitions N] [--replicas 1,2,3] [--spread] [--config key=value]...
                    creates a topic and waits for its leaders and replicas
           delete   --topic T
           topics   --topic PREFIX [--topics N] [--per-request R] [--first F] [--partitions N]   creates topics, one request after another
@@ -21,6 +21,7 @@ internal static class Program
           fetch    --topic T [--partitions N] [--connections C] [--max-bytes B] [--verify]   from offset 0, again and again
                    [--megabytes-per-second M]
           paced    --topic T [--rate REQUESTS] [--batch-records R] [--record-bytes B]   produce to acknowledgement, open loop
+                   [--connections C]
           tail     --topic T [--rate R] [--record-bytes B] [--share]    produce to consume, open loop
           share    --topic T [--connections MEMBERS] [--max-records R]  share groups fetch and accept what partition 0 holds
           share-hold  --topic T [--connections GROUPS] --pid P          memory of records that members keep
@@ -32,7 +33,9 @@ internal static class Program
           transactions  --topic T [--partitions N] [--connections PRODUCERS]   one record a transaction, version 2
           librdkafka    --topic T [--connections PRODUCERS] [--config key=value]...   the same by that client
           stream   --topic T [--rate R] [--record-bytes B] [--consumers N] [--config key=value]...
+                   [--partitions N] [--commit] [--client-config key=value]...
                    a librdkafka producer at a fixed rate, and consumers that follow it; the topic must be empty
+          sustained  --topic T [--record-bytes B] [--config key=value]...   a librdkafka producer at full speed
           catch-up --topic T --consumers N [--record-bytes B]           librdkafka consumers read from offset 0, again and again
           limit-append  --path DIRECTORY --batch-bytes B --rate BATCHES [--consumers N] [--replication-factor F]
                    no broker: a bare loop receives, checksums, writes and passes on
@@ -76,6 +79,7 @@ internal static class Program
                 "heartbeat" => HeartbeatLoad.Run(options),
                 "librdkafka" => LibraryTransactionLoad.Run(options),
                 "stream" => StreamLoad.Run(options),
+                "sustained" => SustainedLoad.Run(options),
                 "catch-up" => CatchUpLoad.Run(options),
                 "limit-append" => LimitLoad.Append(options),
                 "limit-serve" => LimitLoad.Serve(options),

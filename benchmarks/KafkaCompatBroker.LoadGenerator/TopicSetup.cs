@@ -19,7 +19,7 @@ internal static class TopicSetup
             Name = options.Topic,
             NumPartitions = isPlaced ? -1 : options.Partitions,
             ReplicationFactor = (short)(isPlaced ? -1 : 1),
-            Assignments = [.. Enumerable.Range(0, isPlaced ? options.Partitions : 0).Select(index => Placed(index, options.Replicas))],
+            Assignments = [.. Enumerable.Range(0, isPlaced ? options.Partitions : 0).Select(index => Placed(index, options))],
             Configs = [.. options.Configs.Select(Config)],
         };
         CreateTopicsResponse response = client.Call<CreateTopicsRequest, CreateTopicsResponse>(
@@ -38,8 +38,12 @@ internal static class TopicSetup
         return new LoadResult();
     }
 
-    private static CreateTopicsRequest.CreatableReplicaAssignment Placed(int partition, int[] replicas) =>
-        new() { PartitionIndex = partition, BrokerIds = replicas };
+    private static CreateTopicsRequest.CreatableReplicaAssignment Placed(int partition, LoadOptions options)
+    {
+        int[] replicas = options.Replicas;
+        int first = options.SpreadsLeaders ? partition % replicas.Length : 0;
+        return new() { PartitionIndex = partition, BrokerIds = [.. replicas[first..], .. replicas[..first]] };
+    }
 
     public static CreateTopicsRequest.CreatableTopicConfig Config(string text)
     {
@@ -47,9 +51,10 @@ internal static class TopicSetup
         return new CreateTopicsRequest.CreatableTopicConfig { Name = text[..equals], Value = text[(equals + 1)..] };
     }
 
-    /// <summary>Metadata may name a leader a moment before it serves.</summary>
+    /// <summary>Metadata may name a leader a moment before it serves. Only the first replica is asked, for those that it leads.</summary>
     private static bool ServesAll(WireClient client, LoadOptions options)
     {
+        int step = options.SpreadsLeaders ? options.Replicas.Length : 1;
         ListOffsetsResponse response = client.Call<ListOffsetsRequest, ListOffsetsResponse>(
             new ListOffsetsRequest
             {
@@ -60,7 +65,7 @@ internal static class TopicSetup
                     {
                         Name = options.Topic,
                         Partitions =
-                            [.. Enumerable.Range(0, options.Partitions)
+                            [.. Enumerable.Range(0, options.Partitions).Where(index => index % step == 0)
                                 .Select(index => new ListOffsetsRequest.ListOffsetsPartition { PartitionIndex = index, Timestamp = -1 })],
                     },
                 ],

@@ -26,7 +26,7 @@ class Setup:
 
     nodes: int = 1
     properties: tuple[str, ...] = ()
-    is_secured: bool = False
+    security: Literal["none", "beside plaintext", "everywhere"] = "none"
 
 
 @dataclass(frozen=True)

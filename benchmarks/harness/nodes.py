@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
+from . import security
 from .model import BenchmarkError, Sample, Setup
 from .programs import TIMEOUT_SECONDS, generate
 from .wire import Client
@@ -21,7 +22,6 @@ from .wire import Client
 T = TypeVar("T")
 
 PORTS_PER_NODE = 4
-SCRAM_USER = "ann:secret"
 SINGLE_REPLICA_INTERNAL_TOPICS = (
     "offsets.topic.replication.factor=1", "transaction.state.log.replication.factor=1", "transaction.state.log.min.isr=1",
     "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1",
@@ -166,7 +166,7 @@ class Node:
 
 
 class Cluster:
-    """One node or several. The first leads every topic that is created here, and the load goes to it."""
+    """One node or several. The first leads every topic that is created here, unless its leaders are spread."""
 
     def __init__(self, site: Site, count: int, work: pathlib.Path) -> None:
         self.work = work
@@ -181,10 +181,12 @@ class Cluster:
             options.append("--standalone")
         else:
             properties.append("controller.quorum.voters=" + ",".join(f"{node.id}@127.0.0.1:{node.port + 1}" for node in self.nodes))
-        if setup.is_secured:
-            properties += self._security_properties()
-            options += ["--add-scram", "SCRAM-SHA-256=[name={},password={}]".format(*SCRAM_USER.split(":"))]
-            listeners += ["SSL", "SASL_PLAINTEXT"]
+        if setup.security != "none":
+            security.create_certificate(self.work)
+            options += security.FORMAT_OPTIONS
+            is_everywhere = setup.security == "everywhere"
+            properties += security.everywhere(self.work) if is_everywhere else security.beside_plaintext(self.work)
+            listeners += ["SASL_SSL"] if is_everywhere else ["SSL", "SASL_PLAINTEXT"]
         for node in self.nodes:
             node.listen(*listeners)
             node.set(*properties)
@@ -210,31 +212,22 @@ class Cluster:
         self._names += 1
         return f"load-{self._names:04}"
 
-    def create_topic(self, name: str, partitions: int = 1, configs: Sequence[str] = ()) -> None:
+    def create_topic(self, name: str, partitions: int = 1, configs: Sequence[str] = (), spreads: bool = False) -> None:
         """Every node gets a replica."""
         replicas = ",".join(str(node.id) for node in self.nodes)
         all_configs = [*configs, "min.insync.replicas=2"] if len(self.nodes) > 1 else configs
-        self.load("topic", "--topic", name, "--partitions", partitions, "--replicas", replicas,
+        self.load("topic", "--topic", name, "--partitions", partitions, "--replicas", replicas, *(["--spread"] if spreads else []),
                   *(word for config in all_configs for word in ("--config", config)), timeout=300)
 
     @contextlib.contextmanager
-    def fresh_topic(self, partitions: int = 1, configs: Sequence[str] = ()) -> Iterator[str]:
+    def fresh_topic(self, partitions: int = 1, configs: Sequence[str] = (), spreads: bool = False) -> Iterator[str]:
         """A topic for one slice. Its files are gone before the next slice begins, so no side pays for the other's dirty pages."""
         name = self.new_name()
-        self.create_topic(name, partitions, configs)
+        self.create_topic(name, partitions, configs, spreads)
         yield name
         self.load("delete", "--topic", name, timeout=60)
         wait_until(f"the files of {name} are deleted",
                    lambda: not any(entry.startswith(f"{name}-") for node in self.nodes for entry in os.listdir(node.data)))
-
-    def _security_properties(self) -> list[str]:
-        subprocess.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout key -out certificate"
-                       " && cat key certificate > store && openssl x509 -in certificate -outform DER -out certificate.der",
-                       shell=True, cwd=self.work, check=True, capture_output=True)
-        return [
-            f"ssl.keystore.location={self.work}/store", "ssl.keystore.type=PEM", "sasl.enabled.mechanisms=SCRAM-SHA-256",
-            "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
-            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"]
 
 
 @contextlib.contextmanager

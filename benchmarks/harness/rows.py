@@ -6,7 +6,7 @@ from .model import BenchmarkError, Metric, Setup
 from .nodes import SINGLE_REPLICA_INTERNAL_TOPICS
 from .workloads import scale
 from .workloads.base import FromStart, Steady
-from .workloads.fetches import ColdFetch, LibrdkafkaCatchUp, RawFetch
+from .workloads.fetches import ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
 from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
 from .workloads.streams import JavaStream, LibrdkafkaStream
 
@@ -15,7 +15,8 @@ COMMON = (*SINGLE_REPLICA_INTERNAL_TOPICS, "log.segment.delete.delay.ms=250", "l
 RETAINING = (*COMMON, "log.retention.check.interval.ms=250")
 ONE, THREE = Setup(1, COMMON), Setup(3, COMMON)
 ONE_RETAINING, THREE_RETAINING = Setup(1, RETAINING), Setup(3, RETAINING)
-SECURED = Setup(1, RETAINING, is_secured=True)
+SECURED = Setup(1, RETAINING, security="beside plaintext")
+THREE_SECURED = Setup(3, COMMON, security="everywhere")
 ONE_UNTOUCHED, THREE_UNTOUCHED = Setup(1, SINGLE_REPLICA_INTERNAL_TOPICS), Setup(3, SINGLE_REPLICA_INTERNAL_TOPICS)
 
 CPU_GB, CPU_REQUEST = Metric("brokerCpuMsPerGb", "CPU, ms/GB"), Metric("brokerCpuUsPerRequest", "CPU, us/request")
@@ -54,6 +55,30 @@ HEADLINE = [
     Row("java-tools", "produce and consume 20,000 records/s", JavaStream(20_000, consumers=1), (CPU_GB,)),
     Row("rd-three-nodes", "three nodes, end to end, 2,000 records/s", LibrdkafkaStream(2_000, consumers=1, producer_configs=UNBATCHED),
         (CPU_RECORD, P50, P99, BATCHES), THREE),
+]
+
+# Java's perf tool has no keys. Its default partitioner would fill one partition after the other.
+ROUND_ROBIN = "partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner"
+PRODUCTION_TITLE = "three nodes, TLS, SCRAM, ACLs, 100 partitions, 500 records/s"
+REAL = [
+    Row("production", PRODUCTION_TITLE, LibrdkafkaStream(
+        500, consumers=1, partitions=100, producer_configs=("enable.idempotence=true",), is_secured=True, has_limit=False, commits=True),
+        (CPU_RECORD, P50, P99), THREE_SECURED),
+    Row("java-production", PRODUCTION_TITLE, JavaStream(
+        500, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
+        (CPU_RECORD,), THREE_SECURED),
+    Row("sustained", "full speed for three minutes, beside a consumer that reads from the disk", Sustained(),
+        (THROUGHPUT, Metric("p999Us", "p99.9, us"), Metric("longestGapMs", "longest time without an acknowledgement, ms"), CPU_GB),
+        ONE_RETAINING),
+    *(Row(f"{client}-partitions-{count}", f"three nodes, {count:,} partition(s), 250 records/s", workload, metrics, THREE)
+      for count in (1, 1000) for client, workload, metrics in [
+          ("rd", LibrdkafkaStream(250, consumers=1, partitions=count, producer_configs=UNBATCHED, has_limit=False), (CPU_RECORD, P99)),
+          ("java", JavaStream(250, consumers=1, partitions=count, producer_configs=(ROUND_ROBIN, "linger.ms=0"), has_limit=False,
+                              start_seconds=10), (CPU_RECORD,))]),
+    Row("connections-2000", "2,000 connections, each a record a second", Requests("paced", "--connections 2000 --rate 2000 --acks -1"),
+        (CPU_RECORD, P99)),
+    Row("groups-200", "200 groups on one topic, 10 records/s", LibrdkafkaStream(10, consumers=200, has_limit=False, commits=True),
+        (CPU_RECORD, P99)),
 ]
 
 LARGE_BATCHES = "--batch-records 1000 --depth 5"
@@ -129,7 +154,8 @@ SCALE = [
         Metric("readyMs", "first response, ms"), Metric("residentMib", "resident, MiB"), Metric("anonymousMib", "anonymous, MiB"),
         Metric("cpuMsPerSecond", "idle CPU, ms/s"), Metric("kibPerConnection", "per idle connection, KiB")), ONE_UNTOUCHED),
     Row("cluster-start", "a start of three nodes", FromStart(scale.cluster_start, 25),
-        (Metric("servingMs", "until each lists all three, ms"),), THREE_UNTOUCHED),
+        (Metric("servingMs", "until each lists all three, ms"), Metric("acknowledgedMs", "until a record is acknowledged, ms")),
+        THREE_UNTOUCHED),
     Row("topic-memory", "memory while 150 topics a second are added", scale.TopicMemory(),
         (Metric("kibPerTopic", "per topic, KiB"), Metric("residentMib", "resident, MiB")), ONE_UNTOUCHED),
     Row("many-topics", "many topics of one partition (--topics)", FromStart(scale.many_topics, 240), (
@@ -145,10 +171,12 @@ SCALE = [
         THREE_UNTOUCHED),
 ]
 
-ROWS = {row.name: row for rows in (HEADLINE, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE) for row in rows}
+ROWS = {row.name: row for rows in (REAL, HEADLINE, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
+        for row in rows}
 GROUPS = {
     "headline": HEADLINE,
     "librdkafka": [row for row in HEADLINE if row.workload.client == "librdkafka"],
+    "real": REAL,
     "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],
     "durable": DURABLE_ROWS,
     "secured": SECURED_ROWS,

@@ -42,7 +42,8 @@ class Plan:
         starting = KAFKA_START_SECONDS * row.setup.nodes * starts_jvm
         own_warmup = warmup if workload.accumulates or not self.has_jvm else NATIVE_WARMUP_SECONDS + workload.overhead_seconds
         limits = method.pairs * (min(LIMIT_SECONDS, method.seconds) + 0.7) * workload.has_limit
-        return starting + warmup + own_warmup * (sides - 1) + method.pairs * sides * turn + limits
+        measured = method.pairs * sides * (method.seconds * workload.slice_factor + workload.overhead_seconds)
+        return starting + warmup + own_warmup * (sides - 1) + measured + limits
 
 
 class Runner:
@@ -106,7 +107,7 @@ class Runner:
         method = self._plan.method
         for pair in range(method.pairs):
             for side in order(pair, list(self._clusters)):
-                self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds)))
+                self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds * workload.slice_factor)))
             if workload.has_limit and "ours" in self._clusters:
                 turn = self._slice(self._clusters["ours"], min(LIMIT_SECONDS, method.seconds))
                 result.limits.append(workload.limit(turn, result.samples["ours"][-1]))

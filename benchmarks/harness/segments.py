@@ -30,10 +30,10 @@ def size(partitions: Iterable[pathlib.Path]) -> int:
     return total
 
 
-def count(partition: pathlib.Path) -> Contents:
-    """Counts the whole batches of a partition's directory."""
+def count(*partitions: pathlib.Path) -> Contents:
+    """Counts the whole batches in the directories of partitions."""
     batches = records = total = 0
-    for path in files(partition):
+    for path in (path for partition in partitions for path in files(partition)):
         with open(path, "rb", buffering=0) as segment:
             position, end = 0, path.stat().st_size
             while position + BATCH_HEADER.size <= end:

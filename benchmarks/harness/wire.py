@@ -3,6 +3,9 @@ import socket
 import struct
 
 RESPONSE_SECONDS = 20
+# A batch of one record with neither key nor value.
+BATCH = bytes.fromhex("000000000000000000000038ffffffff0234bb927300000000000000000000000000"
+                      "000000000000000000ffffffffffffffffffffffffffff000000010c000000010100")
 
 
 def string(value: str) -> bytes:
@@ -45,6 +48,11 @@ class Client:
         """The error code of CreateTopics v2 for a topic with so many partitions and replicas."""
         response = self.call(19, 2, struct.pack(">i", 1) + string(name) + struct.pack(">ihiii?", width, width, 0, 0, 10_000, False))
         return int(struct.unpack_from(">h", response, 4 + 4 + len(string(name)))[0])
+
+    def try_produce(self, topic: str) -> bool:
+        """Produce v3 of one record to partition 0, with acks=all."""
+        body = struct.pack(">hhii", -1, -1, 10_000, 1) + string(topic) + struct.pack(">iii", 1, 0, len(BATCH)) + BATCH
+        return self.call(0, 3, body)[-22:-20] == bytes(2)
 
     def active_controller(self) -> int:
         """DescribeQuorum v0; -1 when there is none."""

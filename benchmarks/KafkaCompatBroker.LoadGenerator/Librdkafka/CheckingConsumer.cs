@@ -4,7 +4,7 @@ using Confluent.Kafka;
 
 namespace KafkaCompatBroker.LoadGenerator.Librdkafka;
 
-/// <summary>A consumer of partition 0 on a thread of its own. It checks every batch's CRC and that no offset is missing.</summary>
+/// <summary>A consumer of the whole topic on a thread of its own. It checks every batch's CRC and that no offset is missing.</summary>
 internal sealed class CheckingConsumer
 {
     private const int PollMs = 50;
@@ -17,11 +17,12 @@ internal sealed class CheckingConsumer
     private volatile string? _failure;
 
     /// <param name="options">The broker and the topic.</param>
+    /// <param name="number">Names its group.</param>
     /// <param name="endOffset">The offset at which the consumer returns to offset 0; null to follow a producer.</param>
-    public CheckingConsumer(LoadOptions options, long? endOffset)
+    public CheckingConsumer(LoadOptions options, int number, long? endOffset)
     {
         _endOffset = endOffset;
-        _thread = new Thread(() => Run(options)) { IsBackground = true };
+        _thread = new Thread(() => Run(options, number)) { IsBackground = true };
         _thread.Start();
     }
 
@@ -38,26 +39,26 @@ internal sealed class CheckingConsumer
 
     public void Join() => _thread.Join();
 
-    private void Run(LoadOptions options)
+    private void Run(LoadOptions options, int number)
     {
-        var config = new ConsumerConfig
+        ConsumerConfig config = new ConsumerConfig
         {
             BootstrapServers = options.Bootstrap.ToString(),
-            GroupId = options.GroupName,
-            EnableAutoCommit = false,
-            AutoOffsetReset = AutoOffsetReset.Error,
+            GroupId = $"{options.Topic}-{number}",
+            EnableAutoCommit = options.Commits,
+            AutoOffsetReset = options.Commits ? AutoOffsetReset.Earliest : AutoOffsetReset.Error,
             CheckCrcs = true,
             ConsumeResultFields = "none",
             // By default a consumer whose queue is full pauses for a second, and the broker would mostly be idle.
             FetchQueueBackoffMs = 10,
-        };
+        }.With(options.ClientConfigs);
         // The return to offset 0 has to wait for the fetch that found nothing at the end.
         if (_endOffset is not null) config.FetchWaitMaxMs = 10;
         try
         {
             using IConsumer<Ignore, long> consumer =
                 new ConsumerBuilder<Ignore, long>(config).SetValueDeserializer(new LeadingTicks()).Build();
-            Consume(consumer, new TopicPartitionOffset(options.Topic, 0, 0));
+            Consume(consumer, options);
         }
         catch (Exception cause) when (cause is KafkaException or IOException)
         {
@@ -65,20 +66,29 @@ internal sealed class CheckingConsumer
         }
     }
 
-    private void Consume(IConsumer<Ignore, long> consumer, TopicPartitionOffset start)
+    private void Consume(IConsumer<Ignore, long> consumer, LoadOptions options)
     {
-        consumer.Assign(start);
-        long expected = 0;
+        TopicPartitionOffset[] starts =
+            [.. Enumerable.Range(0, options.Partitions).Select(index => new TopicPartitionOffset(options.Topic, index, 0))];
+        if (options.Commits) consumer.Subscribe(options.Topic);
+        else consumer.Assign(starts);
+        long[] nextOffsets = new long[starts.Length];
         while (!_stops)
         {
             if (consumer.Consume(PollMs) is not { } record) continue;
+            ref long expected = ref nextOffsets[record.Partition.Value];
             if (record.Offset.Value != expected) throw new IOException($"received offset {record.Offset.Value} instead of {expected}");
             if (record.Message.Value >= Volatile.Read(ref _measuredFrom)) Latency.Record(Stopwatch.GetTimestamp() - record.Message.Value);
             Volatile.Write(ref _records, _records + 1);
             if (++expected != _endOffset) continue;
             expected = 0;
-            consumer.Seek(start);
+            consumer.Seek(starts[record.Partition.Value]);
         }
+
+        if (!options.Commits) return;
+
+        // A member that stayed would expire during a later slice.
+        consumer.Close();
     }
 
     private sealed class LeadingTicks : IDeserializer<long>

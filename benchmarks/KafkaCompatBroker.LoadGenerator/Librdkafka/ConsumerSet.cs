@@ -2,13 +2,13 @@ using System.Diagnostics;
 
 namespace KafkaCompatBroker.LoadGenerator.Librdkafka;
 
-/// <summary>Consumers that each read the whole partition.</summary>
+/// <summary>Consumers that each read the whole topic.</summary>
 internal sealed class ConsumerSet(LoadOptions options, long? endOffset)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
     private readonly CheckingConsumer[] _consumers =
-        [.. Enumerable.Range(0, options.Consumers).Select(_ => new CheckingConsumer(options, endOffset))];
+        [.. Enumerable.Range(0, options.Consumers).Select(number => new CheckingConsumer(options, number, endOffset))];
 
     public long Records => _consumers.Sum(static consumer => consumer.Records);
 

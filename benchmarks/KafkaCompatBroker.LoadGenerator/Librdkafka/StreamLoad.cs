@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.LoadGenerator.Librdkafka;
 /// <summary>
 /// A librdkafka producer at a fixed rate, and consumers that follow it. Each record carries the time at which it was due, so a record that
 /// waits behind a late one counts as late. The topic must be empty.
+/// With several partitions the records have keys, all different.
 /// </summary>
 internal static class StreamLoad
 {
@@ -18,13 +19,16 @@ internal static class StreamLoad
     public static LoadResult Run(LoadOptions options)
     {
         // The caller counts the records in the log, which proves more than delivery reports and costs the client nothing.
-        var config = new ProducerConfig { BootstrapServers = options.Bootstrap.ToString(), EnableDeliveryReports = false };
-        foreach (var property in options.Configs.Select(TopicSetup.Config)) config.Set(property.Name, property.Value);
-        using IProducer<Null, byte[]> producer = new ProducerBuilder<Null, byte[]>(config).Build();
+        ProducerConfig config = new ProducerConfig { BootstrapServers = options.Bootstrap.ToString(), EnableDeliveryReports = false }
+            .With([.. options.ClientConfigs, .. options.Configs]);
+        using IProducer<byte[]?, byte[]> producer = new ProducerBuilder<byte[]?, byte[]>(config).Build();
         var consumers = new ConsumerSet(options, endOffset: null);
         byte[][] values = RecordValues.Create(options.RecordBytes);
 
-        long unmeasured = Send(producer, options, values, seconds: 0);
+        // A partition's first record costs more than later ones, and must not fall into the measurement.
+        long unmeasured = options.Partitions;
+        for (int index = 0; index < unmeasured; index++) Produce(producer, new(options.Topic, index), new() { Value = values[0] });
+        Flush(producer);
         consumers.WaitUntilEachHas(unmeasured);
         unmeasured += Send(producer, options, values, options.WarmupSeconds);
         consumers.WaitUntilEachHas(unmeasured);
@@ -48,10 +52,36 @@ internal static class StreamLoad
         };
     }
 
-    /// <summary>Sends at least one record, waits for the acknowledgements, and returns the number of records.</summary>
-    private static long Send(IProducer<Null, byte[]> producer, LoadOptions options, byte[][] values, double seconds)
+    /// <summary>Waits while the producer's queue is full.</summary>
+    public static void Produce(
+        IProducer<byte[]?, byte[]> producer, TopicPartition partition, Message<byte[]?, byte[]> message,
+        Action<DeliveryReport<byte[]?, byte[]>>? onDelivery = null)
     {
-        (int rate, var partition, var message) = (options.Rate, new TopicPartition(options.Topic, 0), new Message<Null, byte[]>());
+        while (true)
+        {
+            try
+            {
+                producer.Produce(partition, message, onDelivery);
+                return;
+            }
+            catch (KafkaException cause) when (cause.Error.Code == Confluent.Kafka.ErrorCode.Local_QueueFull)
+            {
+                Thread.Sleep(5);
+            }
+        }
+    }
+
+    public static void Flush(IProducer<byte[]?, byte[]> producer)
+    {
+        if (producer.Flush(FlushTimeout) is > 0 and int left) throw new IOException($"{left} records were not acknowledged");
+    }
+
+    /// <summary>Sends at least one record, waits for the acknowledgements, and returns the number of records.</summary>
+    private static long Send(IProducer<byte[]?, byte[]> producer, LoadOptions options, byte[][] values, double seconds)
+    {
+        (int rate, bool hasKeys) = (options.Rate, options.Partitions > 1);
+        var partition = new TopicPartition(options.Topic, hasKeys ? Partition.Any : 0);
+        var message = new Message<byte[]?, byte[]> { Key = hasKeys ? new byte[sizeof(long)] : null };
         long count = Math.Max(1, (long)(seconds * rate));
         long start = Stopwatch.GetTimestamp();
         for (long index = 0; index < count; index++)
@@ -60,23 +90,11 @@ internal static class StreamLoad
             PreciseSleep.Until(due);
             message.Value = values[index % values.Length];
             BinaryPrimitives.WriteInt64BigEndian(message.Value, due);
-            while (!TryProduce(producer, partition, message)) Thread.Sleep(5);
+            if (hasKeys) BinaryPrimitives.WriteInt64BigEndian(message.Key, index);
+            Produce(producer, partition, message);
         }
 
-        int left = producer.Flush(FlushTimeout);
-        return left == 0 ? count : throw new IOException($"{left} records were not acknowledged");
-    }
-
-    private static bool TryProduce(IProducer<Null, byte[]> producer, TopicPartition partition, Message<Null, byte[]> message)
-    {
-        try
-        {
-            producer.Produce(partition, message);
-            return true;
-        }
-        catch (KafkaException cause) when (cause.Error.Code == Confluent.Kafka.ErrorCode.Local_QueueFull)
-        {
-            return false;
-        }
+        Flush(producer);
+        return count;
     }
 }

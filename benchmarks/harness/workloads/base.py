@@ -35,6 +35,8 @@ class Steady(abc.ABC):
     # Set where each slice leaves something behind, so that both sides must have had the same number of them.
     accumulates = False
     overhead_seconds = 1.5
+    # A measured slice is so many times as long as the method says. Those of the warm-up are not.
+    slice_factor = 1
 
     def prepare(self, cluster: Cluster) -> None:
         """Creates what all slices use; most workloads need nothing."""

@@ -8,6 +8,7 @@ from .. import segments
 from ..memory import evict_from_cache, load_into_cache
 from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
+from ..wire import Client
 from . import limit
 from .base import Slice, Steady
 
@@ -79,3 +80,32 @@ class ColdFetch(_OnFilledPartition):
                 evict_from_cache(evicted)
                 time.sleep(0.25)
             return {**ping.result(), "megabytesPerSecond": fetch.result()["megabytesPerSecond"]}
+
+
+class Sustained(_OnFilledPartition):
+    """A producer at full speed for so long that its records reach the disk, beside a consumer whose records are not cached."""
+
+    client = "librdkafka"
+    slice_factor = 18
+    overhead_seconds = 4
+    RETAINED_BYTES = 4 << 30
+    CONSUMED_MEGABYTES_PER_SECOND = 50
+    # By default the producer queues 100 MB, and a record's time in that queue would hide the broker's.
+    QUEUE = "queue.buffering.max.messages=16384"
+
+    def run(self, turn: Slice) -> Sample:
+        cluster = turn.cluster
+        # Only clean pages can be evicted.
+        load_into_cache(_segments(cluster))
+        with cluster.fresh_topic(configs=[f"retention.bytes={self.RETAINED_BYTES}"]) as topic:
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                fetch = pool.submit(turn.load, "fetch", "--topic", TOPIC, "--megabytes-per-second", self.CONSUMED_MEGABYTES_PER_SECOND)
+                produce = pool.submit(turn.load, "sustained", "--topic", topic, "--config", self.QUEUE)
+                while not produce.done():
+                    evict_from_cache(_segments(cluster))
+                    concurrent.futures.wait([produce], timeout=5)
+            sample = produce.result()
+            with Client(cluster.first.port) as client:
+                if (stored := client.end_offset(topic, 0)) != sample["sentRecords"]:
+                    raise BenchmarkError(f"{sample['sentRecords']:.0f} records were sent, but the end offset is {stored}")
+        return {**sample, "consumedMegabytesPerSecond": fetch.result()["megabytesPerSecond"]}

@@ -5,7 +5,8 @@ from typing import Literal
 
 from ..memory import supplying_pages
 from ..model import GENERATOR, BenchmarkError, Sample
-from ..nodes import SCRAM_USER, Cluster
+from ..nodes import Cluster
+from ..security import PASSWORD, USER
 from ..wire import Client
 from .base import LEAD_IN_SECONDS, Slice, Steady
 from .fetches import TOPIC as FETCHED_TOPIC
@@ -22,7 +23,7 @@ def listener_options(cluster: Cluster, listener: Listener) -> list[object]:
     options: dict[Listener, list[object]] = {
         "plaintext": [],
         "tls": ["--bootstrap", f"127.0.0.1:{cluster.first.port + 2}", "--tls", cluster.work / "certificate.der"],
-        "scram": ["--bootstrap", f"127.0.0.1:{cluster.first.port + 3}", "--scram", SCRAM_USER],
+        "scram": ["--bootstrap", f"127.0.0.1:{cluster.first.port + 3}", "--scram", f"{USER}:{PASSWORD}"],
     }
     return options[listener]
 

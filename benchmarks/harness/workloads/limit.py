@@ -12,8 +12,8 @@ LEAD_IN_SECONDS = 0.2
 
 
 def check_logs(turn: Slice, topic: str, sent: float, records_per_second: float) -> Sample:
-    """Checks that every replica holds exactly the records that were sent. Returns the size and the rate of the batches."""
-    replicas = [segments.count(node.data / f"{topic}-0") for node in turn.cluster.nodes]
+    """Checks that every node holds exactly the records that were sent. Returns the size and the rate of the batches."""
+    replicas = [segments.count(*node.data.glob(f"{topic}-*")) for node in turn.cluster.nodes]
     if any(replica.records != sent for replica in replicas):
         raise BenchmarkError(f"{sent:.0f} records were sent, but the logs hold {[replica.records for replica in replicas]}")
     log = replicas[0]

@@ -1,4 +1,5 @@
 """Starts, restarts, idle nodes, and very many topics or partitions."""
+import contextlib
 import math
 import os
 import pathlib
@@ -6,7 +7,7 @@ import time
 from collections.abc import Callable
 
 from ..model import BenchmarkError, Sample
-from ..nodes import Cluster
+from ..nodes import Cluster, wait_until
 from ..wire import Client
 from .base import Slice, Steady
 from .generated import ShareGroup
@@ -50,7 +51,14 @@ def start(turn: Slice) -> Sample:
 
 
 def cluster_start(turn: Slice) -> Sample:
-    return {"servingMs": turn.cluster.start()}
+    cluster = turn.cluster
+    serving_ms = cluster.start()
+    with contextlib.ExitStack() as connections:
+        clients = [connections.enter_context(Client(node.port)) for node in cluster.nodes]
+        wait_until("a topic is created", lambda: clients[0].create_topic("first", width=3) == 0, interval=0.002)
+        wait_until("a record is acknowledged", lambda: any(each.try_produce("first") for each in clients), interval=0.002)
+        acknowledged_ms = (time.monotonic() - cluster.first.spawned_at) * 1000
+    return {"servingMs": serving_ms, "acknowledgedMs": acknowledged_ms}
 
 
 def reload(turn: Slice) -> Sample:

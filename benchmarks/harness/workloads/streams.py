@@ -1,17 +1,17 @@
 """Real clients that produce at a fixed rate, so that both brokers do the same work."""
 import contextlib
 import os
-import pathlib
 import subprocess
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import IO, NamedTuple
 
-from .. import segments
+from .. import security, segments
 from ..memory import supplying_pages
 from ..model import BenchmarkError, Sample
+from ..nodes import Cluster
 from . import limit
 from .base import LEAD_IN_SECONDS, Slice, Steady
 
@@ -19,33 +19,65 @@ from .base import LEAD_IN_SECONDS, Slice, Steady
 FRAMING_BYTES = 80
 
 
-def _partitions(turn: Slice, topic: str) -> list[pathlib.Path]:
-    return [node.data / f"{topic}-0" for node in turn.cluster.nodes]
-
-
 @dataclass(frozen=True)
-class LibrdkafkaStream(Steady):
+class _Stream(Steady):
+    """One producer, and consumers that each read all of its records. The nodes take turns as the partitions' leaders."""
+
     rate: int
-    record_bytes: int = 1024
     consumers: int = 0
+    record_bytes: int = 1024
+    partitions: int = 1
     producer_configs: tuple[str, ...] = ()
+    is_secured: bool = False
+    has_limit: bool = True
 
-    client = "librdkafka"
-    has_limit = True
-    overhead_seconds = 2
-
-    def run(self, turn: Slice) -> Sample:
-        configs = [word for config in self.producer_configs for word in ("--config", config)]
-        written = self.rate * (self.record_bytes + FRAMING_BYTES) * len(turn.cluster.nodes)
-        with turn.cluster.fresh_topic() as topic:
-            with supplying_pages(_partitions(turn, topic), written, turn.seconds + LEAD_IN_SECONDS):
-                sample = turn.load("stream", "--topic", topic, "--rate", self.rate, "--record-bytes", self.record_bytes,
-                                   "--consumers", self.consumers, *configs)
-            stored = limit.check_logs(turn, topic, sample["sentRecords"], sample["recordsPerSecond"])
-        return {**sample, **stored, "wantedRecordsPerSecond": self.rate}
+    def prepare(self, cluster: Cluster) -> None:
+        if not self.is_secured:
+            return
+        command = [cluster.first.home / "bin" / "kafka-acls.sh", "--bootstrap-server", cluster.first.address, "--add", "--producer",
+                   "--consumer", "--allow-principal", f"User:{security.USER}", "--resource-pattern-type", "prefixed",
+                   "--topic", "load-", "--group", "load-"]
+        subprocess.run(list(map(str, command)), check=True, capture_output=True, env=_tool_environment(cluster))
 
     def limit(self, turn: Slice, ours: Sample) -> float:
         return limit.appending(turn, ours, self.consumers)
+
+    def _address(self, cluster: Cluster) -> str:
+        return f"127.0.0.1:{cluster.first.port + 2}" if self.is_secured else cluster.first.address
+
+    def _supplying_pages(self, turn: Slice, topic: str, seconds: float) -> contextlib.AbstractContextManager[None]:
+        """Watching the files of many partitions would take the CPU from the brokers. Those rows write little."""
+        if self.partitions > 1:
+            return contextlib.nullcontext()
+        directories = [node.data / f"{topic}-0" for node in turn.cluster.nodes]
+        return supplying_pages(directories, self.rate * (self.record_bytes + FRAMING_BYTES) * len(directories), seconds)
+
+
+def _tool_environment(cluster: Cluster) -> dict[str, str]:
+    return dict(os.environ, LOG_DIR=str(cluster.work / "tool-logs"))
+
+
+def _repeated(option: str, values: Iterable[str]) -> list[str]:
+    return [word for value in values for word in (option, value)]
+
+
+@dataclass(frozen=True)
+class LibrdkafkaStream(_Stream):
+    commits: bool = False
+
+    client = "librdkafka"
+    overhead_seconds = 2
+
+    def run(self, turn: Slice) -> Sample:
+        cluster = turn.cluster
+        options = [*_repeated("--config", self.producer_configs), *(["--commit"] if self.commits else []),
+                   *_repeated("--client-config", security.of_librdkafka(cluster.work) if self.is_secured else [])]
+        with cluster.fresh_topic(self.partitions, spreads=True) as topic:
+            with self._supplying_pages(turn, topic, turn.seconds + LEAD_IN_SECONDS):
+                sample = turn.load("stream", "--bootstrap", self._address(cluster), "--topic", topic, "--partitions", self.partitions,
+                                   "--rate", self.rate, "--record-bytes", self.record_bytes, "--consumers", self.consumers, *options)
+            stored = limit.check_logs(turn, topic, sample["sentRecords"], sample["recordsPerSecond"])
+        return {**sample, **stored, "wantedRecordsPerSecond": self.rate}
 
 
 class Reading(NamedTuple):
@@ -55,56 +87,54 @@ class Reading(NamedTuple):
 
 
 @dataclass(frozen=True)
-class JavaStream(Steady):
+class JavaStream(_Stream):
     """The tools take seconds to start and to compile, so the slice is the end of their run, as the log's growth shows it."""
 
-    rate: int
-    consumers: int
+    start_seconds: float = 3
 
     client = "Java's perf tools"
-    has_limit = True
     needs_java_tools = True
     overhead_seconds = 6
-    RECORD_BYTES = 1024
-    START_SECONDS = 3
 
     def run(self, turn: Slice) -> Sample:
-        records = int(self.rate * (turn.seconds + self.START_SECONDS))
-        with turn.cluster.fresh_topic() as topic, contextlib.ExitStack() as running:
-            partitions = _partitions(turn, topic)
-            running.enter_context(supplying_pages(partitions, self.rate * (self.RECORD_BYTES + FRAMING_BYTES), records / self.rate))
-            common = ["--bootstrap-server", turn.cluster.first.address, "--topic", topic, "--num-records", records]
-            producer = running.enter_context(
-                _Tool.start(turn, "producer", *common, "--record-size", self.RECORD_BYTES, "--throughput", self.rate))
+        cluster, records = turn.cluster, int(self.rate * (turn.seconds + self.start_seconds))
+        secured = security.of_java(cluster.work) if self.is_secured else []
+        with cluster.fresh_topic(self.partitions, spreads=True) as topic, contextlib.ExitStack() as running:
+            running.enter_context(self._supplying_pages(turn, topic, records / self.rate))
+            common = ["--bootstrap-server", self._address(cluster), "--topic", topic, "--num-records", records,
+                      *_repeated("--command-property", secured)]
+            producer = running.enter_context(_Tool.start(
+                turn, "producer", *common, *_repeated("--command-property", self.producer_configs),
+                "--record-size", self.record_bytes, "--throughput", self.rate))
             consumers = [running.enter_context(_Tool.start(turn, "consumer", *common, "--group", f"{topic}-{index}", "--timeout", 60_000))
                          for index in range(self.consumers)]
-            readings = self._watch(turn, partitions[0], [producer, *consumers])
+            readings = self._watch(turn, topic, [producer, *consumers])
             producer.expect(f"{records} records sent")
             for consumer in consumers:
                 consumer.expect(f", {records}, ")
             sample = self._last_seconds(readings, turn.seconds, records)
             return {**sample, **limit.check_logs(turn, topic, records, sample["recordsPerSecond"])}
 
-    def limit(self, turn: Slice, ours: Sample) -> float:
-        return limit.appending(turn, ours, self.consumers)
-
-    @staticmethod
-    def _watch(turn: Slice, partition: pathlib.Path, tools: list["_Tool"]) -> list[Reading]:
+    def _watch(self, turn: Slice, topic: str, tools: list["_Tool"]) -> list[Reading]:
+        partitions = [turn.cluster.first.data / f"{topic}-{index}" for index in range(self.partitions)]
         readings, deadline = [], time.monotonic() + 4 * turn.seconds + 120
         while any(tool.process.poll() is None for tool in tools) and not any(tool.process.poll() for tool in tools):
             if time.monotonic() > deadline:
                 raise BenchmarkError("Java's perf tools did not end in time")
-            time.sleep(0.05)
-            readings.append(Reading(time.monotonic(), turn.cluster.cpu_ms(), segments.size([partition])))
+            # Listing many partitions takes long, and must not become the load.
+            time.sleep(0.05 + self.partitions / 1000)
+            readings.append(Reading(time.monotonic(), turn.cluster.cpu_ms(), segments.size(partitions)))
+        readings.append(Reading(time.monotonic(), turn.cluster.cpu_ms(), segments.size(partitions)))
         return readings
 
     def _last_seconds(self, readings: list[Reading], seconds: float, all_records: int) -> Sample:
-        last = next(reading for reading in readings if reading.log_bytes == readings[-1].log_bytes)
+        all_bytes = readings[-1].log_bytes
+        last = next((reading for reading in reversed(readings) if reading.log_bytes < all_bytes), readings[0])
         first = next((reading for reading in reversed(readings) if reading.time <= last.time - seconds), readings[0])
-        records, cpu_ms = all_records * (last.log_bytes - first.log_bytes) / last.log_bytes, last.cpu_ms - first.cpu_ms
+        records, cpu_ms = all_records * (last.log_bytes - first.log_bytes) / all_bytes, last.cpu_ms - first.cpu_ms
         return {"seconds": last.time - first.time, "records": records, "recordsPerSecond": records / (last.time - first.time),
-                "wantedRecordsPerSecond": self.rate, "brokerCpuMs": cpu_ms,
-                "brokerCpuMsPerGb": cpu_ms / (records * self.RECORD_BYTES / 1e9)}
+                "wantedRecordsPerSecond": self.rate, "brokerCpuMs": cpu_ms, "brokerCpuUsPerRequest": 1000 * cpu_ms / records,
+                "brokerCpuMsPerGb": cpu_ms / (records * self.record_bytes / 1e9)}
 
 
 @dataclass(frozen=True)
@@ -116,7 +146,7 @@ class _Tool:
     @staticmethod
     @contextlib.contextmanager
     def start(turn: Slice, role: str, *options: object) -> Iterator["_Tool"]:
-        name, environment = f"kafka-{role}-perf-test.sh", dict(os.environ, LOG_DIR=str(turn.cluster.work / "tool-logs"))
+        name, environment = f"kafka-{role}-perf-test.sh", _tool_environment(turn.cluster)
         command = [f"{turn.java_tools}/bin/{name}", *map(str, options)]
         with tempfile.TemporaryFile() as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
             try:
