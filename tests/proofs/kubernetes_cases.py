@@ -181,6 +181,8 @@ def racks_and_registry():
     assert len(re.findall(r"^\d +north ", admin("nodes"), re.MULTILINE)) == 3
     versions = f"https://{SERVICE}:8081/subjects/orders-value/versions"
     schema = ["-H", "Content-Type: application/json", "-d", json.dumps({"schema": '"string"'})]
+    # kube-proxy routes to pods a moment after they are ready.
+    wait_for("the service's route", lambda: attempt("curl", "-s", "--cacert", client()["ssl.ca.location"], versions)[0])
     assert https(versions, None, *schema)[0] == 401
     assert json.loads(https(versions, "admin", *schema)[1])["id"] == 1
     for pod in pods():
