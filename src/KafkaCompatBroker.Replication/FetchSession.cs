@@ -124,6 +124,9 @@ public sealed class FetchSession
     /// <summary>Number of partitions.</summary>
     public int Count => _byKey.Count;
 
+    /// <summary>The connection that wakes the parked partitions; null only if none is parked.</summary>
+    public object? ParkedBy { get; set; }
+
     /// <summary>Number of partitions when the cache last indexed the session.</summary>
     internal int CachedCount { get; set; }
 

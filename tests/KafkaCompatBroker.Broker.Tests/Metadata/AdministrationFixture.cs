@@ -78,19 +78,20 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         return fixture;
     }
 
-    public static RequestContext Context(ApiKey key, short version, ApiListeners kind = ApiListeners.Broker, long connection = 1) => new()
-    {
-        ApiKey = key,
-        ApiVersion = version,
-        CorrelationId = 1,
-        ClientId = "test",
-        Session = new ClientSession(CancellationToken.None),
-        Listener = new ListenerIdentity(kind == ApiListeners.Controller ? "CONTROLLER" : "PLAINTEXT", kind, "PLAINTEXT"),
-        ConnectionId = connection,
-        RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
-        LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
-        NowMs = 1_000_000,
-    };
+    public static RequestContext Context(
+        ApiKey key, short version, ApiListeners kind = ApiListeners.Broker, long connection = 1, long elapsedMs = 0) => new()
+        {
+            ApiKey = key,
+            ApiVersion = version,
+            CorrelationId = 1,
+            ClientId = "test",
+            Session = new ClientSession(CancellationToken.None),
+            Listener = new ListenerIdentity(kind == ApiListeners.Controller ? "CONTROLLER" : "PLAINTEXT", kind, "PLAINTEXT"),
+            ConnectionId = connection,
+            RemoteAddress = new IPEndPoint(IPAddress.Loopback, 1),
+            LocalAddress = new IPEndPoint(IPAddress.Loopback, 2),
+            NowMs = 1_000_000 + elapsedMs,
+        };
 
     public Task<long> AppendAsync(IReadOnlyList<(IMessage Record, short Version)> records, bool atomic, int epoch)
     {

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
-/// <summary>The read handlers of a broker whose time the test moves. Topic "t" has two partitions, in two directories.</summary>
+/// <summary>The read handlers of a broker whose time the test moves. Topic "t" has two partitions or more, in two directories.</summary>
 internal sealed class FetchFixture : TimeProvider, IDisposable
 {
     private static readonly Uuid TopicId = new(5, 5);
@@ -28,6 +28,11 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     private long _nowMs;
 
     public FetchFixture(params int[] followers)
+        : this(partitionCount: 2, followers)
+    {
+    }
+
+    public FetchFixture(int partitionCount, int[] followers)
     {
         string[] directories = [Directory.CreateDirectory($"{_root}/a").FullName, Directory.CreateDirectory($"{_root}/b").FullName];
         _files = directories.ToDictionary(static path => path, static path => new FaultyFileStore(path));
@@ -36,7 +41,8 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
             ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, System, NullLogger.Instance);
         ImageSource images = new();
         _host.Follow(images.Publisher);
-        images.Publish(new TopicRecord { Name = "t", TopicId = TopicId }, Led(0, [1, .. followers]), Led(1, [1, .. followers]));
+        IEnumerable<PartitionRecord> partitions = Enumerable.Range(0, partitionCount).Select(index => Led(index, [1, .. followers]));
+        images.Publish([new TopicRecord { Name = "t", TopicId = TopicId }, .. partitions]);
         Assert.NotSame(Files(0), Files(1));
         _timers = new TimerQueue(this, static _ => { });
         DiskReadThreads disk = new(_timers);
@@ -109,7 +115,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
     /// <summary>The response, of whose records only the length may be used.</summary>
     public async Task<FetchResponse> SendAsync(FetchRequest request, long connectionId = 1)
     {
-        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12, connection: connectionId);
+        RequestContext context = AdministrationFixture.Context(ApiKey.Fetch, 12, connection: connectionId, elapsedMs: GetTimestamp());
         FetchResponse response = await _fetches.HandleAsync(context, request, CancellationToken.None).ConfigureAwait(false);
         context.DisposeLeases();
         return response;

@@ -30,7 +30,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     // Apache Kafka waits the whole replica.fetch.wait.max.ms. There is no delay if consumers may read from followers.
     private const int HighWatermarkDelayMs = 10;
 
-    private readonly ConcurrentDictionary<long, FollowerConnection> _followers = new();
+    private readonly ConcurrentDictionary<long, FetcherConnection> _connections = new();
 
     public bool MayOverlap => true;
 
@@ -43,35 +43,39 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
         FetchParameters parameters = Parameters(context, request);
         bool usesTopicIds = context.ApiVersion >= TopicIdVersion;
-        FollowerConnection? follower = parameters.IsFollower ? FollowerAt(context) : null;
-        follower?.OnFetch(context.NowMs);
-        FetchPlan plan = sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs);
+        FetcherConnection? connection =
+            parameters.IsFollower ? ConnectionOf(context) : _connections.GetValueOrDefault(context.ConnectionId);
+        connection?.OnFetch(parameters);
+        FetchPlan plan = FetcherConnection.TakeOver(sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs), connection);
         if (plan.Error != ErrorCode.None) return new(new FetchResponse { ErrorCode = plan.Error });
 
         context.IsOfFollower = parameters.IsFollower;
         if (parameters.IsFollower) context.Quota?.ExemptTime();
+        bool mayPark = FetcherConnection.MayPark(plan, parameters);
+        parameters = parameters with { HasParkedPartitions = mayPark || plan.Session?.ParkedBy is not null };
+        if (!parameters.IsFollower) connection = parameters.HasParkedPartitions ? ConnectionOf(context) : null;
         FetchOperation operation = new(delayed, parameters, Locate(context, plan.Partitions, usesTopicIds, parameters.ReplicaId));
         operation.Read();
-        if (plan.IsIncremental && parameters.BytesMin <= 1) follower?.ParkIdlePartitions(plan.Session!, operation, parameters);
+        if (mayPark) connection!.ParkIdlePartitions(plan.Session!, operation, parameters);
 
-        int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || follower is null) ? 0 : request.MaxWaitMs;
+        int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || connection is null) ? 0 : request.MaxWaitMs;
         return operation.IsComplete(waitMsMax)
             ? new(Respond(context, parameters, plan, operation))
-            : WaitAsync(context, parameters, plan, operation, follower, waitMsMax, token);
+            : WaitAsync(context, parameters, plan, operation, connection, waitMsMax, token);
     }
 
-    private FollowerConnection FollowerAt(RequestContext context) =>
-        _followers.GetValueOrDefault(context.ConnectionId) ?? Meet(context.ConnectionId, context.Session.Closed);
+    private FetcherConnection ConnectionOf(RequestContext context) =>
+        _connections.GetValueOrDefault(context.ConnectionId) ?? Meet(context.ConnectionId, context.Session.Closed);
 
-    private FollowerConnection Meet(long connectionId, CancellationToken closed)
+    private FetcherConnection Meet(long connectionId, CancellationToken closed)
     {
-        FollowerConnection follower = _followers[connectionId] = new(host.LagTimeMaxMs);
+        FetcherConnection connection = _connections[connectionId] = new(host.LagTimeMaxMs);
         closed.Register(() =>
         {
-            _followers.TryRemove(connectionId, out _);
-            follower.Close();
+            _connections.TryRemove(connectionId, out _);
+            connection.Close();
         });
-        return follower;
+        return connection;
     }
 
     /// <summary>Whether no size is negative and the isolation level is known.</summary>
@@ -91,18 +95,20 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     }
 
     private async ValueTask<FetchResponse> WaitAsync(
-        RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, FollowerConnection? follower,
+        RequestContext context, FetchParameters parameters, FetchPlan plan, FetchOperation operation, FetcherConnection? connection,
         int waitMsMax, CancellationToken token)
     {
-        follower?.SetWaitingFetch(operation);
-        Func<FetchRead[]?>? changed = follower is null ? null : ChangedPartitions(context, follower, plan.Session, parameters.ReplicaId);
+        connection?.SetWaitingFetch(operation);
+        Func<FetchRead[]?>? changed =
+            connection is null ? null : ChangedPartitions(context, connection, plan.Session, parameters.ReplicaId);
         await operation.WaitAsync(waitMsMax, changed, token).WithoutHostPool();
+        connection?.ClearWaitingFetch(operation);
         return Respond(context, parameters, plan, operation);
     }
 
     private Func<FetchRead[]?> ChangedPartitions(
-        RequestContext context, FollowerConnection follower, FetchSession? session, int replicaId) =>
-        () => follower.PartitionsIfUnparked(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
+        RequestContext context, FetcherConnection connection, FetchSession? session, int replicaId) =>
+        () => connection.PartitionsIfUnparked(session) is { } awake ? Locate(context, awake, session!.UsesTopicIds, replicaId) : null;
 
     private FetchParameters Parameters(RequestContext context, FetchRequest request)
     {

@@ -31,8 +31,8 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         _wakeup = wakeup;
         Dictionary<string, List<ColdRead>> directories = ByDirectory(reads);
 
-        // A follower's session may have more partitions than this read.
-        bool hasOthers = parameters.IsFollower || directories.Count > 1
+        // A follower may get more partitions at any time.
+        bool hasOthers = parameters.IsFollower || parameters.HasParkedPartitions || directories.Count > 1
             || Array.Exists(reads, read => read.Partition is { } partition && !directories.ContainsKey(partition.Log.LogDirectory));
         foreach ((string directory, List<ColdRead> cold) in directories)
         {

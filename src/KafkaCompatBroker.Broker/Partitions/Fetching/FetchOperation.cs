@@ -26,7 +26,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         /// <summary>There are too few bytes, and there is time to wait for more.</summary>
         Parked,
 
-        /// <summary>A follower's response would be empty, but partitions that its session left out may have changed.</summary>
+        /// <summary>The response would be empty, but partitions that its session left out may have changed.</summary>
         CheckingSession,
         Complete,
     }
@@ -46,7 +46,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
 
     /// <summary>Completes when the result of the last read can be sent as the response.</summary>
     /// <param name="waitMsMax">How long to wait for more records. It does not limit the wait for records that are on the disk.</param>
-    /// <param name="findChanged">For a follower: the partitions to read instead, if some that its session left out have changed.</param>
+    /// <param name="findChanged">The partitions to read instead, if some that its session left out have changed.</param>
     /// <param name="closed">Cancelled when the connection ends.</param>
     public async ValueTask WaitAsync(int waitMsMax, Func<FetchRead[]?>? findChanged, CancellationToken closed)
     {
@@ -78,7 +78,9 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                     parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup);
                     parked.Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().WithoutHostPool();
-                    Read();
+
+                    // A fetch with a minimum size has released the records of its last read.
+                    Read(loaded: null, unchanged: _isDue || parameters.BytesMin > 1 || parameters.IsFollower ? null : parked);
                 }
                 else
                 {
@@ -123,13 +125,17 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         }
     }
 
-    protected internal override void OnDue()
+    /// <summary>Ends the wait before its deadline.</summary>
+    /// <param name="wokenBefore">How many other fetches the same change has woken.</param>
+    internal void EndWait(int wokenBefore)
     {
         _isDue = true;
 
         // A full fence: either this call sees the wakeup, or the wait that is just starting sees that it is due.
-        Interlocked.CompareExchange(ref _wakeup, null, null)?.Signal();
+        if (Interlocked.CompareExchange(ref _wakeup, null, null) is { } wakeup) waiting.Wake(wakeup, wokenBefore);
     }
+
+    protected internal override void OnDue() => EndWait(wokenBefore: 0);
 
     private State NextState(bool mayLoad, bool mayCheckSession)
     {
@@ -138,7 +144,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         return SizeBytes == 0 && mayCheckSession ? State.CheckingSession : State.Complete;
     }
 
-    private void Read(ColdFetch? loaded)
+    private void Read(ColdFetch? loaded, ParkedFetch? unchanged = null)
     {
         long size = 0;
         long available = 0;
@@ -146,6 +152,8 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
         for (int index = 0; index < Reads.Length; index++)
         {
             ref FetchRead read = ref Reads[index];
+            if (unchanged?.IsParked(index) == true && !read.IsCold) continue;
+
             read.Clear();
             ReadBudget budget = ReadBudget.After(size, read.Requested, parameters);
             if (loaded?.TryTake(index, budget, ref read) != true)

@@ -30,6 +30,9 @@ public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bo
     /// <summary>Whether the broker parses the batches before it sends them. If so, they are all complete and in memory.</summary>
     public bool LooksInside { get; init; }
 
+    /// <summary>Whether the fetch's session may have more partitions than it reads.</summary>
+    public bool HasParkedPartitions { get; init; }
+
     /// <summary>True on the threads of <see cref="IDiskReads"/>; all others read only from the page cache.</summary>
     public bool MayBlock { get; init; }
 

@@ -49,6 +49,9 @@ internal sealed class ParkedFetch(FetchRead[] reads, FetchParameters parameters,
         return isWorthIt;
     }
 
+    /// <summary>Whether <see cref="IsWorthReading"/> has seen no change of a partition since it was parked.</summary>
+    public bool IsParked(int index) => _parts[index]!.IsParked;
+
     public void Leave()
     {
         foreach (Part? part in _parts)

@@ -1,0 +1,184 @@
+using KafkaCompatBroker.Replication;
+
+namespace KafkaCompatBroker.Broker.Partitions.Fetching;
+
+/// <summary>
+/// The state that a broker keeps between the fetches of one connection. In a large session, partitions on which the fetcher is fully up to
+/// date are parked: no fetch reads them until they change. So the cost of a fetch depends on the changed partitions, not on the size of the
+/// session. Thread-safe; the lock order is this object, session, partition.
+/// </summary>
+/// <param name="lagTimeMaxMs">
+/// replica.lag.time.max.ms. Only a fetch that reads a partition records that the follower is caught up on it.
+/// </param>
+internal sealed class FetcherConnection(long lagTimeMaxMs)
+{
+    // Reading this few partitions is faster than parking and unparking them.
+    private const int UnparkedMax = 16;
+    private const int RoundsInLagTime = 4;
+
+    // A new log start offset, a preferred read replica or a revoked ACL wakes no consumer. Records always do, and are authorized then.
+    private const long ConsumerRoundMs = 1_000;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<FetchedPartition, ParkedPartition> _parked = [];
+    private FetchSession? _session;
+    private FetchOperation? _waiting;
+    private (int ReplicaId, ReadLimit Limit) _reader;
+    private long _roundMs;
+    private bool _hasUnparked;
+    private bool _isClosed;
+
+    /// <summary>Whether a fetch may park partitions. One with a minimum size has to count the bytes of all.</summary>
+    public static bool MayPark(in FetchPlan plan, in FetchParameters parameters) =>
+        plan is { IsIncremental: true, Session.Count: > UnparkedMax } && parameters.BytesMin <= 1
+        && (parameters.IsFollower || parameters.ReplicaId == FetchParameters.ConsumerId);
+
+    /// <summary>The plan of a fetch, with the partitions that another connection has parked in its session.</summary>
+    public static FetchPlan TakeOver(FetchPlan plan, FetcherConnection? connection)
+    {
+        if (plan.Session is not { ParkedBy: FetcherConnection other } session || other == connection) return plan;
+
+        lock (other._lock) other.UnparkAll();
+        lock (session) return plan with { Partitions = session.Partitions() };
+    }
+
+    /// <summary>
+    /// Called when a new fetch arrives. Completes a fetch that is still waiting, because a follower now has more partitions than it
+    /// listed there.
+    /// </summary>
+    public void OnFetch(in FetchParameters parameters)
+    {
+        FetchOperation? waiting = Interlocked.Exchange(ref _waiting, null);
+
+        // Consumers that share a connection would end each other's fetches again and again.
+        if (waiting is not null && !parameters.IsFollower) Close();
+        waiting?.OnDue();
+        lock (_lock)
+        {
+            _hasUnparked = false;
+            long roundMs = parameters.IsFollower ? lagTimeMaxMs / RoundsInLagTime : ConsumerRoundMs;
+            bool readsAsBefore = _reader == (parameters.ReplicaId, parameters.Limit) && parameters.BytesMin <= 1;
+            if (readsAsBefore && Math.Abs(parameters.NowMs - _roundMs) < roundMs) return;
+
+            _roundMs = parameters.NowMs;
+            UnparkAll();
+        }
+    }
+
+    /// <summary>Parks the unchanged partitions of a fetch after its first read, which removes them from this and later fetches.</summary>
+    public void ParkIdlePartitions(FetchSession session, FetchOperation fetch, in FetchParameters parameters)
+    {
+        FetchRead[] reads = fetch.Reads;
+        int activeCount = 0;
+        lock (_lock)
+        {
+            if (_isClosed) return;
+            if (_session != session) UnparkAll();
+
+            _session = session;
+            _reader = (parameters.ReplicaId, parameters.Limit);
+            lock (session)
+            {
+                session.ParkedBy = this;
+                foreach (ref readonly FetchRead read in reads.AsSpan())
+                {
+                    if (TryPark(read, parameters)) session.Park(read.Requested);
+                    else reads[activeCount++] = read;
+                }
+            }
+        }
+
+        if (activeCount < reads.Length) fetch.Reads = reads[..activeCount];
+    }
+
+    /// <summary>Called before the response of a fetch that has waited.</summary>
+    public void ClearWaitingFetch(FetchOperation fetch) => Interlocked.CompareExchange(ref _waiting, null, fetch);
+
+    /// <summary>Registers a fetch that is about to wait. Unparking any partition ends the wait.</summary>
+    public void SetWaitingFetch(FetchOperation fetch)
+    {
+        lock (_lock)
+        {
+            _waiting = fetch;
+            if (!_hasUnparked) return;
+        }
+
+        fetch.OnDue();
+    }
+
+    /// <summary>The partitions of a session to read now; null if none was unparked since the fetch arrived.</summary>
+    public FetchedPartition[]? PartitionsIfUnparked(FetchSession? session)
+    {
+        lock (_lock)
+        {
+            if (!_hasUnparked || session is null || session != _session) return null;
+            lock (session) return session.Partitions();
+        }
+    }
+
+    public void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            UnparkAll();
+        }
+    }
+
+    private bool TryPark(in FetchRead read, in FetchParameters parameters)
+    {
+        if (read.Partition is not { } partition || read.Requested.MustBeInResponse(read.Result)) return false;
+
+        // A consumer below its limit has records to get. Above it the high watermark is about to move, and a follower's parked partition
+        // would end the fetch for that alone.
+        long limitOffset = parameters.Limit == ReadLimit.LastStableOffset ? read.LastStableOffset : read.HighWatermark;
+        if (limitOffset != read.Requested.FetchOffset) return false;
+
+        // The fetcher listed the partition in a request while it was parked.
+        if (_parked.Remove(read.Requested, out ParkedPartition? earlier)) earlier.Partition.Unpark(earlier);
+
+        ParkedPartition parked = new(this, partition, read.Requested) { Limit = parameters.Limit };
+        if (parameters.IsFollower) parked.KnownHighWatermark = read.HighWatermark;
+        bool isParked = parameters.IsFollower
+            ? partition.TryParkFollower(parked, read, parameters.ReplicaId) : partition.TryPark(parked, read.ReadableBytes);
+        return isParked && _parked.TryAdd(read.Requested, parked);
+    }
+
+    private void UnparkAll()
+    {
+        foreach ((FetchedPartition requested, ParkedPartition parked) in _parked)
+        {
+            parked.Partition.Unpark(parked);
+            lock (_session!) _session.Unpark(requested);
+        }
+
+        _parked.Clear();
+        if (_session is null) return;
+
+        lock (_session)
+        {
+            if (_session.ParkedBy == this) _session.ParkedBy = null;
+        }
+    }
+
+    private void Unpark(ParkedPartition parked, FetchedPartition requested)
+    {
+        lock (_lock)
+        {
+            if (_parked.GetValueOrDefault(requested) != parked) return;
+
+            _parked.Remove(requested);
+            lock (_session!) _session.Unpark(requested);
+            _hasUnparked = true;
+        }
+
+        Interlocked.Exchange(ref _waiting, null)?.EndWait(parked.WokenBefore);
+    }
+
+    private sealed class ParkedPartition(FetcherConnection owner, Partition partition, FetchedPartition asked) : FetchWait
+    {
+        public Partition Partition => partition;
+
+        public override void Wake() => owner.Unpark(this, asked);
+    }
+}
