@@ -77,6 +77,26 @@ public sealed class LargeSessionTests : IDisposable
     }
 
     [Fact]
+    public async Task Two_sessions_on_one_connection_do_not_end_each_others_waits()
+    {
+        await OpenAsync();
+        (int Id, int Epoch) other = (_session, _epoch);
+        await OpenAsync();
+        Task<FetchResponse> first = SendAsync();
+        Task<FetchResponse> second = SendAsync(request => (request.SessionId, request.SessionEpoch) = (other.Id, other.Epoch + 1));
+        await WithinAsync(first);
+
+        // The fetch of the other session has not used an epoch of this one.
+        _epoch--;
+        Task<FetchResponse> third = SendAsync();
+        Assert.False(second.IsCompleted || third.IsCompleted);
+        _broker.Append(7, Batches.Of("a"));
+
+        Assert.Equal([(7, Size)], await SizesAsync(second));
+        Assert.Equal([(7, Size)], await SizesAsync(third));
+    }
+
+    [Fact]
     public async Task A_partition_that_fails_ends_the_wait()
     {
         await OpenAsync();
@@ -140,7 +160,7 @@ public sealed class LargeSessionTests : IDisposable
     {
         FetchRequest full = Request(0, [.. Enumerable.Range(0, PartitionCount)]);
         full.SessionEpoch = 0;
-        _session = (await _broker.SendAsync(full)).SessionId;
+        (_session, _epoch) = ((await _broker.SendAsync(full)).SessionId, 0);
         for (int fetch = 0; fetch < 2; fetch++) Assert.Empty(await SizesAsync(SendAsync(static request => request.MaxWaitMs = 0)));
     }
 

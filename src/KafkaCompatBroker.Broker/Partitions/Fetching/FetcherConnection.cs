@@ -36,9 +36,13 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
     /// <summary>The plan of a fetch, with the partitions that another connection has parked in its session.</summary>
     public static FetchPlan TakeOver(FetchPlan plan, FetcherConnection? connection)
     {
-        if (plan.Session is not { ParkedBy: FetcherConnection other } session || other == connection) return plan;
+        if (plan is not { Session: { } session, ParkedBy: FetcherConnection other } || other == connection) return plan;
 
-        lock (other._lock) other.UnparkAll();
+        lock (other._lock)
+        {
+            if (other._session == session) other.UnparkAll();
+        }
+
         lock (session) return plan with { Partitions = session.Partitions() };
     }
 
@@ -99,6 +103,9 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
     {
         lock (_lock)
         {
+            // Nothing is parked any more, so no later fetch has a reason to end this wait.
+            if (_isClosed) return;
+
             _waiting = fetch;
             if (!_hasUnparked) return;
         }
