@@ -34,6 +34,7 @@ public sealed class RaftNode
         ReplicaKey[] successors = _state.Log.Voters.KeysExcept(options.Local.Id);
         if (_state.LeaderId == options.Local.Id) _state.BecomeResigned(successors, nowMs);
         else if (_state.LeaderId != QuorumStateRecord.NoLeader) _state.BecomeFollower(_state.Epoch, _state.LeaderId, nowMs);
+        else if (FirstDiscovery.AppliesTo(_state)) _state.BeginFirstDiscovery(nowMs);
         else _state.BecomeUnattached(_state.Epoch, nowMs);
     }
 

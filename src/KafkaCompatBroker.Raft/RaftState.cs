@@ -102,6 +102,8 @@ internal sealed class RaftState
         if (Log.Voters.IsOnly(Options.Local) && CanBeCandidate) BecomeCandidate(nowMs);
     }
 
+    public void BeginFirstDiscovery(long nowMs) => Become(new FirstDiscovery(this, nowMs + RandomElectionTimeoutMs()));
+
     public void BecomeFollower(int epoch, int leaderId, long nowMs)
     {
         EnterEpoch(epoch);
