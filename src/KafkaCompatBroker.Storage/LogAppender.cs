@@ -10,10 +10,15 @@ namespace KafkaCompatBroker.Storage;
 internal sealed class LogAppender
 {
     private readonly LogState _log;
+    private readonly EarlyWriteBack _writeBack;
     private int _extendingIndexFiles;
     private int _appendCount;
 
-    public LogAppender(LogState state) => _log = state;
+    public LogAppender(LogState state)
+    {
+        _log = state;
+        _writeBack = new(state.Environment.Lane);
+    }
 
     /// <summary>Appends a validated batch of a client or coordinator, unless producer state rejects it or finds it a duplicate.</summary>
     public AppendOutcome Append(in BatchValidation admitted, in AppendContext context)
@@ -54,7 +59,7 @@ internal sealed class LogAppender
             lock (_log.MemoryLock) Track(segment, batch);
         }
 
-        Appended(segment, lastOffset, context.NowMs);
+        Appended(segment, admitted.Bytes.Length, lastOffset, context.NowMs);
         return new AppendOutcome(ErrorCode.None, null, [], baseOffset, lastOffset, appendTimeMs, _log.LogStartOffset, false);
     }
 
@@ -84,7 +89,7 @@ internal sealed class LogAppender
             }
         }
 
-        Appended(segment, facts.LastOffset, nowMs);
+        Appended(segment, bytes.Length, facts.LastOffset, nowMs);
         return new AppendOutcome(ErrorCode.None, null, [], facts.FirstOffset, facts.LastOffset, -1, _log.LogStartOffset, false);
     }
 
@@ -142,12 +147,13 @@ internal sealed class LogAppender
             ? Roll(Math.Max(firstOffset, _log.LogEndOffset), nowMs) : active;
     }
 
-    private void Appended(Segment segment, long lastOffset, long nowMs)
+    private void Appended(Segment segment, int bytes, long lastOffset, long nowMs)
     {
         _log.Producers.States.AdvanceTo(lastOffset + 1);
         _log.Flusher.Appended(nowMs);
         _log.LogEndOffset = lastOffset + 1;
         _log.NoteLastSegment();
+        _writeBack.Appended(segment, bytes);
     }
 
     private void Track(Segment segment, in ProducerBatch batch)

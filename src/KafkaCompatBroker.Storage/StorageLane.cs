@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// The background thread of one log directory. Posted work is small and bounded (one roll, one extension of index files and one epoch file
-/// at a time for each log), so the queue has no bound and posting never blocks. Posted work must not throw.
+/// The background thread of one log directory. Posted work is small and bounded (one roll, one write-back, one extension of index files and
+/// one epoch file at a time for each log), so the queue has no bound and posting never blocks. Posted work must not throw.
 /// </summary>
 internal sealed class StorageLane : IStorageLane, IDisposable
 {

@@ -100,6 +100,36 @@ public class DurabilityTests
         Assert.Equal(5, log.RecoveryPoint);
     }
 
+    [Fact]
+    public void Write_back_starts_in_whole_steps_after_the_first_segment_and_makes_nothing_durable()
+    {
+        const int Mebibyte = 1 << 20;
+        using var home = new TestDirectory();
+        var lane = new ManualLane();
+        var disk = new FaultyFileStore(home.Path);
+        using PartitionLog log = Open(home.Path, lane, TestLog.Config() with { SegmentBytes = 30 * Mebibyte }, disk);
+        byte[] batch = Batches.Of(new string('x', Mebibyte - 100));
+
+        Append(31);
+        long recoveryPoint = log.RecoveryPoint;
+        Assert.Equal(2, log.SegmentCount);
+        Assert.Empty(disk.WriteBacks);
+
+        Append(8);
+        Assert.Equal([8 * Mebibyte], disk.WriteBacks);
+
+        // A lane that is behind gets one piece of work for both steps.
+        Append(16);
+        Assert.Equal([8 * Mebibyte, 24 * Mebibyte], disk.WriteBacks);
+        Assert.Equal(recoveryPoint, log.RecoveryPoint);
+
+        void Append(int count)
+        {
+            for (int at = 0; at < count; at++) log.Append(batch, new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));
+            lane.RunAll();
+        }
+    }
+
     private static long RecoveryPointOnDisk(TestLog test)
         => OffsetCheckpoint.Read(
             new LocalFileStore(test.Path), OffsetCheckpoint.RecoveryPointFile)![(TestLog.Partition.Topic, TestLog.Partition.Partition)];

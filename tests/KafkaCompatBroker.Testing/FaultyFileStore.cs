@@ -42,6 +42,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     public int Flushes { get; private set; }
 
+    /// <summary>The lengths for which a segment's write-back was started.</summary>
+    public IList<int> WriteBacks { get; } = [];
+
     /// <summary>Side files that were read from one end to the other.</summary>
     public IList<string> ReadWhole { get; } = [];
 
@@ -219,6 +222,12 @@ public sealed class FaultyFileStore(string root) : IFileStore
             store.CountFlush();
             store.DuringFlush?.Invoke();
             inner.Flush();
+        }
+
+        public void StartWriteBack(int length)
+        {
+            store.WriteBacks.Add(length);
+            inner.StartWriteBack(length);
         }
 
         public void Truncate(int length) => inner.Truncate(length);

@@ -48,6 +48,11 @@ public interface ISegmentFile : IDisposable
     /// <summary>Makes everything written so far durable.</summary>
     void Flush();
 
+    /// <summary>Advises the system to write the first bytes to the device now. It may block, and never fails.</summary>
+    void StartWriteBack(int length)
+    {
+    }
+
     /// <summary>Forgets everything from <paramref name="length"/> on.</summary>
     void Truncate(int length);
 

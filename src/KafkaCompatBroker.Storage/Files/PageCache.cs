@@ -4,13 +4,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
 
-/// <summary>Asks the kernel whether bytes of a file can be read without waiting for the device, and loads or evicts them.</summary>
+/// <summary>Asks the kernel whether bytes of a file can be read without waiting for the device, and loads, writes or evicts them.</summary>
 public static unsafe partial class PageCache
 {
     // Pages are loaded and evicted in runs, so a sample of them is enough for a long range.
     private const int StrideBytes = 256 * 1024;
     private const int DoNotNeed = 4;
     private const int NoWaitFlag = 8;
+    private const int StartWriteFlag = 2;
     private const int TryAgainError = 11;
     private const int InterruptedError = 4;
 
@@ -77,6 +78,18 @@ public static unsafe partial class PageCache
     {
         if (OperatingSystem.IsLinux() && Environment.Is64BitProcess) _ = Advise(file, 0, 0, DoNotNeed);
     }
+
+    /// <summary>
+    /// Starts to write the first bytes of a file to the device; does nothing on other systems. It must not wait for the result: the kernel
+    /// reports a failed write only once, and the next flush has to get that report.
+    /// </summary>
+    public static void StartWriteBack(SafeFileHandle file, int length)
+    {
+        if (OperatingSystem.IsLinux() && Environment.Is64BitProcess) _ = SyncRange(file, 0, length, StartWriteFlag);
+    }
+
+    [LibraryImport("libc", EntryPoint = "sync_file_range")]
+    private static partial int SyncRange(SafeFileHandle file, long position, long length, int flags);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     private static partial int Advise(SafeFileHandle file, long position, long length, int advice);

@@ -114,6 +114,13 @@ internal sealed class SegmentFile : ISegmentFile
         NativeFile.FlushData(file, Path);
     }
 
+    public void StartWriteBack(int length)
+    {
+        if (HoldIfOpen() is not { } descriptor) return;
+
+        using (descriptor.Lease) PageCache.StartWriteBack(descriptor.File, length);
+    }
+
     public void Truncate(int length)
     {
         if (length < _length)
