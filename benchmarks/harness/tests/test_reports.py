@@ -59,12 +59,17 @@ class PageTests(unittest.TestCase):
 
 
 class ManualTests(unittest.TestCase):
-    PAGE = f"before\n{manual.BEGIN}\nold\n{manual.END}\nafter"
+    PAGE = f"before\n{manual.OTHERS.begin}\nold\n{manual.OTHERS.end}\nafter"
 
     def test_only_rows_of_the_published_method_replace_the_old_results(self) -> None:
         updated = manual.with_results(self.PAGE, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
         self.assertRegex(updated, r"(?s)^before\n.*`kept`.*\nafter$")
         self.assertNotRegex(updated, "old|hurried")
+
+    def test_rows_of_the_group_real_replace_only_their_own_table(self) -> None:
+        updated = manual.with_results(f"{manual.REAL.begin}\nstale\n{manual.REAL.end}\n{self.PAGE}", [row("production")])
+        self.assertRegex(updated, r"(?s)`production`.*before.*old")
+        self.assertNotIn("stale", updated)
 
     def test_the_old_results_stay_when_no_row_qualifies(self) -> None:
         self.assertRaises(BenchmarkError, manual.with_results, self.PAGE, [row(deviations=("one side only",))])
