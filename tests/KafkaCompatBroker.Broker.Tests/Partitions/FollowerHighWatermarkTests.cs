@@ -17,7 +17,7 @@ public sealed class FollowerHighWatermarkTests : IDisposable
     public async Task The_next_records_carry_the_high_watermark(bool isLastToAcknowledge)
     {
         Task<FetchResponse> fetch = await CommitAsync(isLastToAcknowledge);
-        _broker.Advance(9);
+        _broker.Advance(49);
         Assert.False(fetch.IsCompleted);
 
         _broker.Append(0, Batches.Of("b"));
@@ -32,7 +32,7 @@ public sealed class FollowerHighWatermarkTests : IDisposable
     {
         Task<FetchResponse> fetch = await CommitAsync(isLastToAcknowledge);
 
-        _broker.Advance(10);
+        _broker.Advance(50);
 
         Assert.Equal((1, 0), Result(await WithinAsync(fetch)));
     }
