@@ -101,13 +101,12 @@ class JavaStream(_Stream):
         secured = security.of_java(cluster.work) if self.is_secured else []
         with cluster.fresh_topic(self.partitions, spreads=True) as topic, contextlib.ExitStack() as running:
             running.enter_context(self._supplying_pages(turn, topic, records / self.rate))
-            common = ["--bootstrap-server", self._address(cluster), "--topic", topic, "--num-records", records,
-                      *_repeated("--command-property", secured)]
+            common = ["--bootstrap-server", self._address(cluster), "--topic", topic, "--num-records", records]
             producer = running.enter_context(_Tool.start(
-                turn, "producer", *common, *_repeated("--command-property", self.producer_configs),
+                turn, "producer", [*secured, *self.producer_configs], *common,
                 "--record-size", self.record_bytes, "--throughput", self.rate))
-            consumers = [running.enter_context(_Tool.start(turn, "consumer", *common, "--group", f"{topic}-{index}", "--timeout", 60_000))
-                         for index in range(self.consumers)]
+            consumers = [running.enter_context(_Tool.start(
+                turn, "consumer", secured, *common, "--group", f"{topic}-{index}", "--timeout", 60_000)) for index in range(self.consumers)]
             readings = self._watch(turn, topic, [producer, *consumers])
             producer.expect(f"{records} records sent")
             for consumer in consumers:
@@ -145,14 +144,17 @@ class _Tool:
 
     @staticmethod
     @contextlib.contextmanager
-    def start(turn: Slice, role: str, *options: object) -> Iterator["_Tool"]:
+    def start(turn: Slice, role: str, properties: Iterable[str], *options: object) -> Iterator["_Tool"]:
         name, environment = f"kafka-{role}-perf-test.sh", _tool_environment(turn.cluster)
-        command = [f"{turn.java_tools}/bin/{name}", *map(str, options)]
-        with tempfile.TemporaryFile() as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
-            try:
-                yield _Tool(name, process, output)
-            finally:
-                process.kill()
+        # The producer's tool keeps only its last --command-property, and refuses a value that contains "=".
+        with tempfile.NamedTemporaryFile("w") as config, tempfile.TemporaryFile() as output:
+            print(*properties, sep="\n", file=config, flush=True)
+            command = [f"{turn.java_tools}/bin/{name}", "--command-config", config.name, *map(str, options)]
+            with subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
+                try:
+                    yield _Tool(name, process, output)
+                finally:
+                    process.kill()
 
     def expect(self, text: str) -> None:
         self.output.seek(0)
