@@ -76,7 +76,17 @@ internal sealed class HostedShard<TShard>
         _term = null;
         if (led is null) return;
         TShard shard = _site.Create(0, leaderEpoch);
-        new ShardLoader(led.Log, _site.Options.Log, shard, bufferBytes: 4_000).Load(static () => false);
+        try
+        {
+            new ShardLoader(led.Log, _site.Options.Log, shard, bufferBytes: 4_000).Load(static () => false);
+        }
+        catch (InvalidDataException)
+        {
+            // As in the product, a damaged log is loaded again until it has been repaired.
+            _broker.After(1_000, () => MetadataChanged(new MetadataChanges()));
+            return;
+        }
+
         _term = new ShardTerm<TShard>(_site, _mailbox, led, leaderEpoch, shard);
         _term.Begin(image);
     }
