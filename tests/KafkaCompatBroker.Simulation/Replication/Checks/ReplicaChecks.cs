@@ -140,9 +140,15 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         }
     }
 
-    public static bool Holds(PartitionLog? log, CommittedBatches committed) =>
-        committed.At(committed.End - 1) is not { } last
-        || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
+    public static bool Holds(PartitionLog? log, CommittedBatches committed)
+    {
+        if (committed.At(committed.End - 1) is not { } last) return true;
+        if (log is null || log.LogEndOffset < committed.End) return false;
+
+        // A replica that has lost its epoch file rebuilds it from its local segments, so it does not know the epochs of remote records.
+        int epoch = log.EpochOf(committed.End - 1);
+        return epoch == last.Epoch || log.LogStartOffset >= committed.End || (epoch < 0 && log.Tier.LocalStartOffset >= committed.End);
+    }
 
     // What a log knows of producers is what its batches say, however it came to know it.
     private List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)
