@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Simulation.Tests;
 /// </summary>
 public sealed class RaftMutantTests(ITestOutputHelper output)
 {
-    private const ulong Seeds = 5_000;
+    private const ulong Seeds = 30_000;
 
     internal static readonly Mutant[] Mutants = Mutant.In("Raft",
     [
