@@ -7,11 +7,11 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// </summary>
 internal sealed class FirstDiscovery(RaftState state, long electionDeadlineMs) : Role(state)
 {
-    private readonly List<int> _silent = [.. state.DiscoveryNodes];
+    private readonly List<int> _notResponded = [.. state.DiscoveryNodes];
 
     public override RoleKind Kind => RoleKind.Unattached;
 
-    public override long DeadlineMs => _silent.Select(State.Requests.ReadyAtMs).Append(electionDeadlineMs).Min();
+    public override long DeadlineMs => _notResponded.Select(State.Requests.ReadyAtMs).Append(electionDeadlineMs).Min();
 
     /// <summary>Only one voter shortens its wait, so that the votes are not split.</summary>
     public static bool AppliesTo(RaftState state) =>
@@ -19,12 +19,12 @@ internal sealed class FirstDiscovery(RaftState state, long electionDeadlineMs) :
 
     public override void Tick(long nowMs)
     {
-        if (nowMs >= electionDeadlineMs || _silent.Count == 0)
+        if (nowMs >= electionDeadlineMs || _notResponded.Count == 0)
         {
             State.BecomeProspective(nowMs);
             return;
         }
-        foreach (var node in _silent)
+        foreach (var node in _notResponded)
         {
             if (State.Requests.CanSend(node, nowMs)) State.Send(Follower.Fetch(State, node, nowMs));
         }
@@ -35,7 +35,7 @@ internal sealed class FirstDiscovery(RaftState state, long electionDeadlineMs) :
     // A response that has a later epoch or a leader ends this role before it gets here.
     public override void OnFetchResponse(RaftFetchResponse response, long nowMs)
     {
-        if (response.Error == RaftError.NotLeaderOrFollower) _silent.Remove(response.Source);
+        if (response.Error == RaftError.NotLeaderOrFollower) _notResponded.Remove(response.Source);
         else State.Requests.BackOff(response.Source, nowMs);
         Tick(nowMs);
     }
