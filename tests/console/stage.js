@@ -16,6 +16,7 @@ const deadlineMs = 60_000;
 const patience = { connectionTimeout: 30_000, retry: { retries: 30, maxRetryTime: 2000 } };
 const cleanUps = [];
 const complaints = [];
+const pages = [];
 
 async function until(holds) {
     for (const end = Date.now() + deadlineMs; !await holds(); await pause(50)) assert.ok(Date.now() < end, `never true: ${holds}`);
@@ -65,6 +66,7 @@ async function openBrowser() {
     const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'] });
     cleanUps.push(() => browser.close());
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, locale: 'en-US', timezoneId: 'Europe/Berlin' });
+    pages.push(page);
     page.setDefaultTimeout(deadlineMs);
     page.on('pageerror', error => complaints.push(error.stack));
     page.on('console', line => line.type() === 'error' && !line.text().startsWith('Failed to load') && complaints.push(line.text()));
@@ -95,8 +97,12 @@ async function look(page, name) {
     complaints.push(...violations.map(found => `${name}: ${found.help}: ${found.nodes[0].html}`));
 }
 
+// A timeout only says what was missing. What the page showed instead usually says why.
+const describe = async page => `${page.url()} showed:\n${await page.locator('body').innerText().catch(String)}`;
+
 async function play(scenario) {
-    await scenario(process.argv.slice(2).map(Number)).catch(error => complaints.push(error.stack));
+    await scenario(process.argv.slice(2).map(Number))
+        .catch(async error => complaints.push(error.stack, ...await Promise.all(pages.map(describe))));
     for (const cleanUp of cleanUps.reverse()) await cleanUp();
     complaints.forEach(complaint => console.error(complaint));
     process.exit(complaints.length === 0 ? 0 : 1);
