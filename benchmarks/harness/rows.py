@@ -59,13 +59,13 @@ HEADLINE = [
 
 # Java's perf tool has no keys. Its default partitioner would fill one partition after the other.
 ROUND_ROBIN = "partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner"
-PRODUCTION_TITLE = "three nodes, TLS, SCRAM, ACLs, 100 partitions, 250 records/s"
+PRODUCTION_TITLE = "three nodes, TLS, SCRAM, ACLs, 100 partitions, 100 records/s"
 REAL = [
     Row("production", PRODUCTION_TITLE, LibrdkafkaStream(
-        250, consumers=1, partitions=100, producer_configs=("enable.idempotence=true",), is_secured=True, has_limit=False, commits=True),
+        100, consumers=1, partitions=100, producer_configs=("enable.idempotence=true",), is_secured=True, has_limit=False, commits=True),
         (CPU_RECORD, P50, P99), THREE_SECURED),
     Row("java-production", PRODUCTION_TITLE, JavaStream(
-        250, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
+        100, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
         (CPU_RECORD,), THREE_SECURED),
     Row("sustained", "full speed for three minutes, beside a consumer that reads from the disk", Sustained(),
         (THROUGHPUT, Metric("p999Us", "p99.9, us"), Metric("longestGapMs", "longest time without an acknowledgement, ms"), CPU_GB),
