@@ -89,6 +89,13 @@ internal static class PartitionReader
         read.HighWatermark = view.HighWatermark;
         read.LastStableOffset = view.LastStableOffset;
         read.LogStartOffset = view.LogStartOffset;
+        if (parameters.IsFollower && partition.Log.Tier.LacksEndOf(requested.LastFetchedEpoch))
+        {
+            // The follower retries. Given an upper bound, it would keep records that differ from this log's, and join the ISR with them.
+            SetError(ref read, view, ErrorCode.UnknownLeaderEpoch);
+            return false;
+        }
+
         if (requested.LastFetchedEpoch >= 0 && !Agrees(ref read, partition, view)) return false;
         if (requested.FetchOffset < view.LogStartOffset || requested.FetchOffset > view.LogEndOffset)
         {

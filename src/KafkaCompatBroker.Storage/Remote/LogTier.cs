@@ -36,6 +36,13 @@ public readonly struct LogTier
     /// <summary>Whether the log is empty or has lost records, and got none since. The remote store may then have later ones.</summary>
     public bool MayEndTooEarly => _log.LogEndOffset is var end && (end == 0 || end == _log.DoubtfulEndOffset);
 
+    /// <summary>
+    /// Whether an epoch has ended in the remote part, whose epochs this log has lost and not yet restored.
+    /// <see cref="PartitionLog.OffsetForEpoch"/> then gives only an upper bound.
+    /// </summary>
+    public bool LacksEndOf(int epoch) => _log.Epochs.History.Entries is [var first, ..] && epoch >= 0 && epoch < first.Epoch
+        && LocalStartOffset is var localStart && localStart > _log.LogStartOffset && first.StartOffset >= localStart;
+
     /// <summary>The local segments that have records from an offset on, oldest first, and the active one.</summary>
     public List<LocalSegment> SegmentsFrom(long offset)
     {

@@ -45,17 +45,25 @@ public sealed class OffsetForLeaderEpochHandler(PartitionHost host)
             Topics = request.Topics.ToArray(topic => new OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult
             {
                 Topic = topic.Topic,
-                Partitions = topic.Partitions.ToArray(partition => Find(topic.Topic, partition)),
+                Partitions = topic.Partitions.ToArray(partition => Find(topic.Topic, partition, isFollower: request.ReplicaId >= 0)),
             }),
         });
 
-    private OffsetForLeaderEpochResponse.EpochEndOffset Find(string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition requested)
+    private OffsetForLeaderEpochResponse.EpochEndOffset Find(
+        string topic, OffsetForLeaderEpochRequest.OffsetForLeaderPartition requested, bool isFollower)
     {
         OffsetForLeaderEpochResponse.EpochEndOffset response = new() { Partition = requested.Partition };
         response.ErrorCode = host.Find(topic, requested.Partition, out Partition? partition);
         if (partition is null) return response;
 
         response.ErrorCode = partition.View(requested.CurrentLeaderEpoch, mustLead: true, ReadLimit.LogEnd).Error;
+
+        // A follower would keep records up to an upper bound, so it has to retry. A consumer stores nothing, and need not wait.
+        if (response.ErrorCode == ErrorCode.None && isFollower && partition.Log.Tier.LacksEndOf(requested.LeaderEpoch))
+        {
+            response.ErrorCode = ErrorCode.UnknownLeaderEpoch;
+        }
+
         if (response.ErrorCode != ErrorCode.None) return response;
 
         EpochStart end = partition.Log.OffsetForEpoch(requested.LeaderEpoch);
