@@ -14,6 +14,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
 {
     private readonly Dictionary<TopicPartition, CommittedBatches> _committed = [];
     private readonly Dictionary<PartitionLog, (long HighWatermark, int Truncations)> _seen = [];
+    private readonly HashSet<(int Id, TopicPartition Name)> _lostEpochs = [];
 
     private bool MayLose => history.Swarm.Settings.ElectsUnclean;
 
@@ -58,7 +59,8 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         CommittedBatches committed = Committed(name);
         foreach (int id in (int[])[.. placement.Isr, .. placement.EligibleLeaderReplicas])
         {
-            if (history.Metadata.Registered(id) is { } broker && !Holds(broker.Logs.Find(name), committed))
+            if (history.Metadata.Registered(id) is { } broker && !Holds(broker.Logs.Find(name), committed)
+                && !AwaitsEpochs(id, broker.Logs.Find(name), committed.End))
             {
                 throw new InvariantViolation("CandidateComplete", $"{name} is committed to {committed.End}, but not on {id}");
             }
@@ -116,6 +118,7 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     /// <summary>Replicas are equal, and nothing that was committed is missing.</summary>
     public void CheckConverged()
     {
+        _lostEpochs.Clear();
         foreach (TopicPartition name in history.Partitions)
         {
             CheckCandidates(name);
@@ -140,15 +143,15 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         }
     }
 
-    public static bool Holds(PartitionLog? log, CommittedBatches committed)
-    {
-        if (committed.At(committed.End - 1) is not { } last) return true;
-        if (log is null || log.LogEndOffset < committed.End) return false;
+    public static bool Holds(PartitionLog? log, CommittedBatches committed) =>
+        committed.At(committed.End - 1) is not { } last
+        || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
 
-        // A replica that has lost its epoch file rebuilds it from its local segments, so it does not know the epochs of remote records.
-        int epoch = log.EpochOf(committed.End - 1);
-        return epoch == last.Epoch || log.LogStartOffset >= committed.End || (epoch < 0 && log.Tier.LocalStartOffset >= committed.End);
-    }
+    public void LostEpochs(int id, TopicPartition name) => _lostEpochs.Add((id, name));
+
+    // A replica that has lost its epoch file does not know the epochs of remote records until it has read the remote log metadata.
+    private bool AwaitsEpochs(int id, PartitionLog? log, long end) =>
+        log is not null && _lostEpochs.Contains((id, log.TopicPartition)) && log.Tier.LocalStartOffset >= end && log.EpochOf(end - 1) < 0;
 
     // What a log knows of producers is what its batches say, however it came to know it.
     private List<BatchFacts> CheckDerivedState(BrokerProcess broker, PartitionLog log)

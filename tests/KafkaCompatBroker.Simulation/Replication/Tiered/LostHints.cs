@@ -33,6 +33,7 @@ internal sealed class LostHints(ClusterHistory history) : Actor(history, Outside
             string directory = Path.Combine(ClusterSettings.Directory, name.ToString());
             if (!machine.Disk.DirectoryExists(directory)) continue;
             machine.Disk.Delete(Path.Combine(directory, EpochCheckpoint.FileName));
+            History.Replicas.LostEpochs(machine.Id, name);
             Tell($"removes the epochs of {name} on {machine.Id}");
         }
     }
