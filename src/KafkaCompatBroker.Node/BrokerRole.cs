@@ -42,6 +42,7 @@ internal sealed class BrokerRole
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
     private readonly ReplicaReporter _reporter;
+    private readonly StrayReplicas _strays;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
@@ -89,6 +90,8 @@ internal sealed class BrokerRole
         data.AddToBroker(brokers);
 
         MetadataPublisher publisher = cluster.Publisher;
+        _strays = new(NodeId, directories.Logs);
+        publisher.Subscribe(_strays.Observe);
         LagKeeper lagKeeper = new(host, node.Timers, node.Time, node.Logger);
         node.Services.Add(StartPhase.Bound, BrokerMetrics(groups, cluster, peers));
         node.Services.Add(StartPhase.LogsOpen,
@@ -158,7 +161,7 @@ internal sealed class BrokerRole
         AreLogsOpen = false;
         _directories.Tiered.ThrowIfAny(publisher.Image);
         AreLogsOpen = true;
-        _host.SetAsideStrays(publisher.Image);
+        _strays.SetAside(publisher.Image);
         _node.Services.Start(StartPhase.LogsOpen);
 
         Completion alive = new();

@@ -33,14 +33,15 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         Begin(new Departure(log, directory, path, ReasonToKeep: null) { Part = isKept ? part : null });
     }
 
-    /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory if anything is kept.</summary>
+    /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory as a stray log.</summary>
     /// <param name="log">The log.</param>
     /// <param name="reason">Why it is dropped, as a clause for the warning.</param>
-    public void Keep(PartitionLog log, string reason)
+    /// <param name="kind">Only an obsolete log expires, at once if log.kept.retention.ms is 0.</param>
+    public void Keep(PartitionLog log, string reason, StrayKind kind = StrayKind.Unexplained)
     {
         LogDirectory directory = DirectoryOf(log);
-        if (directory.Kept.IsEnabled) Begin(new Departure(log, directory, directory.Kept.NewPath(log.TopicPartition, NowMs), reason));
-        else Delete(log);
+        if (kind == StrayKind.Obsolete && !directory.Kept.IsEnabled) Delete(log);
+        else Begin(new Departure(log, directory, directory.Kept.NewPath(log.TopicPartition, kind, NowMs), reason));
     }
 
     /// <summary>

@@ -104,6 +104,9 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Deletes what is kept of a deleted topic; false if the directory has failed. It waits for the disk.</summary>
     public bool DiscardDeleted(Uuid topicId) => Attempt("discard deleted topic", () => Kept.Discard(topicId));
 
+    /// <summary>Deletes one of <see cref="KeptLogs.Strays"/>; false if the directory has failed. It waits for the disk.</summary>
+    public bool DiscardStray(string path) => Attempt("discard stray log", () => Kept.DiscardStray(path));
+
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)
     {

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Segments;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,7 @@ public sealed class LogStore : IDisposable
     public static readonly TopicPartition MetadataPartition = new("__cluster_metadata", 0);
 
     private const int SyncAllFrom = 32;
+    private const string NotAssigned = "the metadata does not assign it to this broker";
 
     private readonly LogStoreOptions _options;
     private readonly TimeProvider _time;
@@ -163,8 +165,10 @@ public sealed class LogStore : IDisposable
         }
     }
 
-    /// <summary>Takes the logs that do not belong here any more out of service, and keeps them for a while.</summary>
-    public void SetAside(Func<TopicPartition, Uuid, bool> isStray)
+    /// <summary>Takes the logs that do not belong here any more out of service, and keeps them as stray logs.</summary>
+    /// <param name="isStray">Whether the metadata does not assign a partition of that topic id to this broker.</param>
+    /// <param name="isObsolete">Whether nobody needs the records of a stray log, so that it may expire.</param>
+    public void SetAside(Func<TopicPartition, Uuid, bool> isStray, Predicate<PartitionLog> isObsolete)
     {
         foreach (PartitionLog log in _logs.Values.Concat(_duplicates).ToArray())
         {
@@ -172,7 +176,7 @@ public sealed class LogStore : IDisposable
 
             Futures.Drop(log.TopicPartition);
             _ = _duplicates.Remove(log) || _logs.TryRemove(log.TopicPartition, out _);
-            SetAside(log, "the metadata does not assign it to this broker");
+            SetAside(log, NotAssigned, isObsolete(log) ? StrayKind.Obsolete : StrayKind.Unexplained);
         }
 
         PartitionLog[] duplicates = [.. _duplicates];
@@ -244,6 +248,13 @@ public sealed class LogStore : IDisposable
         {
             _deletions.Delete(log, keptAs);
         }
+    }
+
+    /// <summary>Takes a log out of service that the metadata no longer has, and keeps it until a person decides.</summary>
+    public void Keep(TopicPartition topicPartition)
+    {
+        Futures.Drop(topicPartition);
+        if (_logs.TryRemove(topicPartition, out PartitionLog? log)) _deletions.Keep(log, NotAssigned);
     }
 
     /// <summary>The log directory that holds a log.</summary>
@@ -384,9 +395,7 @@ public sealed class LogStore : IDisposable
 
         if (!SegmentName.TryParseDirectory(name, out string topic, out int partition))
         {
-            if (directory.Kept.TryResume(path)) return;
-            if (name.EndsWith(SegmentName.StrayDirectorySuffix, StringComparison.Ordinal)) StorageLog.StrayLog(_logger, path);
-            else StorageLog.StrayDirectory(_logger, path);
+            if (!directory.Kept.TryResume(path)) StorageLog.StrayDirectory(_logger, path);
             return;
         }
 
@@ -459,10 +468,10 @@ public sealed class LogStore : IDisposable
         return true;
     }
 
-    private void SetAside(PartitionLog log, string reason)
+    private void SetAside(PartitionLog log, string reason, StrayKind kind = StrayKind.Unexplained)
     {
         string path = log.DirectoryPath;
-        _deletions.Keep(log, reason);
+        _deletions.Keep(log, reason, kind);
         _deletions.Free(path);
     }
 

@@ -28,9 +28,6 @@ internal static partial class StorageLog
     [LoggerMessage(7, LogLevel.Warning, "Directory {Path} is no partition directory and is left alone")]
     public static partial void StrayDirectory(ILogger logger, string path);
 
-    [LoggerMessage(15, LogLevel.Warning, "Log {Path} is stray: it is not served, and takes up room until you delete it")]
-    public static partial void StrayLog(ILogger logger, string path);
-
     [LoggerMessage(9, LogLevel.Information, "Deleted {Count} segments of {Log}; it starts at {LogStartOffset} now")]
     public static partial void SegmentsDeleted(ILogger logger, int count, string log, long logStartOffset);
 

@@ -81,8 +81,12 @@ public sealed class TieredStorage : IAsyncDisposable
     /// <summary>Call it once when the replicas are open, and then after each change of the metadata. It does not block.</summary>
     public void MetadataChanged(MetadataChanges changes)
     {
-        foreach (TopicImage topic in changes.DeletedTopics.Values) _deletedTopics.Add(topic);
-        if (changes.DeletedTopics.Count > 0) _topicDeletion.Request();
+        if (changes is { DeletedTopics.Count: > 0, IsSnapshot: false })
+        {
+            foreach (TopicImage topic in changes.DeletedTopics.Values) _deletedTopics.Add(topic);
+            _topicDeletion.Request();
+        }
+
         Volatile.Write(ref _hasChanged, 1);
         _timer.Change(TimeSpan.Zero, TimeSpan.FromMilliseconds(Math.Min(_context.Options.IntervalMs, TickMsMax)));
     }

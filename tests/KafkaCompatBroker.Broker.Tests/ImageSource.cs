@@ -28,4 +28,10 @@ internal sealed class ImageSource
         foreach (IMessage record in records) delta.Apply(record);
         Publisher.Publish(delta.ToImage(++_offset, 1), delta.Changes);
     }
+
+    public void PublishSnapshot(params IMessage[] records)
+    {
+        (MetadataImage image, MetadataChanges changes) = SnapshotImage.Of(records, ++_offset, 1, Publisher.Image);
+        Publisher.Publish(image, changes);
+    }
 }

@@ -209,7 +209,7 @@ public sealed class FlippedBitTests : IDisposable
         LogStore store = LogStore.Open(
             new LogStoreOptions { Directories = [path] }, new TestLog.FixedTime(), NullLogger.Instance, TestFileStores.Open);
         store.Load(name => name == Table ? Compacted : Config);
-        store.SetAside((name, id) => id != Uuid.Zero && id != (name == Table ? TableId : TestLog.TopicId));
+        store.SetAside((name, id) => id != Uuid.Zero && id != (name == Table ? TableId : TestLog.TopicId), static _ => false);
         return store;
     }
 

@@ -94,19 +94,57 @@ public sealed class KeptRecordsTests : IDisposable
         Assert.Equal(0, KeptBytes);
     }
 
-    [Fact]
-    public void A_stray_log_and_one_of_another_topic_id_are_kept()
+    [Theory]
+    [InlineData(DayMs)]
+    [InlineData(0)]
+    public void A_stray_log_and_one_of_another_topic_id_go_neither_by_time_nor_for_space(long retentionMs)
     {
+        Reopen(retentionMs);
         Fill("recreated");
         Fill("stray");
 
-        _store.SetAside((name, _) => name.Topic == "stray");
+        _store.SetAside((name, _) => name.Topic == "stray", isObsolete: _ => false);
         PartitionLog recreated = _store.GetOrCreate(new("recreated", 0), new Uuid(9, 9), Config);
-        _store.Tick(TestLog.NowMs + DayMs - 1);
+        _freeBytes = 0;
+        _store.Tick(TestLog.NowMs + (365 * DayMs));
+        Reopen(retentionMs);
+        _store.Tick(TestLog.NowMs + (365 * DayMs));
 
         Assert.Equal(0, recreated.LogEndOffset);
         Assert.Equal([RecordsFrom(0), RecordsFrom(0)], KeptPaths.Select(Restore));
         Assert.Equal(2 * RecordCount * BatchBytes, KeptBytes);
+    }
+
+    [Fact]
+    public void An_obsolete_log_expires()
+    {
+        Fill("deleted");
+
+        _store.SetAside((_, _) => true, isObsolete: _ => true);
+        Reopen(DayMs);
+        _store.Tick(TestLog.NowMs + DayMs - 2_000);
+        Assert.Equal(RecordsFrom(0), Restore(Assert.Single(KeptPaths)));
+        _store.Tick(TestLog.NowMs + DayMs);
+
+        Assert.Empty(KeptPaths);
+    }
+
+    [Fact]
+    public void A_log_that_an_earlier_release_set_aside_for_a_day_stays_until_it_is_discarded()
+    {
+        string live = Fill("t").DirectoryPath;
+        _store.Dispose();
+        string stray = $"{live}.{Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.NowMs)):N}-stray";
+        Directory.Move(live, stray);
+        _store = Open(DayMs);
+
+        _freeBytes = 0;
+        _store.Tick(TestLog.NowMs + (2 * DayMs));
+
+        Assert.Equal(RecordsFrom(0), Restore(Assert.Single(KeptPaths)));
+        Assert.Equal((stray, null), _store.Directories[0].Kept.Strays.Select(found => (found.Path, found.DeadlineMs)).Single());
+        Assert.True(_store.Directories[0].DiscardStray(stray));
+        Assert.Empty(KeptPaths);
     }
 
     [Fact]
@@ -125,13 +163,13 @@ public sealed class KeptRecordsTests : IDisposable
     }
 
     [Fact]
-    public void A_retention_of_zero_keeps_nothing()
+    public void A_retention_of_zero_keeps_nothing_that_was_given_up_for_a_reason()
     {
         Reopen(retentionMs: 0);
         Fill("cut").TruncateTo(4, TestLog.NowMs);
         Fill("stray");
 
-        _store.SetAside((name, _) => name.Topic == "stray");
+        _store.SetAside((name, _) => name.Topic == "stray", isObsolete: _ => true);
 
         Assert.Empty(KeptPaths);
     }

@@ -136,7 +136,7 @@ public class LogStoreTests
         Directory.CreateDirectory(Path.Combine(home.Path, "foreign-3"));
         using var store = TestLog.OpenStore(new LogStoreOptions { Directories = [home.Path] });
         store.Load(_ => TestLog.Config());
-        store.SetAside((partition, _) => partition.Topic == "foreign");
+        store.SetAside((partition, _) => partition.Topic == "foreign", static _ => true);
         store.Tick(DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds());
         string[] names = [.. Directory.GetDirectories(home.Path).Select(path => Path.GetFileName(path)).Order()];
         Assert.Equal(2, names.Length);

@@ -224,13 +224,6 @@ public sealed class PartitionHost(
     public void Load(MetadataImage image) => logs.Load(name =>
         _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
 
-    /// <summary>Sets aside stray logs: those that are no longer assigned to this broker.</summary>
-    public void SetAsideStrays(MetadataImage image) => logs.SetAside((name, id) =>
-    {
-        TopicImage? topic = id == Uuid.Zero ? image.Topic(name.Topic) : image.Topic(id);
-        return topic?.Partition(name.Partition)?.Replicas.Contains(_brokerId) != true;
-    });
-
     /// <summary>Opens every replica of the latest image and subscribes to metadata updates.</summary>
     public void Follow(MetadataPublisher publisher) => publisher.Follow(
         image =>
@@ -269,6 +262,7 @@ public sealed class PartitionHost(
     private void ApplyLocked(MetadataImage image, MetadataChanges changes)
     {
         Throttles.Configure(image.DynamicConfigsOf(_brokerId));
+        if (changes.IsSnapshot) KeepUnassigned(image);
         foreach (TopicImage topic in changes.DeletedTopics.Values) Delete(topic, image);
         Partition[] stopped = changes.ChangedConfigs.Contains(OwnNotes.Resource) ? TakeStoppedCopies(image) : [];
         foreach (Partition partition in stopped) partition.Mirror.BeginStop();
@@ -282,6 +276,18 @@ public sealed class PartitionHost(
         _image = image;
         if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
         ReportFaults();
+    }
+
+    // A snapshot does not say why a replica is missing in it. These logs leave the store, so the rest of the change deletes none of them.
+    private void KeepUnassigned(MetadataImage image)
+    {
+        foreach (Partition partition in Partitions)
+        {
+            if (image.Topic(partition.TopicId)?.Partition(partition.Name.Partition)?.Replicas.Contains(_brokerId) == true) continue;
+            Fetchers?.Unfollow(partition);
+            partition.Abandon(ErrorCode.NotLeaderOrFollower);
+            _replicaLogs.Keep(partition.Name);
+        }
     }
 
     private Partition[] TakeStoppedCopies(MetadataImage image)
@@ -408,7 +414,7 @@ public sealed class PartitionHost(
     {
         Fetchers?.Unfollow(partition);
         partition.Abandon(error);
-        _replicaLogs.TryDelete(partition.Name, keptAs);
+        _replicaLogs.Delete(partition.Name, keptAs);
     }
 
     private Partition? Open(MetadataImage image, TopicImage topic, int index, TopicSettings settings, TopicCounts counts)

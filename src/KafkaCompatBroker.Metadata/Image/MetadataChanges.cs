@@ -17,6 +17,12 @@ public sealed class MetadataChanges
     /// <summary>Brokers that registered, left or changed state.</summary>
     public HashSet<int> ChangedBrokers { get; } = [];
 
+    /// <summary>
+    /// Whether a snapshot has replaced the image. It does not say why something is missing: <see cref="DeletedTopics"/> then also has the
+    /// topics that a quorum has forgotten, so it is no reason to destroy their records.
+    /// </summary>
+    public bool IsSnapshot { get; set; }
+
     public bool HasFeatureChanges { get; set; }
 
     public bool HasQuotaChanges { get; set; }

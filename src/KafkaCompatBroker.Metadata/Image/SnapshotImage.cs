@@ -23,6 +23,7 @@ public static class SnapshotImage
             if (image.Topic(id) is null) changes.DeletedTopics[id] = topic;
         }
 
+        changes.IsSnapshot = true;
         changes.ChangedConfigs.UnionWith(before.Configs.Keys);
         changes.ChangedBrokers.UnionWith(before.Brokers.Keys);
         changes.HasFeatureChanges = changes.HasQuotaChanges = changes.HasScramChanges = changes.HasAclChanges = true;

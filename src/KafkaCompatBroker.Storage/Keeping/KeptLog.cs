@@ -10,6 +10,13 @@ internal static partial class KeptLog
         + "Read them with kafka-dump-log.sh; move the directory out of the log directory to keep them longer")]
     public static partial void Kept(ILogger logger, LogLevel level, string reason, long bytes, string path, long retentionMs);
 
+    [LoggerMessage(15, LogLevel.Warning,
+        "{Reason}. {Bytes} bytes stay in {Path} until you restore or delete them, because they may be the only copy of their records")]
+    public static partial void KeptUntilDecided(ILogger logger, string reason, long bytes, string path);
+
+    [LoggerMessage(76, LogLevel.Warning, "The stray log {Path} cannot be read: {Reason}")]
+    public static partial void Unreadable(ILogger logger, string path, string reason);
+
     [LoggerMessage(71, LogLevel.Information, "Deleted the kept records in {Path}: {Property} has passed")]
     public static partial void Expired(ILogger logger, string path, string property);
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
@@ -8,16 +7,12 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Storage.Keeping;
 
 /// <summary>
-/// The directories in which one log directory keeps records that its replicas gave up, until log.kept.retention.ms has passed or the space
-/// is needed. Each is named as a stray log, which Apache Kafka accepts. The unique id in the name is a version 7 UUID, so the name holds
-/// the time. Stray logs of Kafka and of earlier releases have a random id, and are never deleted. The parts of deleted topics
-/// (<see cref="DeletedPart"/>) are kept in the same way, each until its own deadline. Thread-safe.
+/// The stray logs (<see cref="StrayLog"/>) and the parts of deleted topics (<see cref="DeletedPart"/>) of one log directory. What was
+/// given up for a known reason goes at its deadline, or when the space is needed. An unexplained stray log may be the only copy of its
+/// records, so only a person deletes it. Thread-safe.
 /// </summary>
 public sealed class KeptLogs
 {
-    private const int TimeDigits = 12;
-    private const string PrecautionDigits = "00000000";
-
     // How often directories that an operator has removed are looked for.
     private const long CheckMs = 60_000;
 
@@ -38,7 +33,7 @@ public sealed class KeptLogs
     {
         get
         {
-            lock (_lock) return _oldestFirst.Sum(static entry => IsPrecaution(entry.Path) || entry.Part is not null ? 0 : entry.Bytes);
+            lock (_lock) return _oldestFirst.Sum(static entry => entry.Stray is { Kind: not StrayKind.Precaution } ? entry.Bytes : 0);
         }
     }
 
@@ -60,20 +55,23 @@ public sealed class KeptLogs
         }
     }
 
+    /// <summary>The stray logs, including those that Apache Kafka or an earlier release made.</summary>
+    public StrayLog[] Strays
+    {
+        get
+        {
+            lock (_lock) return [.. _oldestFirst.Select(static entry => entry.Stray).OfType<StrayLog>()];
+        }
+    }
+
+    /// <summary>Whether records that were given up for a known reason are kept.</summary>
     internal bool IsEnabled => _retentionMs > 0;
 
     private IFileStore Store => _environment.Store;
 
-    /// <summary>
-    /// The path for records of a partition that are kept from now on. A precaution is for records that were probably never committed, as
-    /// most crashes leave them. It raises no alert, and the last digits of its id say so.
-    /// </summary>
-    internal string NewPath(TopicPartition name, long nowMs, bool isPrecaution = false)
-    {
-        Guid id = Guid.CreateVersion7(DateTimeOffset.FromUnixTimeMilliseconds(nowMs));
-        if (isPrecaution) id = Guid.Parse(id.ToString("N")[..^PrecautionDigits.Length] + PrecautionDigits);
-        return Path.Combine(Store.Root, SegmentName.MarkedDirectory(name.Topic, name.Partition, id, SegmentName.StrayDirectorySuffix));
-    }
+    /// <summary>The path for records of a partition that are kept from now on.</summary>
+    internal string NewPath(TopicPartition name, StrayKind kind, long nowMs) =>
+        Path.Combine(Store.Root, StrayLog.NewDirectoryName(name, kind, nowMs));
 
     /// <summary>Takes over a directory at a <see cref="NewPath"/> once it is filled, and reports it.</summary>
     /// <param name="path">The directory.</param>
@@ -81,23 +79,27 @@ public sealed class KeptLogs
     /// <param name="reason">A sentence that says what was given up and why, without its full stop.</param>
     internal void Add(string path, long bytes, string reason)
     {
-        Insert(new Entry(path, TimeOf(path)!.Value, _retentionMs, bytes, Part: null));
-        KeptLog.Kept(_environment.Logger, IsPrecaution(path) ? LogLevel.Information : LogLevel.Warning, reason, bytes, path, _retentionMs);
-    }
-
-    /// <summary>Takes over a directory that an earlier run kept; false when it is not one.</summary>
-    internal bool TryResume(string path)
-    {
-        if (TimeOf(path) is null) return false;
-
-        long bytes = 0;
-        foreach (string name in Store.FileNames(path).Where(static name => SegmentName.TryParse(name, SegmentName.LogSuffix, out _)))
+        StrayLog stray = StrayLog.Parse(path)! with { Bytes = bytes };
+        if (stray.Kind == StrayKind.Unexplained)
         {
-            using ISegmentFile file = Store.OpenSegment(Path.Combine(path, name));
-            bytes += file.FileLength;
+            KeptLog.KeptUntilDecided(_environment.Logger, reason, bytes, path);
+        }
+        else
+        {
+            stray = stray with { DeadlineMs = stray.KeptMs + Math.Min(_retentionMs, long.MaxValue - stray.KeptMs) };
+            LogLevel level = stray.Kind == StrayKind.Precaution ? LogLevel.Information : LogLevel.Warning;
+            KeptLog.Kept(_environment.Logger, level, reason, bytes, path, _retentionMs);
         }
 
-        Add(path, bytes, "A replica gave up records before this start");
+        Insert(new Entry(path, stray.KeptMs, stray.DeadlineMs, bytes) { Stray = stray });
+    }
+
+    /// <summary>Takes over a stray log of an earlier run; false when the directory is not one.</summary>
+    internal bool TryResume(string path)
+    {
+        if (StrayLog.Parse(path) is not { } stray) return false;
+
+        Add(path, SegmentBytesIn(path), $"Records of {stray.Name} were set aside before this start");
         return true;
     }
 
@@ -106,7 +108,7 @@ public sealed class KeptLogs
     {
         DescribeDeletedResponse.TopicData topic = part.Topic;
         long retentionMs = topic.DeadlineMs - topic.DeletedAtMs;
-        Insert(new Entry(part.Path, topic.DeletedAtMs, retentionMs, part.Replica?.SizeBytes ?? 0, part));
+        Insert(new Entry(part.Path, topic.DeletedAtMs, topic.DeadlineMs, part.Replica?.SizeBytes ?? 0) { Part = part });
         KeptLog.DeletedTopicKept(_environment.Logger, topic.Name, part.Path, retentionMs);
     }
 
@@ -144,10 +146,18 @@ public sealed class KeptLogs
         Store.SyncDirectory(Store.Root);
     }
 
+    /// <summary>Deletes a stray log now, because a person has decided so.</summary>
+    internal void DiscardStray(string path)
+    {
+        if (TakeOldest(entry => entry.Stray?.Path == path) is not { } discarded) return;
+        Delete(discarded);
+        Store.SyncDirectory(Store.Root);
+    }
+
     /// <summary>Deletes what has expired, and what takes space that the logs will soon need.</summary>
     internal void Tick(long nowMs)
     {
-        while (TakeOldest(entry => nowMs - entry.KeptMs >= entry.RetentionMs) is { } expired)
+        while (TakeOldest(entry => nowMs >= entry.DeadlineMs) is { } expired)
         {
             Delete(expired);
             KeptLog.Expired(_environment.Logger, expired.Path, expired.Part is null ? "log.kept.retention.ms" : "delete.topic.keep.ms");
@@ -171,29 +181,37 @@ public sealed class KeptLogs
         long missingBytes = _environment.Reserve.MissingBytes(bytes);
         lock (_lock)
         {
-            if (missingBytes > _oldestFirst.Sum(static entry => entry.Bytes)) return false;
+            if (missingBytes > _oldestFirst.Sum(static entry => entry.MayExpire ? entry.Bytes : 0)) return false;
         }
 
         Free(missingBytes);
         return true;
     }
 
-    private static bool IsPrecaution(string path) =>
-        path.EndsWith(PrecautionDigits + SegmentName.StrayDirectorySuffix, StringComparison.Ordinal);
-
-    private static long? TimeOf(string path)
+    // No log that is served depends on these files, so one that cannot be opened does not take the log directory offline.
+    private long SegmentBytesIn(string path)
     {
-        if (!path.EndsWith(SegmentName.StrayDirectorySuffix, StringComparison.Ordinal)) return null;
+        long bytes = 0;
+        try
+        {
+            foreach (string name in Store.FileNames(path).Where(static name => SegmentName.TryParse(name, SegmentName.LogSuffix, out _)))
+            {
+                using ISegmentFile file = Store.OpenSegment(Path.Combine(path, name));
+                bytes += file.FileLength;
+            }
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            KeptLog.Unreadable(_environment.Logger, path, cause.Message);
+        }
 
-        string id = path[(path.LastIndexOf('.') + 1)..^SegmentName.StrayDirectorySuffix.Length];
-        return Guid.TryParseExact(id, "N", out Guid unique) && unique.Version == 7
-            ? long.Parse(id.AsSpan(0, TimeDigits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture) : null;
+        return bytes;
     }
 
     // The volume is not measured again in between, because some file systems free the space of a deleted file later.
     private void Free(long bytes)
     {
-        while (bytes > 0 && TakeOldest(static _ => true) is { } oldest)
+        while (bytes > 0 && TakeOldest(static entry => entry.MayExpire) is { } oldest)
         {
             Delete(oldest);
             KeptLog.DeletedForRoom(_environment.Logger, oldest.Path);
@@ -225,5 +243,12 @@ public sealed class KeptLogs
         }
     }
 
-    private sealed record Entry(string Path, long KeptMs, long RetentionMs, long Bytes, DeletedPart? Part);
+    private sealed record Entry(string Path, long KeptMs, long? DeadlineMs, long Bytes)
+    {
+        public StrayLog? Stray { get; init; }
+
+        public DeletedPart? Part { get; init; }
+
+        public bool MayExpire => DeadlineMs is not null;
+    }
 }

@@ -25,9 +25,10 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
         bool isReplica = log.TopicPartition != LogStore.MetadataPartition
             && !log.Directory.EndsWith(SegmentName.FutureDirectorySuffix, StringComparison.Ordinal);
         long first = Math.Max(offset, log.LocalStartOffset);
+        StrayKind kind = first >= log.HighWatermark ? StrayKind.Precaution : StrayKind.Truncated;
         return isReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
-            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, nowMs, isPrecaution: first >= log.HighWatermark)) : null;
+            ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, nowMs)) : null;
     }
 
     /// <summary>Copies the batches from the offset to the end of its segment. The caller keeps other writers out.</summary>

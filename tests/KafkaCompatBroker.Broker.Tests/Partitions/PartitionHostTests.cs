@@ -64,6 +64,20 @@ public sealed class PartitionHostTests : IDisposable
     }
 
     [Fact]
+    public void Logs_that_a_snapshot_does_not_assign_stay_until_a_person_decides()
+    {
+        Uuid forgotten = new(6, 6);
+        _images.Publish(Topic("t"), Partition(0, Local), Partition(1, Local), Topic("u", forgotten), Partition(0, Local, forgotten));
+
+        _images.PublishSnapshot(Topic("t"), Partition(0, Local), Partition(1, Other));
+
+        Assert.Equal(ErrorCode.None, _host.Find("t", 0, out _));
+        Assert.Equal(ErrorCode.UnknownTopicOrPartition, _host.Find("u", 0, out _));
+        Assert.Equal(
+            [("t-1", null), ("u-0", null)], _logs.Directories[0].Kept.Strays.Select(stray => ($"{stray.Name}", stray.DeadlineMs)).Order());
+    }
+
+    [Fact]
     public void Deleted_topic_is_gone_and_its_name_free()
     {
         _images.Publish(Topic("t"), Partition(0, Local));

@@ -198,7 +198,7 @@ internal sealed class LogBroker
                 return _lanes[^1];
             });
         store.Load(_ => Config);
-        store.SetAside((_, topicId) => topicId != Uuid.Zero && topicId != TopicId);
+        store.SetAside((_, topicId) => topicId != Uuid.Zero && topicId != TopicId, static _ => true);
         store.BeginRun(++_epoch);
         return (store, store.GetOrCreate(Partition, TopicId, Config));
     }

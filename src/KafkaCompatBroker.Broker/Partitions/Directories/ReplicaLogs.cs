@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// </summary>
 internal sealed class ReplicaLogs(LogStore logs)
 {
-    private readonly Dictionary<TopicPartition, DescribeDeletedResponse.TopicData?> _undeleted = [];
+    private readonly Dictionary<TopicPartition, Action> _undeleted = [];
 
     /// <summary>The log of a replica, created if it is not there; null when its directory does not respond.</summary>
     /// <exception cref="StorageException">The directory has failed.</exception>
@@ -20,7 +20,7 @@ internal sealed class ReplicaLogs(LogStore logs)
     public PartitionLog? Open(MetadataImage image, TopicImage topic, int index, LogConfig config, DirectoryChoice choice)
     {
         TopicPartition name = new(topic.Name, index);
-        if (_undeleted.TryGetValue(name, out var keptAs) && !TryDelete(name, keptAs)) return null;
+        if (_undeleted.TryGetValue(name, out Action? remove) && !TryRemove(name, remove)) return null;
 
         // A log with the same name and another topic id, or none, will be set aside or modified.
         PartitionLog? present = logs.Find(name);
@@ -35,25 +35,30 @@ internal sealed class ReplicaLogs(LogStore logs)
         return log;
     }
 
-    /// <summary>Deletes a log as <see cref="LogStore.Delete"/> does. False if that is left to <see cref="DeleteLeftovers"/>.</summary>
-    public bool TryDelete(TopicPartition name, DescribeDeletedResponse.TopicData? keptAs)
-    {
-        if (IsUnresponsive(logs.Find(name)) || IsUnresponsive(logs.Futures.Find(name)))
-        {
-            _undeleted[name] = keptAs;
-            return false;
-        }
+    /// <summary>Calls <see cref="LogStore.Delete"/>, or leaves that to <see cref="DeleteLeftovers"/>.</summary>
+    public void Delete(TopicPartition name, DescribeDeletedResponse.TopicData? keptAs) => TryRemove(name, () => logs.Delete(name, keptAs));
 
-        _undeleted.Remove(name);
-        logs.Delete(name, keptAs);
-        return true;
-    }
+    /// <summary>Calls <see cref="LogStore.Keep"/>, or leaves that to <see cref="DeleteLeftovers"/>.</summary>
+    public void Keep(TopicPartition name) => TryRemove(name, () => logs.Keep(name));
 
     /// <summary>Deletes the logs whose directories did not respond; false when some still do not.</summary>
     public bool DeleteLeftovers()
     {
-        foreach ((TopicPartition name, var keptAs) in _undeleted.ToArray()) TryDelete(name, keptAs);
+        foreach ((TopicPartition name, Action remove) in _undeleted.ToArray()) TryRemove(name, remove);
         return _undeleted.Count == 0;
+    }
+
+    private bool TryRemove(TopicPartition name, Action remove)
+    {
+        if (IsUnresponsive(logs.Find(name)) || IsUnresponsive(logs.Futures.Find(name)))
+        {
+            // The first reason counts: a log that waits to be kept is not deleted instead.
+            _undeleted.TryAdd(name, remove);
+            return false;
+        }
+
+        (_undeleted.Remove(name, out Action? earlier) ? earlier : remove)();
+        return true;
     }
 
     private bool IsUnresponsive(PartitionLog? log) => log is not null && !logs.DirectoryOf(log).IsResponsive();

@@ -133,11 +133,13 @@ internal sealed class BrokerProcess : Actor
 
             After(0, () => Machine.LosePower(Random.Next(1_000)));
         };
+        StrayReplicas strays = new(Id, Logs);
+        _publisher.Subscribe(strays.Observe);
         Spawn(FollowMetadataAsync);
         Epoch = await RegisterAsync();
         Logs.BeginRun(Epoch);
         while (_publisher.Image.Offset < Epoch) await SleepAsync(20);
-        Host.SetAsideStrays(_publisher.Image);
+        strays.SetAside(_publisher.Image);
         Host.Follow(_publisher);
         _hasReplicas = true;
         if (History.Swarm.FlipsBits || History.Swarm.LosesLogs) Spawn(new ReplicaRepairer(this).RunAsync);
