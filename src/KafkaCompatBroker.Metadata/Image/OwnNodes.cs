@@ -12,7 +12,7 @@ public static class OwnNodes
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. Each release raises it, so that a cluster of mixed releases is recognized.
     /// </summary>
-    public const short Level = 3;
+    public const short Level = 4;
 
     private const short LevelOfReplicaReports = 2;
     private const short LevelOfMirrors = 3;
