@@ -22,6 +22,9 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     /// <summary>The current position of the follower's log.</summary>
     public abstract FollowerPosition Position { get; }
 
+    /// <summary>Whether <see cref="Position"/> will have a later log start offset when a sync has ended.</summary>
+    public virtual bool IsRecordingStart => false;
+
     /// <summary>Whether the replica is throttled and must not fetch now (KIP-73).</summary>
     public virtual bool IsThrottled => false;
 

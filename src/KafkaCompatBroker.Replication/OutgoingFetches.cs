@@ -18,6 +18,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private const int FewReplicas = 16;
     private const long RoundMs = 10_000;
 
+    // A DeleteRecords may wait for the next request, which has the new log start offset.
+    private const long WaitMsWhileRecordingStart = 20;
+
     private readonly Dictionary<TopicIdPartition, FollowingReplica> _replicas = [];
     private readonly HashSet<TopicIdPartition> _forgotten = [];
     private readonly FollowerSession _session = new();
@@ -70,6 +73,8 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
         Dictionary<Uuid, List<FollowingReplica>> requested = [];
         NextRetryMs = long.MaxValue;
+        int leftOutCount = 0;
+        long waitMs = limits.WaitMsMax;
         foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
             // The clock may have been set back.
@@ -79,7 +84,14 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 NextRetryMs = Math.Min(NextRetryMs, replica.RetryAtMs > nowMs ? replica.RetryAtMs : nowMs + limits.BackoffMs);
                 _unsettled.Add(replica);
                 LeaveOut(replica);
+                leftOutCount++;
                 continue;
+            }
+
+            if (replica.IsRecordingStart)
+            {
+                _unsettled.Add(replica);
+                waitMs = Math.Min(waitMs, WaitMsWhileRecordingStart);
             }
 
             FollowerPosition position = replica.Position;
@@ -95,9 +107,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             topic.Add(replica);
         }
 
-        return _unsettled.Count == _replicas.Count
+        return leftOutCount == _replicas.Count
             ? null
-            : Request(requested, brokerEpoch, (int)(Math.Min(nowMs + limits.WaitMsMax, NextRetryMs) - nowMs));
+            : Request(requested, brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>

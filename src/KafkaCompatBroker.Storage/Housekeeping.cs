@@ -25,6 +25,9 @@ internal sealed class Housekeeping(
     private readonly Dictionary<LogDirectory, Schedule> _schedules =
         directories.ToDictionary(static directory => directory, _ => new Schedule(options, startedMs));
 
+    /// <summary>False while logs are loaded or closed. A checkpoint that a single log asks for would then lack the others.</summary>
+    public bool AreLogsOpen { get; set; } = true;
+
     /// <summary>
     /// Schedules the deletion of a directory. Its entry soon leaves the cleaner checkpoint, so that a new topic of the same name starts
     /// dirty.
@@ -52,11 +55,7 @@ internal sealed class Housekeeping(
             if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
         }
 
-        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, nowMs))
-        {
-            ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.DeleteOldSegments(nowMs));
-        }
-
+        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, nowMs)) ApplyRetention(directory, schedule, nowMs);
         if ((schedule.HasLooked || !directory.Environment.Changed.IsEmpty)
             && IsDue(ref schedule.HighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
         {
@@ -110,11 +109,20 @@ internal sealed class Housekeeping(
         }
     }
 
-    /// <summary>Writes the log start offsets of a directory now, for a tiered log.</summary>
+    /// <summary>Writes the log start offsets of a directory now.</summary>
     /// <exception cref="IOException">There is no room for the file, or the directory has failed.</exception>
     public void RequireLogStarts(LogDirectory directory)
     {
+        if (!AreLogsOpen) throw new IOException($"The logs in {directory.Path} are not open.");
         if (!WriteLogStarts(directory)) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+    }
+
+    // The new starts of all logs share one sync. A full disk refuses it, and needs the deletions all the more.
+    private void ApplyRetention(LogDirectory directory, Schedule schedule, long nowMs)
+    {
+        ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.MoveStartByRetention(nowMs));
+        if (LogsOf(directory).Any(static log => log.RecordedStartOffset < log.LogStartOffset)) WriteLogStarts(directory);
+        ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.DeleteSegments(log.RecordedStartOffset, nowMs));
     }
 
     private bool WriteRecoveryPoints(LogDirectory directory)
@@ -123,11 +131,21 @@ internal sealed class Housekeeping(
 
     private bool WriteLogStarts(LogDirectory directory)
     {
-        // Also where a segment begins: the names of those before it may come back with the next loss of power.
+        (PartitionLog Log, long StartOffset)[] moved =
+        [
+            .. LogsOf(directory).Where(static log => log.RecordedStartOffset < log.PlannedStartOffset)
+                .Select(static log => (log, log.PlannedStartOffset)),
+        ];
+
+        // Also where a segment begins, so that the next start can tell a deleted segment from a lost one.
         // An entry of 0 marks a tiered log, which a broker without tiered storage then refuses to open.
         var starts = Offsets(
-            directory, static log => log.LogStartOffset > 0 || log.Config.Tiering is not null, static log => log.LogStartOffset);
-        return directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
+            directory, static log => log.PlannedStartOffset > 0 || log.Config.Tiering is not null, static log => log.PlannedStartOffset);
+        bool isWritten = directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
+
+        // Also on a full disk, where nothing could be deleted otherwise. The periodic write catches up.
+        foreach ((PartitionLog log, long startOffset) in moved) log.RecordedStartOffset = startOffset;
+        return isWritten;
     }
 
     private void WriteHighWatermarks(LogDirectory directory)

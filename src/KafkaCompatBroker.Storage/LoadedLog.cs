@@ -11,8 +11,8 @@ namespace KafkaCompatBroker.Storage;
 public readonly record struct LogCheckpoint(bool CleanShutdown, long RecoveryPoint, long LogStartOffset, long HighWatermark)
 {
     /// <summary>
-    /// Whether the log began exactly at <see cref="LogStartOffset"/>. Apache Kafka leaves out a start at which a segment begins, and after
-    /// a crash the checkpoint is behind retention.
+    /// Whether the log began exactly at <see cref="LogStartOffset"/>. We record a start before its segments go, but Apache Kafka does so
+    /// later, and leaves out a start at which a segment begins.
     /// </summary>
     public bool IsStartExact { get; init; }
 }
@@ -32,6 +32,9 @@ internal sealed record LoadedLog(
 
     /// <summary>Whether the checkpoint vouches for offsets that the log does not have.</summary>
     public bool IsCheckpointBeyondEnd { get; init; }
+
+    /// <summary>Whether the log has had segments from <see cref="LogStartOffset"/> on that are not on this disk.</summary>
+    public bool LacksOldestSegments { get; init; }
 
     public bool HasGapMark { get; init; }
 

@@ -20,7 +20,6 @@ public sealed class LogDirectory : IDisposable
     private readonly DiskProbe _probe;
     private IDisposable? _lock;
     private TopicNameRules? _nameRules;
-    private bool _hasOwnLogStarts;
     private long _closedEpoch = -1;
 
     internal LogDirectory(IFileStore store, IStorageLane lane, ILogger logger, LogStoreOptions options)
@@ -73,6 +72,9 @@ public sealed class LogDirectory : IDisposable
 
     internal LogEnvironment Environment { get; }
 
+    /// <summary>Whether the start found a checkpoint of log starts with our checksum.</summary>
+    internal bool HasOwnLogStarts { get; private set; }
+
     internal Dictionary<(string Topic, int Partition), long> RecoveryPoints { get; private set; } = [];
 
     internal Dictionary<(string Topic, int Partition), long> LogStartOffsets { get; private set; } = [];
@@ -86,7 +88,7 @@ public sealed class LogDirectory : IDisposable
         WasCleanShutdown, RecoveryPoints.GetValueOrDefault(key), LogStartOffsets.GetValueOrDefault(key),
         HighWatermarks.GetValueOrDefault(key))
     {
-        IsStartExact = WasCleanShutdown && _hasOwnLogStarts,
+        IsStartExact = HasOwnLogStarts,
     };
 
     /// <inheritdoc cref="DiskProbe.IsResponsive"/>
@@ -299,7 +301,7 @@ public sealed class LogDirectory : IDisposable
         {
             if (integrity == Integrity.Corrected) StorageLog.BitCorrected(Environment.Logger, System.IO.Path.Combine(Path, fileName));
             if (integrity != Integrity.Intact) _unprotected.Add(fileName);
-            _hasOwnLogStarts |= fileName == OffsetCheckpoint.LogStartFile && integrity is (Integrity.Intact or Integrity.Corrected);
+            HasOwnLogStarts |= fileName == OffsetCheckpoint.LogStartFile && integrity is (Integrity.Intact or Integrity.Corrected);
             if (offsets.Count > 0) _written[fileName] = offsets;
             return offsets;
         }

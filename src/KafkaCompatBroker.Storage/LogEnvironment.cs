@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
@@ -13,6 +14,7 @@ namespace KafkaCompatBroker.Storage;
 public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger? logger = null, long? reserveBytes = null)
 {
     private StorageException? _failure;
+    private GroupCommit? _logStartWrites;
     private int _logCount;
 
     public IFileStore Store { get; } = store;
@@ -55,6 +57,25 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     internal event Action? LogStartsRequired;
 
     internal void WriteLogStarts() => LogStartsRequired?.Invoke();
+
+    /// <summary>As <see cref="WriteLogStarts"/>, but a full disk is no error: deleting records is how it gets room again.</summary>
+    internal ErrorCode TryWriteLogStarts()
+    {
+        try
+        {
+            WriteLogStarts();
+        }
+        catch (IOException)
+        {
+            // The directory has logged it.
+        }
+
+        return Failure is null ? ErrorCode.None : ErrorCode.KafkaStorageError;
+    }
+
+    /// <summary>Calls <see cref="TryWriteLogStarts"/> on a thread of the directory, once for all logs that wait. Does not block.</summary>
+    internal Task<ErrorCode> WriteLogStartsSoon() =>
+        LazyInitializer.EnsureInitialized(ref _logStartWrites, () => new GroupCommit(TryWriteLogStarts)).Request(Disk);
 
     /// <summary>Called once, with the first failure.</summary>
     public event Action<StorageException>? Failed;

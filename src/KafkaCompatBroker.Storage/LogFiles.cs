@@ -38,7 +38,7 @@ internal sealed class LogFiles
     /// <summary>Base offsets of the segments that have an offset index.</summary>
     public IReadOnlySet<long> Indexed { get; }
 
-    public static LogFiles Collect(IFileStore store, string directory, in LogCheckpoint checkpoint = default)
+    public static LogFiles Collect(IFileStore store, string directory)
     {
         string[] names = store.FileNames(directory);
         if (RemoveLeftovers(store, directory, names))
@@ -72,7 +72,6 @@ internal sealed class LogFiles
 
         RemoveOrphans(store, directory, names, baseOffsets);
         baseOffsets.Sort();
-        ReplaceLostStart(store, directory, checkpoint, baseOffsets);
         return new LogFiles([.. baseOffsets], [.. snapshots], indexed)
         {
             Names = names,
@@ -81,18 +80,6 @@ internal sealed class LogFiles
             EpochChecksums = EpochCheckpoint.ChecksumsIn(names),
             SnapshotEnd = names.Max(static name => SnapshotName.TryParse(name, out var id) ? id?.Offset : null) ?? 0,
         };
-    }
-
-    // Otherwise the log would start at its first remaining segment, and as a leader make its followers delete their good copies. An empty
-    // segment keeps the start, and MissingBatches reports it. The recovery point shows that the log was not moved here meanwhile.
-    private static void ReplaceLostStart(IFileStore store, string directory, in LogCheckpoint checkpoint, List<long> baseOffsets)
-    {
-        if (!checkpoint.IsStartExact || baseOffsets is not [var first, ..] || checkpoint.RecoveryPoint < first) return;
-        if (first - checkpoint.LogStartOffset is <= 0 or > int.MaxValue) return;
-
-        store.Write(Path.Combine(directory, SegmentName.Of(checkpoint.LogStartOffset, SegmentName.LogSuffix)), [], durable: true);
-        store.SyncDirectory(directory);
-        baseOffsets.Insert(0, checkpoint.LogStartOffset);
     }
 
     // Removes deleted files, undoes a compaction that had not reached its swap, and finishes one that had.

@@ -73,7 +73,7 @@ internal sealed class LogRecovery
 
     private LoadedLog Load(in LogCheckpoint checkpoint)
     {
-        LogFiles files = LogFiles.Collect(_environment.Store, _directory, _config.Tiering is null ? checkpoint : default);
+        LogFiles files = LogFiles.Collect(_environment.Store, _directory);
         _mayHaveGaps = _config.IsCompacted || files.HasGapMark;
         _producers.Found(files.Snapshots);
         _unflushed.Found(files.Unflushed);
@@ -85,7 +85,9 @@ internal sealed class LogRecovery
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
 
         // Local files cannot show that a tiered log has no remote part. If its checkpoint is stale, the leader raises the start.
-        long logStartOffset = Math.Max(checkpoint.LogStartOffset, _config.Tiering is not null ? 0 : files.BaseOffsets.FirstOrDefault());
+        long firstOffset = files.BaseOffsets.FirstOrDefault();
+        bool lacksOldest = LacksOldestSegments(checkpoint, firstOffset);
+        long logStartOffset = Math.Max(checkpoint.LogStartOffset, _config.Tiering is not null || lacksOldest ? 0 : firstOffset);
         if (files.BaseOffsets.Length == 0)
         {
             AddEmpty(logStartOffset);
@@ -129,10 +131,17 @@ internal sealed class LogRecovery
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
             Lost = files.Lost,
             HasGapMark = files.HasGapMark,
+            LacksOldestSegments = lacksOldest,
             IsRecovered = !checkpoint.CleanShutdown,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
     }
+
+    // A log that has never had a record below its first segment has lost none: it was moved here, or began at its leader's start.
+    private bool LacksOldestSegments(in LogCheckpoint checkpoint, long firstOffset) =>
+        checkpoint.IsStartExact && checkpoint.LogStartOffset < firstOffset
+        && ((_checkpointedEpochs.Entries is [var oldest, ..] && oldest.StartOffset < firstOffset)
+            || (checkpoint.CleanShutdown && checkpoint.RecoveryPoint >= firstOffset));
 
     private Segment OpenSegment(long baseOffset)
         => new(_environment.Store, _directory, baseOffset, _config, _nowMs,

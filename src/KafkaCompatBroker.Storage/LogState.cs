@@ -14,6 +14,8 @@ internal sealed class LogState
     private LogConfig _config;
     private ValidationRules _rules;
     private long _logStartOffset;
+    private long _recordedStartOffset;
+    private long _plannedStartOffset;
     private long _logEndOffset;
     private long _highWatermark;
     private long _firstUnstableOffset;
@@ -36,7 +38,7 @@ internal sealed class LogState
         RecoveredEnd = loaded.IsRecovered ? loaded.LogEndOffset : 0;
         _config = config;
         _rules = config.ToValidationRules();
-        _logStartOffset = loaded.LogStartOffset;
+        _logStartOffset = _recordedStartOffset = loaded.LogStartOffset;
         _logEndOffset = loaded.LogEndOffset;
         bool isShort = loaded.IsCheckpointBeyondEnd || loaded.HighWatermark > loaded.LogEndOffset;
         _doubtfulEndOffset = isShort || loaded.LogStartOffset == loaded.LogEndOffset ? loaded.LogEndOffset : 0;
@@ -122,6 +124,24 @@ internal sealed class LogState
         get => Volatile.Read(ref _logStartOffset);
         set => Volatile.Write(ref _logStartOffset, value);
     }
+
+    /// <summary>The log start offset that a crash would leave. It follows <see cref="LogStartOffset"/> within one sync.</summary>
+    public long RecordedStartOffset
+    {
+        get => Math.Min(Volatile.Read(ref _recordedStartOffset), LogStartOffset);
+        set => Volatile.Write(ref _recordedStartOffset, value);
+    }
+
+    /// <summary>The start for the checkpoint. It is ahead of <see cref="LogStartOffset"/> just before the log starts over there.</summary>
+    public long PlannedStartOffset
+    {
+        get => Math.Max(Volatile.Read(ref _plannedStartOffset), LogStartOffset);
+        set => Volatile.Write(ref _plannedStartOffset, value);
+    }
+
+    /// <summary>Whether the checkpoints have this log. They lack the metadata log, and the copy of a log that is being moved.</summary>
+    public bool IsReplica =>
+        TopicPartition != LogStore.MetadataPartition && !Directory.EndsWith(SegmentName.FutureDirectorySuffix, StringComparison.Ordinal);
 
     /// <summary>The first offset on this disk. It is above the log start offset only if older records are in the remote store.</summary>
     public long LocalStartOffset => Config.Tiering is null ? LogStartOffset : Math.Max(LogStartOffset, Segments.First.BaseOffset);
@@ -221,9 +241,16 @@ internal sealed class LogState
         }
     }
 
+    /// <summary>Has a log start offset that has moved written to its checkpoint. Does not block.</summary>
+    public void RecordStartSoon()
+    {
+        if (IsReplica && RecordedStartOffset < LogStartOffset) _ = Environment.WriteLogStartsSoon();
+    }
+
     private void DropRemotePart()
     {
         MoveStart(Segments.First.BaseOffset);
+        RecordStartSoon();
         lock (MemoryLock) CopiedEndOffset = 0;
     }
 

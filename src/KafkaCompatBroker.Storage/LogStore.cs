@@ -135,6 +135,7 @@ public sealed class LogStore : IDisposable
     /// </summary>
     public void Load(Func<TopicPartition, LogConfig> configOf)
     {
+        _housekeeping.AreLogsOpen = false;
         ForEach(Directories, Math.Min(Directories.Count, _options.DirectoriesAtOnce), directory =>
         {
             long startedMs = NowMs;
@@ -155,6 +156,7 @@ public sealed class LogStore : IDisposable
             directory.Attempt("load kept offsets", directory.Kept.ResumeOffsets);
         }
 
+        _housekeeping.AreLogsOpen = true;
         Incomplete.Find(Find);
         foreach (LogDirectory directory in Directories)
         {
@@ -182,6 +184,18 @@ public sealed class LogStore : IDisposable
         PartitionLog[] duplicates = [.. _duplicates];
         _duplicates.Clear();
         Array.ForEach(duplicates, Settle);
+    }
+
+    /// <summary>
+    /// Gives every directory a checkpoint of log starts that the next start may trust, if it is new or Apache Kafka ran last. Call it when
+    /// the logs have their properties. Does not block.
+    /// </summary>
+    public void RecordLogStarts()
+    {
+        foreach (LogDirectory directory in Directories)
+        {
+            if (!directory.HasOwnLogStarts) _ = directory.Environment.WriteLogStartsSoon();
+        }
     }
 
     /// <summary>
@@ -284,6 +298,7 @@ public sealed class LogStore : IDisposable
     /// </summary>
     public void Close(bool clean, long brokerEpoch = -1)
     {
+        _housekeeping.AreLogsOpen = false;
         _cleanerLane?.Dispose();
         Futures.Close(clean);
         foreach (LogDirectory directory in Directories)

@@ -122,35 +122,29 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         return true;
     }
 
-    /// <summary>Deletes the segments that are due; returns how many.</summary>
-    public int DeleteDueSegments(long nowMs)
+    /// <summary>Moves the log start offset past the segments that retention makes due. They stay until that is recorded.</summary>
+    public void MoveStartPastDueSegments(long nowMs)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
         LogConfig config = log.Config;
         long total = log.Segments.SizeBytes;
         int due = 0;
-        while (due < all.Length && IsDue(log, all, due, config, total, nowMs))
-        {
-            total -= all[due].SizeBytes;
-            due++;
-        }
+        while (due < all.Length && IsDue(log, all, due, config, total, nowMs)) total -= all[due++].SizeBytes;
+        if (due == all.Length) appender.Roll(log.LogEndOffset, nowMs);
+        if (due > 0) log.MoveStart(log.Segments.All[due].BaseOffset);
+    }
 
-        if (due == 0)
-        {
-            return 0;
-        }
+    /// <summary>Deletes the segments that lie wholly below an offset and below the log start offset; returns how many.</summary>
+    public int DeleteSegmentsBelow(long offset, long nowMs)
+    {
+        int count = SegmentList.Floor(log.Segments.All, Math.Min(offset, log.LogStartOffset));
+        if (count <= 0) return 0;
 
-        if (due == all.Length)
-        {
-            appender.Roll(log.LogEndOffset, nowMs);
-        }
-
-        Segment[] removed = log.Segments.RemoveFirst(due);
-        log.MoveStart(log.Segments.First.BaseOffset);
+        Segment[] removed = log.Segments.RemoveFirst(count);
         log.Environment.CompleteOrFence(
             "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + log.Config.FileDeleteDelayMs));
-        StorageLog.SegmentsDeleted(log.Environment.Logger, due, log.Directory, log.LogStartOffset);
-        return due;
+        StorageLog.SegmentsDeleted(log.Environment.Logger, count, log.Directory, log.LogStartOffset);
+        return count;
     }
 
     /// <summary>The offset up to which the local retention of a tiered log would delete full segments. It needs no lock.</summary>
@@ -175,7 +169,19 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         return RetentionPolicy.MayGo(facts, log.HighWatermark)
             && (RetentionPolicy.IsBelowStart(facts, log.LogStartOffset)
                 || RetentionPolicy.IsTooMuch(facts, config, totalBytes)
-                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, all[at].RetentionTimestampMs(), nowMs)));
+                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, TimestampMs(all[at..]), nowMs)));
+    }
+
+    // The file that stands for a lost segment is new, and would hold back all later ones. No segment is younger than the next.
+    private static long TimestampMs(ReadOnlySpan<Segment> segments)
+    {
+        long timestampMs = segments[0].RetentionTimestampMs();
+        foreach (Segment segment in segments)
+        {
+            if (segment.SizeBytes > 0) return Math.Min(timestampMs, segment.RetentionTimestampMs());
+        }
+
+        return timestampMs;
     }
 
     // Returns the old segments, which are marked as deleted.

@@ -23,6 +23,7 @@ public sealed class PartitionLog : IDisposable
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
     private volatile AppendedBatch? _appended;
+    private bool _lacksOldestSegments;
 
     internal PartitionLog(
         LogEnvironment environment, TopicPartition topicPartition, Uuid topicId, string directory, LogConfig config, LoadedLog loaded)
@@ -35,6 +36,8 @@ public sealed class PartitionLog : IDisposable
         _trimmer = new LogTrimmer(_log, _appender);
         Compactor = new LogCompactor(_log, _reader, _trimmer.Deletions);
         Damage = new LogDamage(_log, _reader, _appender, Compactor, loaded.Lost);
+        _lacksOldestSegments = loaded.LacksOldestSegments;
+        if (config.Tiering is null) Config = config;
     }
 
     public TopicPartition TopicPartition => _log.TopicPartition;
@@ -55,10 +58,33 @@ public sealed class PartitionLog : IDisposable
     public LogConfig Config
     {
         get => _log.Config;
-        set => _log.Config = value;
+        set
+        {
+            // A broker with tiered storage loads every log as tiered. Only now is it known whether the store has the oldest segments.
+            if (_lacksOldestSegments && value.Tiering is null)
+            {
+                // Tiering may have been switched off while this broker was down, which gives up the remote part.
+                if (!value.DeletesRemoteOnDisable) Damage.NoteMissingStart(LogStartOffset);
+
+                // Without room for that note the log goes on as Apache Kafka's does.
+                _log.MoveStart(Segments.First.BaseOffset);
+            }
+
+            _lacksOldestSegments = false;
+            _log.Config = value;
+        }
     }
 
     public long LogStartOffset => _log.LogStartOffset;
+
+    /// <inheritdoc cref="LogState.RecordedStartOffset"/>
+    public long RecordedStartOffset
+    {
+        get => _log.RecordedStartOffset;
+        internal set => _log.RecordedStartOffset = value;
+    }
+
+    internal long PlannedStartOffset => _log.PlannedStartOffset;
 
     /// <summary>Offset of the next record.</summary>
     public long LogEndOffset => _log.LogEndOffset;
@@ -264,7 +290,20 @@ public sealed class PartitionLog : IDisposable
     public void TruncateFullyAndStartAt(long offset, long nowMs)
     {
         using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
-        Truncate(() => _trimmer.Restart(offset, nowMs, kept));
+
+        // Otherwise the next start would miss the records below the offset. A new replica has had none, and there may be thousands.
+        bool isRecordedFirst = _log.IsReplica && offset > LogStartOffset && (LogEndOffset > 0 || LatestEpoch >= 0);
+        try
+        {
+            _log.PlannedStartOffset = isRecordedFirst ? offset : 0;
+            if (isRecordedFirst) Environment.TryWriteLogStarts();
+            Truncate(() => _trimmer.Restart(offset, nowMs, kept));
+        }
+        finally
+        {
+            _log.PlannedStartOffset = 0;
+            if (isRecordedFirst && LogStartOffset < offset) Environment.TryWriteLogStarts();
+        }
     }
 
     /// <summary>Removes everything; the log continues after a remote part, with its epochs and producers.</summary>
@@ -291,9 +330,15 @@ public sealed class PartitionLog : IDisposable
 
             _log.MoveStart(offset);
             lock (_log.MemoryLock) _log.CheckOffsets();
-            return true;
         }
+
+        _log.RecordStartSoon();
+        return true;
     }
+
+    /// <summary>Completes when no crash can take the log start offset back; KAFKA_STORAGE_ERROR if the directory has failed.</summary>
+    public Task<ErrorCode> RecordLogStartAsync() =>
+        RecordedStartOffset < LogStartOffset ? Environment.WriteLogStartsSoon() : Task.FromResult(ErrorCode.None);
 
     /// <summary>Makes everything appended so far durable and moves the recovery point.</summary>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
@@ -302,10 +347,26 @@ public sealed class PartitionLog : IDisposable
     /// <summary>Deletes segments that retention or the log start offset make due; the files follow after file.delete.delay.ms.</summary>
     public int DeleteOldSegments(long nowMs)
     {
+        long startOffset = MoveStartByRetention(nowMs);
+        if (_log.IsReplica && RecordedStartOffset < startOffset) Environment.TryWriteLogStarts();
+        return DeleteSegments(startOffset, nowMs);
+    }
+
+    /// <summary>The first step of <see cref="DeleteOldSegments"/>. Returns the log start offset, which the caller has to record.</summary>
+    internal long MoveStartByRetention(long nowMs)
+    {
+        if (Config.Tiering is not { IsCopyDisabled: false }) Exclusive("delete segments", () => _trimmer.MoveStartPastDueSegments(nowMs));
+        return LogStartOffset;
+    }
+
+    /// <summary>The last step of <see cref="DeleteOldSegments"/>.</summary>
+    internal int DeleteSegments(long recordedStartOffset, long nowMs)
+    {
         int count = 0;
         if (Config.Tiering is not { IsCopyDisabled: false } tiering)
         {
-            Exclusive("delete segments", () => count = _trimmer.DeleteDueSegments(nowMs));
+            if (recordedStartOffset <= Segments.First.BaseOffset) return 0;
+            Exclusive("delete segments", () => count = _trimmer.DeleteSegmentsBelow(recordedStartOffset, nowMs));
             return count;
         }
 
@@ -452,13 +513,21 @@ public sealed class PartitionLog : IDisposable
         return AppendOutcome.Refused(ErrorCode.KafkaStorageError, logStartOffset: LogStartOffset);
     }
 
-    private void Truncate(Action change) => Exclusive("truncate", () =>
+    private void Truncate(Action change)
     {
-        lock (_log.MemoryLock) change();
+        long startOffset = LogStartOffset;
+        Exclusive("truncate", () =>
+        {
+            lock (_log.MemoryLock) change();
 
-        // The replay of producer state may have met damage.
-        if (Damage.IsKnown) Damage.Report();
-    });
+            // The replay of producer state may have met damage.
+            if (Damage.IsKnown) Damage.Report();
+        });
+
+        // After a crash, a checkpoint with the higher start would hide the records that come next.
+        if (_log.IsReplica && LogStartOffset < startOffset) Environment.TryWriteLogStarts();
+        else _log.RecordStartSoon();
+    }
 
     private void Exclusive(string operation, Action change) => _log.Flusher.Exclusive(() =>
     {

@@ -67,6 +67,67 @@ public sealed class MissingRecordsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void An_oldest_segment_that_is_missing_after_a_crash_is_damage_too(bool isCompacted, bool isLoadedAsTiered)
+    {
+        Write(step: 1);
+        File.Delete(Path.Combine(_home.Path, ".kafka_cleanshutdown"));
+        File.Delete(Path.Combine(_home.Path, "recovery-point-offset-checkpoint"));
+        string[] files = FilesOf(_home.Path, "*.log");
+        File.Delete(files[0]);
+        LogConfig config = Config with { IsCompacted = isCompacted };
+        using TestLog test = TestLog.Open(_home.Path, isLoadedAsTiered ? config with { Tiering = new() } : config);
+
+        test.Log.Config = config;
+
+        Assert.Equal((0, RecordCount), (test.Log.LogStartOffset, test.Log.LogEndOffset));
+        Assert.Equal([(0, BaseOffset(files[1]))], test.Log.Damage.Ranges.Select(ToOffsets));
+    }
+
+    [Theory]
+    [InlineData("retention")]
+    [InlineData("DeleteRecords")]
+    [InlineData("a later start of the leader")]
+    public async Task A_crash_right_after_a_deletion_neither_undoes_it_nor_reports_damage(string cause)
+    {
+        Write(step: 1);
+        long start;
+        using (TestLog killed = TestLog.Open(_home.Path, Config with { IsDeleted = true, RetentionBytes = 1_000 }))
+        {
+            killed.Log.UpdateHighWatermark(RecordCount);
+            if (cause == "retention") killed.Log.DeleteOldSegments(TestLog.NowMs);
+            else if (cause == "DeleteRecords") killed.Log.AdvanceLogStartOffset(RecordCount / 2);
+            else killed.Log.TruncateFullyAndStartAt(2 * RecordCount, TestLog.NowMs);
+            if (cause == "DeleteRecords") Assert.Equal(ErrorCode.None, await killed.Log.RecordLogStartAsync());
+            start = killed.Log.LogStartOffset;
+        }
+
+        using TestLog test = TestLog.Open(_home.Path, Config);
+        test.Log.Damage.FindMissing(CancellationToken.None);
+
+        Assert.True(start > 0);
+        Assert.Equal((start, false), (test.Log.LogStartOffset, test.Log.Damage.IsKnown));
+    }
+
+    [Fact]
+    public void An_emptied_segment_does_not_hold_back_the_retention_of_later_ones()
+    {
+        Write(step: 1);
+        string oldest = FilesOf(_home.Path, "*.log")[0];
+        File.WriteAllBytes(oldest, []);
+        long laterMs = TestLog.NowMs + 100_000;
+        File.SetLastWriteTimeUtc(oldest, DateTimeOffset.FromUnixTimeMilliseconds(laterMs).UtcDateTime);
+        using TestLog test = TestLog.Open(_home.Path, Config with { IsDeleted = true, RetentionMs = 1_000 });
+        test.Log.UpdateHighWatermark(RecordCount);
+
+        test.Log.DeleteOldSegments(laterMs);
+
+        Assert.Equal(RecordCount, test.Log.LogStartOffset);
+    }
+
+    [Theory]
     [InlineData(RecordCount - 1, RecordBatchLayout.Length - 1, 0x40)]
     [InlineData(RecordCount - 1, 1, 0x01)]
     [InlineData(RecordCount - 3, RecordBatchLayout.PartitionLeaderEpoch + 2, 0x01)]

@@ -23,6 +23,16 @@ public class RetentionTests
     }
 
     [Fact]
+    public void A_new_segment_without_timestamps_is_not_deleted_for_the_age_of_the_next()
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 1_000 });
+        foreach (long timestampMs in (long[])[-1, 1, 1]) test.Append(Batches.At(timestampMs, new string('x', 50)));
+        test.Log.UpdateHighWatermark(3);
+
+        Assert.Equal(0, test.Log.DeleteOldSegments(TestLog.NowMs));
+    }
+
+    [Fact]
     public void Nothing_above_the_high_watermark_is_deleted()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, RetentionMs = 0 });

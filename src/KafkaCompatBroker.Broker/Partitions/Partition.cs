@@ -457,8 +457,8 @@ public sealed class Partition
         return isReplaced;
     }
 
-    /// <summary>The replica's offsets and latest epoch, for a fetch from the leader.</summary>
-    internal FollowerPosition Position => new(Log.LogStartOffset, Log.LogEndOffset, Log.LatestEpoch);
+    /// <summary>The replica's offsets and latest epoch, for a fetch from the leader. It acknowledges DeleteRecords by the start.</summary>
+    internal FollowerPosition Position => new(Log.RecordedStartOffset, Log.LogEndOffset, Log.LatestEpoch);
 
     /// <inheritdoc cref="PartitionWriter.Follow"/>
     internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>

@@ -232,6 +232,7 @@ public sealed class PartitionHost(
             MetadataChanges everything = new();
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
             Apply(image, everything);
+            logs.RecordLogStarts();
             ResizeFetchers(image);
             Moves.Resume();
         },

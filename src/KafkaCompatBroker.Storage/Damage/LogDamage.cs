@@ -102,6 +102,15 @@ public sealed class LogDamage
         }
     }
 
+    /// <summary>Reports the offsets from the given one up to the first segment as damage. Waits for the disk.</summary>
+    public void NoteMissingStart(long offset) => _log.Flusher.Quietly("note missing segments", () =>
+    {
+        lock (_log.Lock)
+        {
+            if (new MissingBatches(_log).TryInsertFirst(offset)) Report();
+        }
+    });
+
     /// <summary>Searches the segment in which a read failed, if any did, and logs damage that is new. May read a whole segment.</summary>
     /// <exception cref="IOException">The segment cannot be read at all.</exception>
     public void Investigate()
@@ -112,7 +121,8 @@ public sealed class LogDamage
             all[Math.Max(0, SegmentList.Floor(all, offset))].FindDamage();
         }
 
-        foreach (Segment segment in all)
+        // Whether missing oldest segments are a loss is known only when the other replicas have responded.
+        foreach (Segment segment in all[(all[0].SizeBytes == 0 ? 1 : 0)..])
         {
             segment.Damage.LogOnce(_log.Environment.Logger, segment.PathOf(SegmentName.LogSuffix));
         }

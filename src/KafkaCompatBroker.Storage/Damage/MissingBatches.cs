@@ -26,6 +26,26 @@ internal sealed class MissingBatches(LogState log)
         segment.IsEndChecked = true;
     }
 
+    /// <summary>
+    /// Puts an empty, damaged segment before the first one. Otherwise the log would start later, and as a leader make its followers delete
+    /// their good copies. Call it under the log's lock.
+    /// </summary>
+    /// <returns>False if no segment can have that many offsets.</returns>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    public bool TryInsertFirst(long baseOffset)
+    {
+        Segment next = log.Segments.First;
+        if (next.BaseOffset - baseOffset is <= 0 or > int.MaxValue) return false;
+
+        var segment = new Segment(log.Environment.Store, log.Directory, baseOffset, log.Config, next.CreatedMs, jitterMs: 0);
+        segment.StartEmpty();
+        _ = segment.OpenFile();
+        segment.ReachTo(next.BaseOffset);
+        Note(segment, baseOffset, segment.End);
+        log.Segments.Replace([segment, .. log.Segments.All]);
+        return true;
+    }
+
     private void CheckGap(Segment segment, SegmentEnd end)
     {
         ReadOnlySpan<Segment> all = log.Segments.All;
@@ -39,11 +59,15 @@ internal sealed class MissingBatches(LogState log)
         // Damage in the last batch reaches to the next segment by itself.
         segment.FindDamage();
         if (segment.Damage.HasOffset(end.NextOffset - 1) || EndOfBatches(segment, 0) is not { } last || last >= end.NextOffset) return;
+        Note(segment, last, end);
+    }
 
+    private void Note(Segment segment, long firstOffset, SegmentEnd end)
+    {
         // Markers may be among the missing batches, and the index of aborted transactions has gone with them.
         bool hasTransactions;
         lock (log.MemoryLock) hasTransactions = log.Producers.States.Producers.Any(static producer => producer.CoordinatorEpoch >= 0);
-        var missing = new DamagedRange(end.SizeBytes, end.SizeBytes, last, end.NextOffset);
+        var missing = new DamagedRange(end.SizeBytes, end.SizeBytes, firstOffset, end.NextOffset);
         segment.NoteMissing(missing, hasTransactions ? DerivedState.Producers : DerivedState.Transactions);
     }
 

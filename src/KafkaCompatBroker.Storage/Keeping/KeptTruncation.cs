@@ -22,11 +22,9 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
     public static KeptTruncation? Begin(LogState log, long offset, long nowMs)
     {
         // The metadata log is truncated for a snapshot that has its records, and a future log is only a copy.
-        bool isReplica = log.TopicPartition != LogStore.MetadataPartition
-            && !log.Directory.EndsWith(SegmentName.FutureDirectorySuffix, StringComparison.Ordinal);
         long first = Math.Max(offset, log.LocalStartOffset);
         StrayKind kind = first >= log.HighWatermark ? StrayKind.Precaution : StrayKind.Truncated;
-        return isReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.RecoveredEnd, log.LogEndOffset))
+        return log.IsReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
             ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, nowMs)) : null;
     }

@@ -16,7 +16,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Data;
 /// <summary>
 /// DeleteRecords (key 21), v0-v2: advances the log start offset (KIP-107). -1 means the high watermark; a higher or another negative offset
 /// is OFFSET_OUT_OF_RANGE. Internal topics are rejected with INVALID_TOPIC_EXCEPTION, compact-only topics, those that a topic rule
-/// protects and those that are being copied with POLICY_VIOLATION. Responds when every live replica has advanced, or times out.
+/// protects and those that are being copied with POLICY_VIOLATION. Responds when every live replica has the new start on its disk, or
+/// times out.
 /// </summary>
 public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster, TimerQueue timers)
     : IRequestHandler<DeleteRecordsRequest, DeleteRecordsResponse>
@@ -45,6 +46,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
     public async ValueTask<DeleteRecordsResponse> HandleAsync(RequestContext context, DeleteRecordsRequest request, CancellationToken token)
     {
         WaitingDeletion pending = new(timers);
+        List<(Task<ErrorCode> Recorded, DeleteRecordsResponse.DeleteRecordsPartitionResult Result)> moved = [];
         DeleteRecordsResponse response = new() { Topics = new DeleteRecordsResponse.DeleteRecordsTopicResult[request.Topics.Length] };
         foreach ((int at, DeleteRecordsRequest.DeleteRecordsTopic topic) in request.Topics.Index())
         {
@@ -59,7 +61,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
             foreach (DeleteRecordsRequest.DeleteRecordsPartition partition in topic.Partitions)
             {
                 results.Add(violation is null
-                    ? await DeleteAsync(topic.Name, partition, pending).WithoutHostPool()
+                    ? await DeleteAsync(topic.Name, partition, pending, moved).WithoutHostPool()
                     : new() { PartitionIndex = partition.PartitionIndex, ErrorCode = ErrorCode.PolicyViolation, LowWatermark = -1 });
             }
 
@@ -67,11 +69,17 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
         }
 
         await pending.WaitAsync(request.TimeoutMs).WithoutHostPool();
+        foreach ((Task<ErrorCode> recorded, DeleteRecordsResponse.DeleteRecordsPartitionResult result) in moved)
+        {
+            if (result.ErrorCode == ErrorCode.None) result.ErrorCode = await recorded.WithoutHostPool();
+        }
+
         return response;
     }
 
     private async ValueTask<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(
-        string topic, DeleteRecordsRequest.DeleteRecordsPartition requested, WaitingDeletion pending)
+        string topic, DeleteRecordsRequest.DeleteRecordsPartition requested, WaitingDeletion pending,
+        List<(Task<ErrorCode> Recorded, DeleteRecordsResponse.DeleteRecordsPartitionResult Result)> moved)
     {
         DeleteRecordsResponse.DeleteRecordsPartitionResult response = new()
         {
@@ -86,6 +94,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
 
         await partition.Log.Disk.SwitchIfSlow();
         Delete(partition, requested.Offset, response, pending);
+        moved.Add((partition.Log.RecordLogStartAsync(), response));
         return response;
     }
 

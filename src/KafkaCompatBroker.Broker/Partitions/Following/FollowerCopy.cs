@@ -27,6 +27,8 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
     public override FollowerPosition Position => Partition.Position;
 
+    public override bool IsRecordingStart => Partition.Log is var log && log.RecordedStartOffset < log.LogStartOffset;
+
     /// <summary>
     /// A fetch reports the replica's position to the leader, which may add it to the ISR. A replica that has all committed records is not
     /// throttled, because it would drop out of the ISR. Nor is one in the ISR before its first fetch of an epoch: producers wait for it.

@@ -13,6 +13,10 @@ internal static partial class RepairLog
         + "delivered a good copy. Consumers and followers skip them. The damaged bytes are kept in {Path}; delete it to clear this alert")]
     public static partial void Lost(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, string path);
 
+    [LoggerMessage(285, LogLevel.Warning, "The segments with offsets {FirstOffset} to {LastOffset} of {Partition} are missing, and no "
+        + "replica has them. The log starts after them now. To free space, use kafka-delete-records.sh or a shorter retention")]
+    public static partial void StartsLater(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition);
+
     [LoggerMessage(282, LogLevel.Warning, "The repair of {Partition} at offset {Offset} waits for replicas that may have a good copy: "
         + "{Brokers}. Bring them back, reassign the partition without them, or set log.repair.timeout.ms")]
     public static partial void Waiting(ILogger logger, TopicPartition partition, long offset, string brokers);

@@ -131,7 +131,9 @@ internal sealed class ReplicaRepair(
                 if (copy.Offset == range.FirstOffset && TryRestoreHeader(segment, range, filled)) yield break;
                 if (!MayGiveUp(segment, copy.Offset, copy.Unavailable, sources.Length)) yield break;
                 (long firstOffset, long nextOffset) = copy.GiveUp();
-                segment.GiveUp(firstOffset, nextOffset);
+                if (range.SizeBytes > 0 || firstOffset > log.LogStartOffset) segment.GiveUp(firstOffset, nextOffset);
+                else if (TryStartAt(log, nextOffset)) lastSource = -1;
+                else yield break;
             }
         }
 
@@ -146,6 +148,15 @@ internal sealed class ReplicaRepair(
         }
 
         filled.Add(new(range, lastSource, isDifferent));
+    }
+
+    // Removing the oldest segments is how Kafka's operators make room, so the log goes on after them.
+    private bool TryStartAt(PartitionLog log, long offset)
+    {
+        long before = log.LogStartOffset;
+        if (!log.AdvanceLogStartOffset(offset)) return false;
+        if (offset > before) RepairLog.StartsLater(logger, before, offset - 1, partition.Name);
+        return true;
     }
 
     private IEnumerable<RepairFetch> Compare(DamagedRange range, DamagedReplica local, int[] sources, CompactedCopies copies)

@@ -1,14 +1,13 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Storage;
 
-namespace KafkaCompatBroker.Broker.Partitions;
+namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// Runs the syncs of one partition, one at a time, on the threads of its log directory. All appends that arrive during a sync share the
-/// next one. Thread-safe.
+/// Runs the syncs of one log or checkpoint, one at a time, on the threads of its log directory. All changes that arrive during a sync
+/// share the next one. Thread-safe.
 /// </summary>
-/// <param name="sync">Makes what is in the log durable. It must not throw.</param>
-internal sealed class GroupCommit(Func<ErrorCode> sync)
+/// <param name="sync">Makes the changes durable. It must not throw.</param>
+public sealed class GroupCommit(Func<ErrorCode> sync)
 {
     private readonly Lock _lock = new();
     private TaskCompletionSource<ErrorCode>? _next;
