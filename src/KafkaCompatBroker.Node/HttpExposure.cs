@@ -98,7 +98,7 @@ internal static partial class HttpExposure
     [LoggerMessage(
         664, LogLevel.Warning,
         "Listener {Listener} accepts unsigned tokens, so whoever reaches it can be any user of the Schema Registry at {Endpoint}, too. "
-        + "Set sasl.server.callback.handler.class to validate tokens")]
+        + "Set sasl.oauthbearer.jwks.endpoint.url to validate tokens")]
     private static partial void UnsignedTokens(ILogger logger, string listener, IPEndPoint endpoint);
 
     [LoggerMessage(

@@ -5,22 +5,30 @@ using KafkaCompatBroker.Security.Sasl;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>
-/// Decides which OAUTHBEARER tokens a listener accepts (KIP-768): those signed by a key of the issuer or, without Kafka's validating
-/// callback handler, unsigned ones. The latter is Kafka's default and is for testing only.
+/// Decides which OAUTHBEARER tokens a listener accepts (KIP-768): those signed by a key of the issuer or, if the listener names no
+/// issuer, unsigned ones. The latter is Kafka's default and is for testing only.
 /// </summary>
 internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time)
 {
     private const string Mechanism = SaslMechanisms.OAuth;
+    private const string KeysProperty = "sasl.oauthbearer.jwks.endpoint.url";
     private const string IssuerProperty = "sasl.oauthbearer.expected.issuer";
     private const string AudienceProperty = "sasl.oauthbearer.expected.audience";
     private const string AnyIssuer = "sasl.oauthbearer.allow.unverified.issuer";
     private const string AnyAudience = "sasl.oauthbearer.allow.unverified.audience";
+    private const string Validator = "OAuthBearerValidatorCallbackHandler";
+    private const string UnsecuredValidator = "OAuthBearerUnsecuredValidatorCallbackHandler";
 
     /// <summary>Completes when the keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => keys?.Fetching ?? Task.CompletedTask;
 
-    public static bool RequiresSignatures(ListenerProperties properties) =>
-        properties.ClassName("sasl.server.callback.handler.class", Mechanism) == "OAuthBearerValidatorCallbackHandler";
+    /// <summary>Kafka looks only at the class, so there a listener that names its issuer and lacks the class lets anybody in.</summary>
+    public static bool RequiresSignatures(ListenerProperties properties) => HandlerOf(properties) switch
+    {
+        Validator => true,
+        UnsecuredValidator => false,
+        _ => IsSet(properties, KeysProperty) || IsSet(properties, IssuerProperty),
+    };
 
     /// <summary>Null when neither a validator nor a login module is configured: unsigned tokens are never accepted implicitly.</summary>
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
@@ -28,6 +36,12 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     {
         JaasModule? module = properties.JaasModule(Mechanism);
         if (!RequiresSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
+        if (HandlerOf(properties) != Validator && !IsSet(properties, KeysProperty))
+        {
+            failed($"Listener {properties.Listener} refuses every token, because it has {IssuerProperty} but no keys: set {KeysProperty}.");
+            return new TokenIssuer(new JwtRules(null, [], 0, "sub") { IsForSigned = true }, null, time);
+        }
+
         JwtRules rules = new(
             properties.Text(IssuerProperty, Mechanism), properties.Items(AudienceProperty, Mechanism),
             properties.Number("sasl.oauthbearer.clock.skew.seconds", Mechanism) * 1000,
@@ -51,15 +65,21 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     }
 
     /// <summary>Begins an authentication.</summary>
-    public ISaslExchange Begin() =>
-        new OAuthExchange(rules, keys is null ? FindSignature : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds());
+    public ISaslExchange Begin() => new OAuthExchange(
+        rules, keys is null ? FindProblemWithoutKeys : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Completes when a client's message can be validated.</summary>
     public Task PrepareFor(ReadOnlySpan<byte> message) =>
         keys is not null && OAuthExchange.TokenOf(message) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
 
-    private static string? FindSignature(JwtToken token) =>
-        token is { Algorithm: JwtToken.Unsigned, Signature: [] } ? null : "is signed, and this listener has no keys of an issuer";
+    private static string? HandlerOf(ListenerProperties properties) =>
+        properties.ClassName("sasl.server.callback.handler.class", Mechanism);
+
+    private static bool IsSet(ListenerProperties properties, string name) => !string.IsNullOrWhiteSpace(properties.Text(name, Mechanism));
+
+    private string? FindProblemWithoutKeys(JwtToken token) =>
+        rules.IsForSigned ? $"cannot be verified, because this listener lacks {KeysProperty}"
+        : token is { Algorithm: JwtToken.Unsigned, Signature: [] } ? null : "is signed, and this listener has no keys of an issuer";
 
     private static JwtRules UnsecuredRules(JaasModule module)
     {

@@ -48,6 +48,26 @@ public sealed class OAuthTests : IDisposable
         Task<string?> WhoAsync(string token) => broker.PrincipalOfAsync(new OAuthClient(token, []));
     }
 
+    [Theory]
+    [InlineData("jwks.endpoint.url", null, null, "ann")]
+    [InlineData("expected.issuer", null, null, null)]
+    [InlineData("jwks.endpoint.url", "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler", "admin", null)]
+    public async Task A_listener_that_names_an_issuer_takes_unsigned_tokens_only_by_the_class_for_them(
+        string property, string? handler, string? ofUnsigned, string? ofSigned)
+    {
+        (string, string)[] named = handler is null ? [] : [("sasl.server.callback.handler.class", Package + handler)];
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+        [
+            ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("oauthbearer.sasl.jaas.config", $"{Module} unsecuredLoginStringClaim_sub=node;"),
+            ($"sasl.oauthbearer.{property}", _issuer.Address), ("sasl.oauthbearer.expected.audience", "kafka"), .. named,
+        ]);
+        ISaslClient unsigned = await SecuredBroker.User(
+            "OAUTHBEARER", [("sasl.jaas.config", $"{Module} unsecuredLoginStringClaim_sub=admin;")])();
+
+        Assert.Equal(ofUnsigned, await broker.PrincipalOfAsync(unsigned));
+        Assert.Equal(ofSigned, await broker.PrincipalOfAsync(new OAuthClient(_issuer.Token("ann"), [])));
+    }
+
     [Fact]
     public async Task A_client_requests_one_token_for_all_its_connections()
     {
