@@ -31,7 +31,10 @@ internal sealed class JwtKey
                 throw new FormatException("it is not meant for signatures");
             }
 
-            _algorithms = AlgorithmsOf(_key);
+            // A key that names its algorithm serves no other (RFC 8725, 3.1).
+            _algorithms = Array.FindAll(AlgorithmsOf(_key), algorithm => string.IsNullOrEmpty(_key.Alg) || algorithm == _key.Alg);
+            if (_algorithms.Length == 0) throw new FormatException("its alg is no signature algorithm for such a key");
+
             // Detects invalid key parameters now rather than when a client authenticates.
             if (_algorithms[0] != EdDsa) _ = VerifierOf(_algorithms[0]).Verify([0], [0]);
         }

@@ -53,6 +53,14 @@ public sealed class JwtKeysTests
         Assert.Equal(isValid, Problem(SignedByRsa(), RsaKey(more: fields)) is null);
 
     [Theory]
+    [InlineData("RS256", "RS256", true)]
+    [InlineData("RS256", "RS512", false)]
+    [InlineData("PS256", "RS256", false)]
+    [InlineData("RSA-OAEP", "RS256", false)]
+    public void A_key_that_names_an_algorithm_serves_no_other(string ofKey, string ofToken, bool isValid) =>
+        Assert.Equal(isValid, Problem(SignedByRsa(ofToken), RsaKey(more: $",\"alg\":\"{ofKey}\"")) is null);
+
+    [Theory]
     [InlineData(1024)]
     [InlineData(2040)]
     public void A_short_rsa_key_verifies_nothing(int bits)
