@@ -33,8 +33,8 @@ internal static class TokenCommand
             Requester = requester,
             Renewers = request.Renewers.ToArray(static renewer => UserPrefix + renewer.PrincipalName),
             IssueTimestamp = nowMs,
-            MaxTimestamp = After(nowMs, lifetimeMs),
-            ExpirationTimestamp = After(nowMs, Math.Min(lifetimeMs, values.Get(SecurityDefinitions.DelegationTokenExpiryTimeMs))),
+            MaxTimestamp = Deadlines.After(nowMs, lifetimeMs),
+            ExpirationTimestamp = Deadlines.After(nowMs, Math.Min(lifetimeMs, values.Get(SecurityDefinitions.DelegationTokenExpiryTimeMs))),
             TokenId = context.NewTopicId().ToString(),
         };
         return new Decision<CreateDelegationTokenResponse>([token], new CreateDelegationTokenResponse
@@ -61,7 +61,7 @@ internal static class TokenCommand
 
         long periodMs = context.Resolver.BrokerValues(DynamicBrokerConfigs.None).Get(SecurityDefinitions.DelegationTokenExpiryTimeMs);
         if (request.RenewPeriodMs > 0) periodMs = Math.Min(periodMs, request.RenewPeriodMs);
-        DelegationTokenRecord renewed = Until(token, After(nowMs, periodMs));
+        DelegationTokenRecord renewed = Until(token, Deadlines.After(nowMs, periodMs));
         return new Decision<RenewDelegationTokenResponse>(
             [renewed], new RenewDelegationTokenResponse { ExpiryTimestampMs = renewed.ExpirationTimestamp });
     }
@@ -88,7 +88,7 @@ internal static class TokenCommand
             return Decision<ExpireDelegationTokenResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DelegationTokenExpired });
         }
 
-        DelegationTokenRecord shortened = Until(token, After(nowMs, request.ExpiryTimePeriodMs));
+        DelegationTokenRecord shortened = Until(token, Deadlines.After(nowMs, request.ExpiryTimePeriodMs));
         return new Decision<ExpireDelegationTokenResponse>(
             [shortened], new ExpireDelegationTokenResponse { ExpiryTimestampMs = shortened.ExpirationTimestamp });
     }
@@ -113,9 +113,6 @@ internal static class TokenCommand
         return found.Owner == principal || found.Renewers.Contains(principal, StringComparer.Ordinal)
             ? (ErrorCode.None, found) : (ErrorCode.DelegationTokenOwnerMismatch, null);
     }
-
-    // Avoids overflow: long.MaxValue is commonly used to mean "never".
-    private static long After(long nowMs, long periodMs) => nowMs + Math.Min(periodMs, long.MaxValue - nowMs);
 
     private static bool IsExpired(DelegationTokenRecord token, long nowMs) =>
         token.MaxTimestamp < nowMs || token.ExpirationTimestamp < nowMs;

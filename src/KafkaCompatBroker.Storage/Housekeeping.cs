@@ -236,7 +236,7 @@ internal sealed class Housekeeping(
             return false;
         }
 
-        nextMs = nowMs + intervalMs;
+        nextMs = Deadlines.After(nowMs, intervalMs);
         return true;
     }
 
@@ -244,10 +244,10 @@ internal sealed class Housekeeping(
     private sealed class Schedule(LogStoreOptions options, long startedMs)
     {
         public long TickMs = startedMs + options.HousekeepingMs;
-        public long RetentionMs = startedMs + options.InitialTaskDelayMs;
-        public long HighWatermarkMs = startedMs + options.HighWatermarkCheckpointMs;
-        public long LogStartMs = startedMs + options.LogStartCheckpointMs;
-        public long CheckpointMs = startedMs + options.OffsetCheckpointMs;
+        public long RetentionMs = Deadlines.After(startedMs, options.InitialTaskDelayMs);
+        public long HighWatermarkMs = Deadlines.After(startedMs, options.HighWatermarkCheckpointMs);
+        public long LogStartMs = Deadlines.After(startedMs, options.LogStartCheckpointMs);
+        public long CheckpointMs = Deadlines.After(startedMs, options.OffsetCheckpointMs);
         private long _lastMs = startedMs;
 
         public long RoundMs { get; set; } = startedMs;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -102,7 +103,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
         if (isBusy) return false;
 
         if (isRenamed && departure.Part is { } part) directory.Kept.Add(part);
-        else if (reason is null) housekeeping.DeleteLater(directory, path, NowMs + log.Config.FileDeleteDelayMs);
+        else if (reason is null) housekeeping.DeleteLater(directory, path, Deadlines.After(NowMs, log.Config.FileDeleteDelayMs));
         else if (isRenamed) directory.Kept.Add(path, log.SizeBytes, $"The log of {log.TopicPartition} is stray: {reason}");
         return true;
     }

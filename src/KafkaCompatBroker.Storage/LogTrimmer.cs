@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
@@ -117,7 +118,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         if (log.Segments.All[1].BaseOffset > Math.Max(provedEnd, log.LogStartOffset)) return false;
         Segment[] removed = log.Segments.RemoveFirst(1);
         log.Environment.CompleteOrFence(
-            "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + local.FileDeleteDelayMs));
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, Deadlines.After(nowMs, local.FileDeleteDelayMs)));
         StorageLog.SegmentsDeleted(log.Environment.Logger, 1, log.Directory, log.LogStartOffset);
         return true;
     }
@@ -142,7 +143,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
         Segment[] removed = log.Segments.RemoveFirst(count);
         log.Environment.CompleteOrFence(
-            "delete segments", () => Deletions.Schedule(removed, log.Producers, nowMs + log.Config.FileDeleteDelayMs));
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, Deadlines.After(nowMs, log.Config.FileDeleteDelayMs)));
         StorageLog.SegmentsDeleted(log.Environment.Logger, count, log.Directory, log.LogStartOffset);
         return count;
     }

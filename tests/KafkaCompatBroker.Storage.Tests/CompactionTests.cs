@@ -95,6 +95,22 @@ public class CompactionTests
         Assert.DoesNotContain(Keyed.ReadAll(test.Log), record => record.Key == "gone");
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(long.MinValue + TestLog.NowMs)]
+    public void Tombstones_stay_with_the_largest_retention_also_if_their_horizon_has_overflowed(long? horizonMs)
+    {
+        using TestLog test = TestLog.Create(Config() with { DeleteRetentionMs = long.MaxValue });
+        test.Log.AppendFromLeader(Keyed.Batch(new RecordBatchOptions { DeleteHorizonMs = horizonMs }, ("gone", null)), TestLog.NowMs);
+        for (int round = 0; round < 2; round++)
+        {
+            Fill(test, "filler", 10);
+            Assert.True(Clean(test, TestLog.NowMs + (round * Day)));
+        }
+
+        Assert.Equal(1_000, Assert.Single(Keyed.ReadAll(test.Log), record => record.Key == "gone").TimestampMs);
+    }
+
     [Fact]
     public void Timestamps_of_a_batch_with_a_delete_horizon_are_those_that_were_sent()
     {

@@ -63,6 +63,21 @@ public class RetentionTests
     }
 
     [Fact]
+    public void Deleted_files_stay_with_the_largest_delay()
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, FileDeleteDelayMs = long.MaxValue });
+        for (int at = 0; at < 2; at++) test.Append(Batches.Sized(50));
+        test.Log.Flush();
+        test.Log.UpdateHighWatermark(2);
+        Assert.True(test.Log.AdvanceLogStartOffset(1));
+        Assert.Equal(1, test.Log.DeleteOldSegments(TestLog.NowMs));
+
+        test.Store.Tick(TestLog.NowMs + 61_000);
+
+        Assert.Single(Directory.GetFiles(test.LogPath, "*.log.deleted"));
+    }
+
+    [Fact]
     public void Deleted_files_stay_for_the_delay_under_another_name()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 150, FileDeleteDelayMs = 60_000 });

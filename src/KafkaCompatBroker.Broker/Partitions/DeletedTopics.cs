@@ -25,7 +25,7 @@ internal static class DeletedTopics
             PartitionCount = topic.Partitions.Length,
             ReplicationFactor = topic.Partitions.Select(static partition => partition.Replicas.Length).DefaultIfEmpty().Min(),
             DeletedAtMs = nowMs,
-            DeadlineMs = nowMs + keepMs,
+            DeadlineMs = Deadlines.After(nowMs, keepMs),
             Configs = before.Topic(topic.Id) is null ? [] : before.ConfigsOf(ConfigResource.Topic(topic.Name))
                 .ToArray(static config => new ConfigData { Name = config.Key, Value = config.Value }),
         };

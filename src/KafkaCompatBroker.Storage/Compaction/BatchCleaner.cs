@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -37,7 +38,7 @@ internal sealed class BatchCleaner(CleaningRound round)
             return batch.Bytes;
         }
 
-        if (isUseless && (!batch.IsControl || batch.DeleteHorizonMs <= round.NowMs))
+        if (isUseless && (!batch.IsControl || IsPastHorizon(batch)))
         {
             return StaysEmpty(batch) ? Empty(batch) : default;
         }
@@ -58,7 +59,7 @@ internal sealed class BatchCleaner(CleaningRound round)
         _stays.Clear();
         hasTombstones = false;
         int left = 0;
-        bool keepsTombstones = batch.DeleteHorizonMs is not { } horizonMs || round.NowMs < horizonMs;
+        bool keepsTombstones = !IsPastHorizon(batch);
         using var records = new RecordReader(batch);
         while (records.MoveNext())
         {
@@ -71,6 +72,9 @@ internal sealed class BatchCleaner(CleaningRound round)
 
         return left;
     }
+
+    // A negative horizon is a sum that overflowed in the broker that wrote it, and was meant to be never.
+    private bool IsPastHorizon(in RecordBatchView batch) => batch.DeleteHorizonMs is >= 0 and var horizonMs && horizonMs <= round.NowMs;
 
     private bool IsLatest(in RecordView record, bool keepsTombstones)
         => record.Offset > round.Keys.LatestOffset
@@ -97,7 +101,7 @@ internal sealed class BatchCleaner(CleaningRound round)
                     HeaderOf(batch) with
                     {
                         BaseOffset = batch.Magic < 2 ? records.Current.Offset : batch.BaseOffset,
-                        DeleteHorizonMs = needsHorizon ? round.NowMs + round.DeleteRetentionMs : batch.DeleteHorizonMs,
+                        DeleteHorizonMs = needsHorizon ? Deadlines.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs,
                     },
                     batch.SizeInBytes);
                 builder.AppendCopy(records.Current.Offset, records.Current);

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
@@ -202,7 +203,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
             lock (log.Lock)
             {
                 log.Segments.Exchange(group, cleaned);
-                deletions.ScheduleReplaced(group, log.Producers, nowMs + log.Config.FileDeleteDelayMs);
+                deletions.ScheduleReplaced(group, log.Producers, Deadlines.After(nowMs, log.Config.FileDeleteDelayMs));
                 cleaned.Rename("");
             }
 

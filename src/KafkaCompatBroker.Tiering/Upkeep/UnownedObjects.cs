@@ -53,7 +53,7 @@ internal sealed partial class UnownedObjects(TieringContext context, StoreMarker
 
         await DeleteAsync(unowned.FindAll(static topic => topic.Deletable.Count > 0), cancellation).WithoutHostPool();
         _foundBefore = [.. unowned.Select(static topic => topic.Id)];
-        _dueMs = context.MonotonicMs + context.Options.GarbageIntervalMs;
+        _dueMs = Deadlines.After(context.MonotonicMs, context.Options.GarbageIntervalMs);
         Volatile.Write(ref _bytes, unowned.Sum(static topic => topic.Bytes));
         UnknownTopic[] left = [.. unowned.Where(static topic => topic.Bytes > 0).OrderByDescending(static topic => topic.Bytes)];
         if (left.Length == 0) return;

@@ -20,7 +20,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             static (topic, partition) => (topic.TopicId, new TopicPartition(topic.Name, partition.PartitionIndex))));
         if (error == ErrorCode.None && table.TryFind(request.GroupId, out Group? group)) group.OffsetsCommitted(step, request.MemberId);
 
-        long expireTimestampMs = request.RetentionTimeMs < 0 ? -1 : step.WallClockMs + request.RetentionTimeMs;
+        long expireTimestampMs = request.RetentionTimeMs < 0 ? -1 : Deadlines.After(step.WallClockMs, request.RetentionTimeMs);
         step.Respond(reply, new OffsetCommitResponse
         {
             Topics = Array.ConvertAll(request.Topics, topic => new OffsetCommitResponse.OffsetCommitResponseTopic

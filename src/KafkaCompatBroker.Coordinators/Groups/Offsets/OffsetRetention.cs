@@ -22,7 +22,7 @@ internal sealed class OffsetRetention
     }
 
     /// <summary>Schedules the next periodic check for expired offsets.</summary>
-    public void Start(ShardStep step) => _next.Set(step.NowMs + _table.Settings.OffsetsRetentionCheckIntervalMs);
+    public void Start(ShardStep step) => _next.Set(Deadlines.After(step.NowMs, _table.Settings.OffsetsRetentionCheckIntervalMs));
 
     /// <summary>Deletes all offsets of a group, also those of open transactions.</summary>
     public void DeleteAll(ShardStep step, string groupId)

@@ -190,6 +190,17 @@ public sealed class OffsetTests
     }
 
     [Fact]
+    public void The_largest_retention_time_of_an_old_client_keeps_its_offset()
+    {
+        OffsetCommitRequest request = Request("g", 5);
+        request.RetentionTimeMs = long.MaxValue;
+        _run.Commit(request, version: 4);
+        _run.Reload();
+        _run.Advance(600_000);
+        Assert.Single(_run.Fetch("g").Topics);
+    }
+
+    [Fact]
     public void Offsets_are_deleted_with_their_topic_but_not_those_of_another_topic_of_that_name()
     {
         Commit("g", 5);
