@@ -111,6 +111,21 @@ public class CompactionCrashTests
         Assert.Null(test.Store.Directories[0].Failure);
     }
 
+    /// <summary>An exception on the cleaner's thread would end the process of the tests.</summary>
+    [Theory]
+    [InlineData(30 * 86_400_000L)]
+    [InlineData(long.MaxValue)]
+    public async Task The_cleaner_runs_with_any_backoff(long backoffMs)
+    {
+        using TestLog test = TestLog.Create(Config() with { SegmentBytes = 200, MinCleanableDirtyRatio = 0 });
+        for (int at = 0; at < 10; at++) test.Append(Keyed.Batch("key", $"value-{at}"));
+        test.Log.UpdateHighWatermark(10);
+
+        test.Store.StartCleaner(() => new CleanerOptions { BackoffMs = backoffMs });
+
+        await Eventually.UntilAsync(() => test.Log.CleanedUpTo > 0);
+    }
+
     [Fact]
     public void Appends_and_reads_go_on_while_the_cleaner_runs()
     {

@@ -8,6 +8,8 @@ internal sealed class CleanerLane : IDisposable
 {
     private const int StallCheckMs = 200;
 
+    private const int WaitMsMax = 60_000;
+
     private readonly CancellationTokenSource _stopping;
     private readonly Func<CleanerOptions> _options;
     private readonly LogCleaner _cleaner;
@@ -41,13 +43,23 @@ internal sealed class CleanerLane : IDisposable
 
     private void Work()
     {
-        CleanerOptions options;
         do
         {
-            options = _options();
+            CleanerOptions options = _options();
             if (options.IsEnabled && _cleaner.HasCompactedLogs) RunWorkers(options);
         }
-        while (!_stopping.Token.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(options.BackoffMs)));
+        while (BackOff());
+    }
+
+    // Returns false when the lane is disposed. A wait handle takes at most 24 days, and a long backoff may be lowered while it lasts.
+    private bool BackOff()
+    {
+        for (long waitedMs = 0; ; waitedMs += WaitMsMax)
+        {
+            int waitMs = (int)Math.Clamp(_options().BackoffMs - waitedMs, 0, WaitMsMax);
+            if (_stopping.Token.WaitHandle.WaitOne(waitMs)) return false;
+            if (waitMs < WaitMsMax) return true;
+        }
     }
 
     // Returns when every worker has ended or waits for a stalled directory.

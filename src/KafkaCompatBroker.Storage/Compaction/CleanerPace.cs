@@ -32,7 +32,7 @@ internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
         double position = _pace.Charge(bytes, BytesPerSecondMax, NowMs);
         while (_pace.WaitMs(BytesPerSecondMax, NowMs, position) is > AheadMs and var waitMs)
         {
-            if (stopping.WaitHandle.WaitOne(TimeSpan.FromMilliseconds(waitMs))) throw new OperationCanceledException(stopping);
+            if (stopping.WaitHandle.WaitOne((int)Math.Min(waitMs, int.MaxValue))) throw new OperationCanceledException(stopping);
         }
     }
 }
