@@ -20,6 +20,9 @@ internal sealed record HostOptions(
     bool AutoFormat,
     IReadOnlyList<string> Arguments)
 {
+    /// <summary>Where the data is if the properties choose no directory; null for Kafka's default.</summary>
+    public string? DefaultLogDirectory { get; private init; }
+
     /// <exception cref="UsageException">The arguments are invalid; the message names the invalid one.</exception>
     public static HostOptions Parse(string[] arguments) => arguments switch
     {
@@ -41,12 +44,17 @@ internal sealed record HostOptions(
         string? file = null;
         var overrides = new List<KeyValuePair<string, string>>();
         var autoFormat = false;
+        string? defaultLogDirectory = null;
         for (var i = 0; i < arguments.Length; i++)
         {
             var argument = arguments[i];
             if (argument == "--auto-format")
             {
                 autoFormat = true;
+            }
+            else if (argument == "--default-log-dir" && i + 1 < arguments.Length && arguments[i + 1] is [not '-', ..])
+            {
+                defaultLogDirectory = arguments[++i];
             }
             else if (argument == "--override" && i + 1 < arguments.Length)
             {
@@ -63,11 +71,13 @@ internal sealed record HostOptions(
             else
             {
                 throw new UsageException(
-                    $"unexpected argument '{argument}'; start takes [FILE] [--override property=value]... [--auto-format]");
+                    $"unexpected argument '{argument}'; start takes [FILE] [--override property=value]... [--auto-format] "
+                    + "[--default-log-dir DIRECTORY]");
             }
         }
 
-        return new(HostVerb.Start, file, overrides, autoFormat || file is null, []);
+        if (file is null && defaultLogDirectory is not null) throw new UsageException("--default-log-dir needs a properties file");
+        return new(HostVerb.Start, file, overrides, autoFormat || file is null, []) { DefaultLogDirectory = defaultLogDirectory };
     }
 
     private static KeyValuePair<string, string> ParseOverride(string text)

@@ -7,11 +7,12 @@ internal static class Usage
         kafka-broker: a broker that Apache Kafka's clients and tools talk to.
 
           kafka-broker                      one node on localhost:9092 (clients) and localhost:9093 (controller), data in ./data
-          kafka-broker start [FILE] [--override property=value]... [--auto-format]
+          kafka-broker start [FILE] [--override property=value]... [--auto-format] [--default-log-dir DIRECTORY]
                                             the node that FILE describes, in Java properties syntax and with Apache Kafka's names;
                                             without FILE the node above. KAFKA_* variables win over FILE, --override over both.
                                             --auto-format formats data directories that are empty. A controller whose
                                             controller.quorum.bootstrap.servers names others also needs initial.controllers.
+                                            --default-log-dir has the data unless log.dirs names another place than /tmp/kafka-logs.
           kafka-broker check [FILE] [--override property=value]...
                                             says what is wrong in properties, key stores and users; writes a test object to a remote store.
           kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.

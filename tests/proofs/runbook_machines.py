@@ -36,6 +36,9 @@ class Machines:
     def __init__(self, work, home, old_home):
         self.work = work
         start = re.search(r"^ExecStart=(.*)", UNIT.read_text(), re.M)[1]
+        if old_home != home:
+            # An upgrade leaves the unit of the earlier release installed.
+            start = start.replace("--default-log-dir ", "--override log.dirs=")
         (work / "bin").mkdir()
         # The namespace has one user only, so nothing can be given to the user kafka.
         for name, text in ("ssh", SSH), ("systemctl", SYSTEMCTL.replace("EXEC_START", start)), ("chown", ""):

@@ -26,6 +26,8 @@ internal static class NodeProperties
     {
         var stronger = EnvironmentProperties.From(environment);
         var properties = options.PropertiesFile is { } file ? JavaProperties.ReadFile(file) : BuiltIn(stronger, options);
+        string[] weakerDirectories =
+            [.. options.PropertiesFile is null ? [] : LogDirectoryChoice.NamedIn(properties), .. LogDirectoryChoice.NamedIn(stronger)];
         foreach (var (key, value) in stronger) properties[key] = value;
         foreach (var (key, value) in options.Overrides) properties[key] = value;
         RegistryVariables.Apply(properties, environment, findings);
@@ -34,6 +36,8 @@ internal static class NodeProperties
         properties = Provide(properties, environment, findings)
             .ToDictionary(pair => pair.Key, pair => ConfigText.Trim(pair.Value), StringComparer.Ordinal);
 
+        if (options.DefaultLogDirectory is { } directory) LogDirectoryChoice.ApplyDefault(properties, directory, findings);
+        if (options.AutoFormat) LogDirectoryChoice.RefuseHiddenData(properties, weakerDirectories, findings);
         ZooKeeperNode.Apply(properties, options.AutoFormat, findings);
         HashSet<string> strongerNames = [.. options.Overrides.Select(pair => pair.Key)];
         var listeners = ListenerNames.Of(properties).Keys;

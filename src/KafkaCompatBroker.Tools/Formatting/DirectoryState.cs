@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Tools.Formatting;
 /// <param name="Path">The directory, an entry of log.dirs.</param>
 /// <param name="Meta">Its identity, null when it is not formatted or cannot be read.</param>
 /// <param name="Problem">Why it cannot be read, null when it can.</param>
-internal sealed record DirectoryState(string Path, MetaProperties? Meta, string? Problem)
+public sealed record DirectoryState(string Path, MetaProperties? Meta, string? Problem)
 {
     public static DirectoryState Read(string path)
     {
