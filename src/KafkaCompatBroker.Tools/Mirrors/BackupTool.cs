@@ -1,5 +1,5 @@
-using System.Globalization;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
@@ -21,7 +21,8 @@ internal static class BackupTool
         """;
 
     private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, or s3://BUCKET/PREFIX.");
-    private static readonly Option Keep = new("keep", "AGE", "Deletes points older than this, such as 14d or 36h, but never the newest.");
+    private static readonly Option Keep =
+        new("keep", "AGE", "Deletes points older than this, such as 14d, 36h or 90min, but never the newest.");
     private static readonly Option Force = new("force", null, "Adds a point although all topics of the previous one are gone.");
     private static readonly Option Record = new("record-time", null, "Notes the time of a complete backup in the cluster, for its metric.");
 
@@ -46,7 +47,7 @@ internal static class BackupTool
 
     private static int BackUp(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
-        long? keepMs = given.Value(Keep.Name) is { } age ? ParseAge(age) : null;
+        long? keepMs = given.Value(Keep.Name) is { } age ? ParseAge(age, report) : null;
         TopicPattern? pattern = CopyOptions.Pattern(given);
         CopyPace pace = CopyOptions.Pace(given);
         using BackupStore store = BackupStore.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
@@ -95,10 +96,11 @@ internal static class BackupTool
         report.Say("The cluster no longer has the time of a backup.");
     });
 
-    private static long ParseAge(string text)
+    private static long ParseAge(string text, CopyReport report)
     {
-        long unitMs = text switch { [.., 'd'] => 86_400_000, [.., 'h'] => 3_600_000, [.., 'm'] => 60_000, [.., 's'] => 1_000, _ => 0 };
-        return unitMs > 0 && int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
-            ? count * unitMs : throw new ToolFailure($"--keep {text}: write a whole number with d, h, m or s, such as 14d.");
+        KeepAge age = KeepAge.Parse(text)
+            ?? throw new ToolFailure($"--keep {text}: write a whole number with d, h, min or s, such as 14d.");
+        if (age.Warning is { } warning) report.Warn(warning);
+        return age.Ms;
     }
 }

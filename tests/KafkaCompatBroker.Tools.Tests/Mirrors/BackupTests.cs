@@ -140,6 +140,18 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Keep_reads_m_as_months_and_min_as_minutes()
+    {
+        await _old.RunAsync(Backup);
+
+        Assert.Contains("Write 6min or 186d", (await _old.RunAsync($"{Backup} --keep 6m", new Later(TimeSpan.FromDays(185)))).Errors);
+        Assert.Equal(2, Directory.GetFiles(_store["points"]).Length);
+        await _old.RunAsync($"{Backup} --keep 600min", new Later(TimeSpan.FromDays(185.1)));
+        Assert.Equal(2, Directory.GetFiles(_store["points"]).Length);
+        await _old.FailsAsync($"{Backup} --keep 6mo", "write a whole number with d, h, min or s");
+    }
+
+    [Fact]
     public async Task A_missing_right_is_named_and_the_topic_keeps_its_earlier_records()
     {
         await _old.WriteAsync("orders", "a");
