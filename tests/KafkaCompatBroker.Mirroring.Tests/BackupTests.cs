@@ -66,9 +66,39 @@ public sealed class BackupTests
     {
         PointKey[] points = BackupKeys.PointsAmong([.. new[] { 4, 1, 3, 2 }.Select(ms => BackupKeys.OfPoint(ms, "r")), "points/notes.txt"]);
 
-        Assert.Equal(
-            [1, 3], KeepRules.ExpiredPoints(points, static point => point.TimeMs <= 2, oldestMs: 100).Select(point => point.TimeMs));
-        Assert.Equal([1], KeepRules.ExpiredPoints(points, static _ => true, oldestMs: 2).Select(point => point.TimeMs));
+        Assert.Equal([1, 3], Old(completeUpToMs: 2, oldestMs: 100));
+        Assert.Equal([1], Old(completeUpToMs: 4, oldestMs: 2));
+
+        IEnumerable<long> Old(long completeUpToMs, long oldestMs) => KeepRules
+            .OldPoints(points, key => new("c", 0, []) { Problems = key.TimeMs <= completeUpToMs ? [] : ["x"] }, oldestMs, static _ => false)
+            .Select(static point => point.Key.TimeMs);
+    }
+
+    /// <summary>Each word is a point with one topic: its id, and ! if it is incomplete. A complete point without topics follows.</summary>
+    [Theory]
+    [InlineData("1 1 1", "2")]
+    [InlineData("1 1 2", "1 2")]
+    [InlineData("0 1", "1")]
+    [InlineData("1 1 1! 1!", "1 3")]
+    public void Keeping_spares_the_last_point_of_each_topic_and_its_last_complete_one(string states, string kept)
+    {
+        Point[] points =
+        [
+            .. from state in states.Split(' ')
+               let partition = new PointPartition(0, 0) { Problem = state.EndsWith('!') ? "down" : null }
+               select new Point("c", 0, [new("orders", new(0, (ulong)(state[0] - '0')), [partition])]),
+            new("c", 0, []),
+        ];
+        PointKey[] keys = [.. points.Select(static (_, index) => new PointKey($"{index}", index))];
+
+        Assert.Equal(kept, Kept(needsNoCover: false));
+        Assert.Empty(Kept(needsNoCover: true));
+
+        string Kept(bool needsNoCover) => string.Join(
+            ' ',
+            from old in KeepRules.OldPoints(keys, key => points[key.TimeMs], oldestMs: 100, _ => needsNoCover)
+            where old.Uncovered.Count > 0
+            select old.Key.Key);
     }
 
     [Theory]

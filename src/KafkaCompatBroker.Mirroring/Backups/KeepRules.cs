@@ -1,4 +1,12 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>A point that is older than --keep. It is deleted only if <paramref name="Uncovered"/> is empty.</summary>
+/// <param name="Key">The point.</param>
+/// <param name="Uncovered">Its topics that no later point has, or has complete.</param>
+public sealed record OldPoint(PointKey Key, IReadOnlyList<string> Uncovered);
 
 /// <summary>What --keep deletes.</summary>
 public static class KeepRules
@@ -6,14 +14,50 @@ public static class KeepRules
     /// <summary>A younger object that no point names may belong to a run that has not ended.</summary>
     public const long UnnamedAgeMs = 86_400_000;
 
-    /// <summary>The points that are too old, but neither the newest nor the newest that is complete.</summary>
+    /// <summary>
+    /// The points that are too old. The newest stays, the newest that is complete, and each that has a topic which no later point covers.
+    /// </summary>
     /// <param name="points">Oldest first.</param>
-    /// <param name="isComplete">Whether a point can be read and has no problem.</param>
+    /// <param name="read">Null for a point that cannot be read.</param>
     /// <param name="oldestMs">The time of the oldest point to keep.</param>
-    public static PointKey[] ExpiredPoints(IReadOnlyList<PointKey> points, Func<PointKey, bool> isComplete, long oldestMs)
+    /// <param name="needsNoCover">Whether the user has given up the topics of a name that later points lack.</param>
+    public static OldPoint[] OldPoints(
+        IReadOnlyList<PointKey> points, Func<PointKey, Point?> read, long oldestMs, Func<string, bool> needsNoCover)
     {
-        PointKey? complete = points.Reverse().FirstOrDefault(isComplete);
-        return [.. points.SkipLast(1).Where(point => point.TimeMs < oldestMs && point != complete)];
+        List<OldPoint> old = [];
+        HashSet<(string Name, Uuid Id, bool IsComplete)> covered = [];
+        bool hasComplete = false;
+        foreach (PointKey key in points.Reverse())
+        {
+            Point? point = read(key);
+            IReadOnlyList<PointTopic> topics = point?.Topics ?? [];
+            bool isNewestComplete = !hasComplete && point?.IsComplete() == true;
+            hasComplete |= isNewestComplete;
+            if (key.TimeMs < oldestMs && key != points[^1] && !isNewestComplete)
+            {
+                string[] uncovered =
+                [
+                    .. from topic in topics
+                       where !covered.Contains((topic.Name, topic.Id, topic.IsComplete())) && !needsNoCover(topic.Name)
+                       select topic.Name,
+                ];
+                old.Insert(0, new(key, uncovered));
+                if (uncovered.Length == 0) continue;
+            }
+
+            // A topic covers its earlier states, also those from before it had an id. An incomplete one covers no complete one.
+            foreach (PointTopic topic in topics)
+            {
+                bool isComplete = topic.IsComplete();
+                foreach (Uuid id in (Uuid[])[topic.Id, Uuid.Zero])
+                {
+                    covered.Add((topic.Name, id, false));
+                    covered.Add((topic.Name, id, isComplete));
+                }
+            }
+        }
+
+        return [.. old];
     }
 
     public static bool IsExpiredObject(string key, long modifiedMs, IReadOnlySet<string> named, long nowMs) =>

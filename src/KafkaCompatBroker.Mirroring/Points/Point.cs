@@ -19,7 +19,7 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
     /// <summary>In a backup: the text of --topics; null for a backup of the whole cluster.</summary>
     public string? Selection { get; init; }
 
-    /// <summary>In a backup: the topics of earlier points that were deleted, or created again.</summary>
+    /// <summary>In a backup: the topics of earlier points that were deleted, created again, or left out.</summary>
     public IReadOnlyList<FormerTopic>? FormerTopics { get; init; }
 
     /// <summary>What could not be read, apart from partitions.</summary>
@@ -38,7 +38,11 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
 }
 
 /// <summary>A topic that a backup no longer has, and the time of the last point that has it.</summary>
-public sealed record FormerTopic(string Name, long LastPointMs);
+public sealed record FormerTopic(string Name, long LastPointMs)
+{
+    /// <summary>Whether topics.include or topics.exclude has left it out, so that the cluster may still have had it.</summary>
+    public bool IsLeftOut { get; init; }
+}
 
 /// <param name="Name">The name at the source.</param>
 /// <param name="Id">The id at the source; zero before Kafka 2.8.</param>

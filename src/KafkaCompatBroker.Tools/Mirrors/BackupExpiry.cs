@@ -7,7 +7,10 @@ using KafkaCompatBroker.Tools.Mirrors.Stores;
 namespace KafkaCompatBroker.Tools.Mirrors;
 
 /// <summary>backup --keep: deletes old points, and only then the objects that no point names.</summary>
-internal sealed class BackupExpiry(BackupStore store, CopyReport report)
+/// <param name="store">The store.</param>
+/// <param name="report">Gets what is deleted, and what is kept beyond its age.</param>
+/// <param name="givenUp">The topics of --expire-topics, or null.</param>
+internal sealed class BackupExpiry(BackupStore store, CopyReport report, TopicPattern? givenUp)
 {
     /// <param name="oldestMs">The time of the oldest point to keep.</param>
     /// <param name="selection">The --topics of this run. Points with another one are not deleted.</param>
@@ -16,7 +19,15 @@ internal sealed class BackupExpiry(BackupStore store, CopyReport report)
     {
         PointKey[] points = store.ListPoints();
         PointKey[] own = Array.FindAll(points, key => TryRead(key) is not { } point || point.Selection == selection);
-        PointKey[] expired = KeepRules.ExpiredPoints(own, key => TryRead(key)?.IsComplete() == true, oldestMs);
+        OldPoint[] old = KeepRules.OldPoints(own, TryRead, oldestMs, name => givenUp?.Matches(name) == true);
+        foreach (OldPoint kept in old.Where(static point => point.Uncovered.Count > 0))
+        {
+            report.Warn(
+                $"The point {CopyReport.Time(kept.Key.TimeMs)} is kept, because it is the last backup of these topics; --expire-topics "
+                + $"gives them up: {string.Join(", ", kept.Uncovered)}");
+        }
+
+        PointKey[] expired = [.. old.Where(static point => point.Uncovered.Count == 0).Select(static point => point.Key)];
         foreach (PointKey point in expired) Delete(point.Key);
         HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
         foreach (PointKey key in points.Except(expired))

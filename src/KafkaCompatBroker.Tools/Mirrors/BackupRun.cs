@@ -15,7 +15,6 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, BackupStore store, CopyReport report, CopyPace pace)
 {
     private const int PassesMax = 5;
-    private const int FormerTopicsMax = 1_000;
 
     private readonly string _run = RandomNumberGenerator.GetHexString(12, lowercase: true);
     private readonly CopyFilter _filter = new(cluster.Properties);
@@ -43,7 +42,7 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
             point = pass.Run(ReadPoint(pattern, afterMs), point);
         }
 
-        point = pass.Conclude(point) with { FormerTopics = FormerTopics(previous, point, keys) };
+        point = pass.Conclude(point) with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, _filter) };
         store.Write(point, _run);
         report.Say(
             $"{(point.IsComplete() ? "Point" : "INCOMPLETE point")} {CopyReport.Time(point.TimeMs)}: {BackupInspection.Summary(point)}, "
@@ -51,20 +50,11 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
         return (point, previous);
     }
 
-    private static FormerTopic[] FormerTopics(Point? previous, Point point, PointKey[] keys) =>
-        previous is null || previous.Selection != point.Selection ? [] :
-        [
-            .. (previous.FormerTopics ?? []).Where(former => former.LastPointMs >= keys[0].TimeMs)
-                .Concat(previous.TopicsLackingIn(point).Select(topic => new FormerTopic(topic.Name, previous.TimeMs)))
-                .TakeLast(FormerTopicsMax),
-        ];
-
-    /// <summary>A new cluster may have the id of the lost one. Its points would hide the real ones, and --keep delete those.</summary>
     private void RequireSameCluster(Point previous, Point point)
     {
         if (previous.Selection != point.Selection) return;
         PointTopic[] gone = previous.TopicsLackingIn(point);
-        if (point.Selection is null && gone.Length > 0 && gone.Length == previous.Topics.Count && !IsForced)
+        if (PointSuccession.HasLostAllTopics(previous, point) && !IsForced)
         {
             throw new ToolFailure(
                 $"The cluster has none of the topics of the point {CopyReport.Time(previous.TimeMs)}: it is new or restored, or the user "

@@ -23,6 +23,7 @@ internal static class BackupTool
     private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, or s3://BUCKET/PREFIX.");
     private static readonly Option Keep =
         new("keep", "AGE", "Deletes points older than this, such as 14d, 36h or 90min, but never the newest.");
+    private static readonly Option Expire = new("expire-topics", "PATTERN", "Lets --keep delete the last points that have these topics.");
     private static readonly Option Force = new("force", null, "Adds a point although all topics of the previous one are gone.");
     private static readonly Option Record = new("record-time", null, "Notes the time of a complete backup in the cluster, for its metric.");
 
@@ -41,13 +42,15 @@ internal static class BackupTool
             context,
             CopyOptions.Parse("kafka-broker backup forget-time ends the metric and its alert.", rest, CopyOptions.Server, Option.Config)),
         _ => BackUp(context, CopyOptions.Parse(
-            About, arguments, To, Keep, Force, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig, CopyOptions.Topics,
-            CopyOptions.DryRun, CopyOptions.Rate)),
+            About, arguments, To, Keep, Expire, Force, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig,
+            CopyOptions.Topics, CopyOptions.DryRun, CopyOptions.Rate)),
     };
 
     private static int BackUp(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
         long? keepMs = given.Value(Keep.Name) is { } age ? ParseAge(age, report) : null;
+        TopicPattern? givenUp = given.Value(Expire.Name) is { } names ? new(names) : null;
+        if (givenUp is not null && keepMs is null) throw given.Missing(Keep.Name);
         TopicPattern? pattern = CopyOptions.Pattern(given);
         CopyPace pace = CopyOptions.Pace(given);
         using BackupStore store = BackupStore.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
@@ -58,6 +61,7 @@ internal static class BackupTool
         }
 
         BackupRun run = new(context, cluster, store, report, pace) { IsForced = given.Has(Force.Name) };
+        BackupExpiry expiry = new(store, report, givenUp);
         Point point;
         Point? previous;
         try
@@ -67,7 +71,6 @@ internal static class BackupTool
         catch (ObjectStoreException) when (keepMs is not null)
         {
             // The store may be full, and then only this makes room for the next run.
-            BackupExpiry expiry = new(store, report);
             report.Try("No old point was deleted.", () => expiry.Run(context.NowMs - keepMs.Value, pattern?.ToString(), previous: null));
             throw;
         }
@@ -78,7 +81,7 @@ internal static class BackupTool
                 new() { Operation = (sbyte)MirrorOperation.RecordBackup, BackupCompleteAtMs = point.TimeMs }));
         }
 
-        if (keepMs is not null) new BackupExpiry(store, report).Run(context.NowMs - keepMs.Value, point.Selection, previous);
+        if (keepMs is not null) expiry.Run(context.NowMs - keepMs.Value, point.Selection, previous);
     });
 
     private static int Inspect(ToolContext context, GivenOptions given, Action<BackupInspection, GivenOptions> command) =>

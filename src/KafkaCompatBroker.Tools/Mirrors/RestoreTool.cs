@@ -84,10 +84,11 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         }
 
         point = Wanted(point);
-        foreach (FormerTopic former in point.FormerTopics ?? [])
+        foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => IsWanted(former.Name)))
         {
-            if (!IsWanted(former.Name) || former.LastPointMs < points[0].TimeMs) continue;
-            report.Warn($"A topic {former.Name} was deleted before this point. --at {CopyReport.Time(former.LastPointMs)} has it.");
+            string wayOut = $"--at {CopyReport.Time(former.LastPointMs)} has it.";
+            if (former.IsLeftOut) report.Problem($"The backup of this point left out {former.Name}. {wayOut}");
+            else report.Warn($"A topic {former.Name} was deleted before this point. {wayOut}");
         }
 
         RequireTopics(point.Topics.ToArray(static topic => topic.Name));
@@ -105,8 +106,9 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         PointKey newest = store.Choose(points, atMs);
         return Array.FindLast(points, key => key.TimeMs <= newest.TimeMs && Covers(store.Read(key))) ?? newest;
 
-        bool Covers(Point point) => point.Selection is null || (_pattern is not null && Wanted(point).Topics is { Count: > 0 } topics
-            && !_pattern.Unmatched(topics.ToArray(static topic => topic.Name)).Any());
+        bool Covers(Point point) => _pattern is null ? point.Selection is null
+            : !PointSuccession.MayLeaveOut(point, IsWanted) || (Wanted(point).Topics is { Count: > 0 } topics
+                && !_pattern.Unmatched(topics.ToArray(static topic => topic.Name)).Any());
     }
 
     private bool Concerns(string problem) =>

@@ -204,6 +204,33 @@ public sealed class BackupTests : IAsyncLifetime
         Assert.Equal("0=a", _new.Read("orders"));
     }
 
+    [Fact]
+    public async Task A_point_that_leaves_a_topic_out_neither_hides_nor_deletes_its_last_backup()
+    {
+        await _old.Node.CreateTopicAsync("other");
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+        string partial = $"{Backup} --keep 0s --command-config {_store.Write("one.properties", "topics.include=other")}";
+
+        Assert.Contains("gives them up: orders", (await _old.RunAsync(partial)).Errors);
+        await _new.FailsAsync($"{Restore} --dry-run", "left out orders. --at 20");
+        await _new.RunAsync($"{Restore} --topics orders");
+        Assert.Equal("0=a", _new.Read("orders"));
+
+        await _old.RunAsync($"{partial} --expire-topics orders");
+        Assert.Single(Directory.GetFiles(_store["points"]));
+    }
+
+    [Fact]
+    public async Task A_backup_of_some_topics_is_refused_when_all_of_them_are_new()
+    {
+        await _old.RunAsync($"{Backup} --topics orders");
+        await _old.RunAsync("topics --delete --topic orders");
+        await _old.Node.CreateTopicAsync("orders");
+
+        await _old.FailsAsync($"{Backup} --topics orders --keep 0s", "has none of the topics");
+    }
+
     /// <summary>The folder is never written again: every release must restore it.</summary>
     [Fact]
     public async Task A_backup_of_format_1_is_restored()
