@@ -36,6 +36,21 @@ public sealed class RuleTests
     }
 
     [Theory]
+    [InlineData("User:app.*", "User:app")]
+    [InlineData("User:.*", "User:*")]
+    public void A_denial_for_everyone_binds_the_named_principals_and_no_others(string principals, string denied)
+    {
+        Acl allow = new(AclResourceType.Topic, "*", AclPatternType.Literal, "User:app", "*", AclOperation.Read, AclPermission.Allow);
+        Acl deny = allow with { ResourceName = "salaries", Principal = "User:*", Permission = AclPermission.Deny };
+        CopyFilter filter = new(Properties($"acls.principals={principals}"));
+        Acl[] copied = [deny with { Principal = denied }, allow];
+
+        Assert.Equal(copied, AclChanges.ForMirror([allow, deny], [], filter).SelectMany(static step => step.Acls));
+        Assert.Empty(AclChanges.ForMirror([allow, deny], copied, filter));
+        Assert.True(Assert.Single(AclChanges.ForMirror([allow], copied, filter)).IsRemoval);
+    }
+
+    [Theory]
     [InlineData("", "_schemas", true)]
     [InlineData("", "__own", false)]
     [InlineData("topics.exclude=", "__own", true)]

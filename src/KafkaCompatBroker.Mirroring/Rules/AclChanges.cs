@@ -12,13 +12,33 @@ public sealed record AclStep(bool IsRemoval, IReadOnlyList<Acl> Acls);
 /// </summary>
 public static class AclChanges
 {
+    /// <summary>
+    /// The ACLs of the principals of acls.principals, or all without it. A denial for everyone binds these principals too. It becomes a
+    /// denial for each of them, so that it takes nothing from the destination's other users.
+    /// </summary>
+    public static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter)
+    {
+        if (!filter.HasPrincipals) return [.. source];
+        Acl[] chosen = [.. source.Where(acl => filter.HasPrincipal(acl.Principal))];
+        if (filter.HasPrincipal(AclNames.AnyUser)) return chosen;
+        string[] principals = [.. chosen.Select(static acl => acl.Principal).Distinct()];
+        return
+        [
+            .. chosen.Union(
+                from denial in source
+                where IsDenial(denial) && denial.Principal == AclNames.AnyUser
+                from principal in principals
+                select denial with { Principal = principal }),
+        ];
+    }
+
     /// <summary>A restore removes nothing.</summary>
     public static AclStep[] ForRestore(IEnumerable<Acl> source, IEnumerable<Acl> ours) => Steps([.. source.Except(ours)], []);
 
     /// <summary>A mirror leaves other principals alone, and the ACLs on the cluster, on which the command itself depends.</summary>
     public static AclStep[] ForMirror(IEnumerable<Acl> source, IEnumerable<Acl> ours, CopyFilter filter)
     {
-        Acl[] wanted = [.. source.Where(IsMirrored)];
+        Acl[] wanted = [.. Chosen([.. source], filter).Where(IsMirrored)];
         Acl[] present = [.. ours.Where(IsMirrored)];
         return Steps([.. wanted.Except(present)], [.. present.Except(wanted)]);
 

@@ -131,8 +131,7 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
         SettingCalls calls = new(cluster);
         return new()
         {
-            Acls = [.. Read("ACLs", () => calls.ReadAcls() ?? [], problems)
-                .Where(acl => !_filter.HasPrincipals || _filter.HasPrincipal(acl.Principal))],
+            Acls = AclChanges.Chosen(Read("ACLs", () => calls.ReadAcls() ?? [], problems), _filter),
             Quotas = Read("quotas", calls.ReadQuotas, problems),
             GroupProperties = Read("properties of groups", () => calls.ReadGroupProperties(_filter), problems),
             BrokerProperties = Read("properties of brokers", calls.ReadBrokerProperties, problems),

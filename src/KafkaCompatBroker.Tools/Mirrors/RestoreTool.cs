@@ -226,7 +226,7 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     private void RestoreSettings(ClusterSettings settings)
     {
         SettingsCopy copy = new(cluster, report);
-        Acl[] acls = [.. settings.Acls.Where(acl => !_filter.HasPrincipals || _filter.HasPrincipal(acl.Principal))];
+        Acl[] acls = AclChanges.Chosen(settings.Acls, _filter);
         NamedProperties[] groups = [.. settings.GroupProperties.Where(group => _filter.HasGroup(group.Name))];
         report.Try("Quotas were not restored.", () => copy.AddQuotas(settings.Quotas));
         report.Try("Properties of groups were not restored.", () => copy.AddGroupProperties(groups));
