@@ -23,6 +23,9 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
     private readonly List<IMessage> _records = [];
     private readonly HashSet<string> _created = new(StringComparer.OrdinalIgnoreCase);
 
+    // The id of a topic from another cluster that this request creates or makes writable.
+    private Uuid? _foreignTopicId;
+
     private MetadataImage Image => context.Image;
 
     private MirrorOperation Operation => (MirrorOperation)request.Operation;
@@ -37,6 +40,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         AlterMirrorsResponse response = new();
         if (Operation is MirrorOperation.RecordBackup or MirrorOperation.ForgetBackup) NoteBackup();
         else response.Topics = request.Topics.ToArray(topic => Operation == MirrorOperation.Create ? Create(topic) : Change(topic));
+        MoveProducerIds();
 
         // Apache Kafka and older releases leave the note when they delete a topic.
         _records.AddRange(OwnNotes.Of(Image).Keys
@@ -60,6 +64,13 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
                 "These nodes run Apache Kafka or an older release, which would let producers write to a copied topic: "
                 + $"{string.Join(", ", ids)}. Upgrade them, or unregister those that are gone.")
             : null;
+    }
+
+    /// <summary>Once, with the first copy; or with its stop, if that request was full or an older release decided it.</summary>
+    private void MoveProducerIds()
+    {
+        if (_foreignTopicId is not { } random || OwnProducerIds.Includes(Image.NextProducerId) || _records.Count >= RecordsMax) return;
+        _records.Add(new ProducerIdsRecord { BrokerId = -1, BrokerEpoch = -1, NextProducerId = OwnProducerIds.First(random) });
     }
 
     private void NoteBackup()
@@ -100,6 +111,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         _records.Add(MirrorNotes.Record(created.TopicId, note));
         _records.AddRange(creation.Records);
         _created.Add(wanted.Name);
+        if (source.Kind != MirrorSourceKind.DeletedTopic) _foreignTopicId = created.TopicId;
         TopicResult result = Done(wanted, request.ValidateOnly ? Uuid.Zero : created.TopicId, created.NumPartitions, note);
         result.IsCreated = true;
         return result;
@@ -136,6 +148,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         {
             if (CheckRoom(1) is { } full) return Failed(wanted, full);
             _records.Add(MirrorNotes.Record(topic.Id, next));
+            if (next.IsStopped && note.Source.Kind != MirrorSourceKind.DeletedTopic) _foreignTopicId = topic.Id;
         }
 
         return Done(wanted, topic.Id, topic.Partitions.Length, next);

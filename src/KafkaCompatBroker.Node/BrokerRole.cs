@@ -81,7 +81,7 @@ internal sealed class BrokerRole
         new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
         new StreamsHandlers(groups, cluster, creation).AddToBroker(brokers);
         new GroupHandlers(groups, cluster, shares.States).AddToBroker(brokers);
-        TransactionServices transactions = new(context, ProducerIdsFrom(controller), peers, groups.WriteMarkerAsync);
+        TransactionServices transactions = new(context, ProducerIdsFrom(controller, cluster), peers, groups.WriteMarkerAsync);
         new TransactionHandlers(transactions, groups, host, cluster).AddToBroker(brokers);
         FetchSessions sessions = new(
             node.Config.Values.Get(ReplicationDefinitions.MaxIncrementalFetchSessionCacheSlots), FetchSessions.EvictionMs, new Random());
@@ -251,10 +251,12 @@ internal sealed class BrokerRole
         if (image.IsAlive(NodeId)) alive.TrySetResult();
     }
 
-    private ProducerIds ProducerIdsFrom(ActiveController controller)
+    private ProducerIds ProducerIdsFrom(ActiveController controller, ClusterView cluster)
     {
         RepeatedFailures refusals = new(_node.Time);
-        return new(async () =>
+        return new(AllocateAsync, () => cluster.Image);
+
+        async Task<AllocateProducerIdsResponse> AllocateAsync()
         {
             AllocateProducerIdsResponse block = await controller.AllocateProducerIdsAsync(
                 new AllocateProducerIdsRequest { BrokerId = NodeId, BrokerEpoch = _lifecycle.BrokerEpoch }, CancellationToken.None)
@@ -265,6 +267,6 @@ internal sealed class BrokerRole
             }
 
             return block;
-        });
+        }
     }
 }

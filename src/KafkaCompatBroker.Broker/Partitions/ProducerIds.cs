@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 
@@ -7,7 +8,8 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// Hands out unique producer ids from blocks that the controller allocates (KIP-730). The unused part of a block is lost at a restart.
 /// </summary>
 /// <param name="allocate">Requests a block from the controller.</param>
-public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate)
+/// <param name="image">The latest metadata.</param>
+public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate, Func<MetadataImage> image)
 {
     private readonly Lock _lock = new();
     private long _next;
@@ -23,7 +25,9 @@ public sealed class ProducerIds(Func<Task<AllocateProducerIdsResponse>> allocate
             Task allocation;
             lock (_lock)
             {
-                if (_next < _end) return (ErrorCode.None, _next++);
+                // The rest of a block from before the cluster's first copy may have the ids of the source's producers.
+                bool isStale = OwnProducerIds.Includes(image().NextProducerId) && !OwnProducerIds.Includes(_next);
+                if (_next < _end && !isStale) return (ErrorCode.None, _next++);
                 allocation = _allocation ??= Workers.Run(AllocateAsync, CancellationToken.None);
             }
 

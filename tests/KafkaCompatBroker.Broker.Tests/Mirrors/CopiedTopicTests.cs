@@ -37,6 +37,24 @@ public sealed class CopiedTopicTests
     }
 
     [Fact]
+    public async Task After_the_first_copy_producers_get_ids_that_no_source_has_given_out()
+    {
+        await using TestBroker broker = await TestBroker.StartAsync();
+        using TestClient client = await broker.ConnectAsync();
+        Assert.Equal(0, await NewIdAsync());
+
+        await client.CreateMirrorAsync(Topic);
+        long first = await NewIdAsync();
+        await client.CreateMirrorAsync("second");
+
+        Assert.InRange(first, 1L << 48, 1L << 53);
+        Assert.Equal(first + 1, await NewIdAsync());
+
+        async Task<long> NewIdAsync() =>
+            (await client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4)).ProducerId;
+    }
+
+    [Fact]
     public async Task Nothing_else_writes_until_the_stop_which_aborts_what_the_source_left_open()
     {
         await using TestBroker broker = await TestBroker.StartAsync();
