@@ -70,14 +70,29 @@ public sealed class RuleTests
     public void A_mirror_follows_the_properties_that_are_not_about_its_cluster()
     {
         TopicProperties rules = new(new(Properties("topic.properties.exclude=retention.ms")), Properties("segment.ms=7"));
-        var source = Properties("retention.ms=1", "segment.ms=2", "flush.ms=3", "min.insync.replicas=3", "confluent.tier.enable=true");
-        var ours = Properties("retention.ms=9", "min.insync.replicas=2", "compression.type=lz4");
+        var source = Properties("retention.ms=1", "segment.ms=2", "flush.ms=3", "local.retention.ms=3", "confluent.tier.enable=true");
+        var ours = Properties("retention.ms=9", "local.retention.ms=2", "compression.type=lz4");
 
         Assert.Equal(
             new Dictionary<string, string?> { ["flush.ms"] = "3", ["segment.ms"] = "7", ["compression.type"] = null },
             rules.Changes(source, ours));
-        Assert.Equal(["confluent.tier.enable", "min.insync.replicas"], rules.LeftOut(source));
+        Assert.Equal(["confluent.tier.enable", "local.retention.ms"], rules.LeftOut(source));
         Assert.False(rules.FollowsStart);
+    }
+
+    [Theory]
+    [InlineData("2", null, "2")]
+    [InlineData("3", "2", "3")]
+    [InlineData("2", "3", "unchanged")]
+    [InlineData(null, "2", "unchanged")]
+    [InlineData("1", null, "unchanged")]
+    public void A_mirror_raises_min_insync_replicas_and_never_lowers_it(string? source, string? ours, string change)
+    {
+        TopicProperties rules = new(new(Properties()), Properties());
+
+        Assert.Equal(change, rules.Changes(With(source), With(ours)).GetValueOrDefault("min.insync.replicas", "unchanged"));
+
+        static Dictionary<string, string> With(string? value) => value is null ? [] : Properties($"min.insync.replicas={value}");
     }
 
     private static Dictionary<string, string> Properties(params string[] pairs) =>

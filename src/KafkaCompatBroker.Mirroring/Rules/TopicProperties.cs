@@ -13,6 +13,7 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private const string RetentionBytes = "retention.bytes";
     private const string DeleteRetentionMs = "delete.retention.ms";
     private const string CleanupPolicy = "cleanup.policy";
+    private const string MinInSyncReplicas = "min.insync.replicas";
     private const long DeleteRetentionDefaultMs = 86_400_000;
 
     /// <summary>Whether the source is the same cluster, so that properties about brokers and stores apply too.</summary>
@@ -25,8 +26,9 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     public bool FollowsStart => IsCopied(RetentionMs) && IsCopied(RetentionBytes);
 
     /// <summary>Whether a property is copied even as the source's default, because another default would lose or refuse records.</summary>
-    public static bool IsNeededAsDefault(string name) =>
-        name is RetentionMs or RetentionBytes or DeleteRetentionMs or CleanupPolicy or "max.message.bytes";
+    public static bool IsNeededAsDefault(string name, string value) =>
+        name is RetentionMs or RetentionBytes or DeleteRetentionMs or CleanupPolicy or "max.message.bytes"
+        || (name is MinInSyncReplicas && value != ConfigDefinitions.Topic[name].Default);
 
     public static bool IsCompacted(IReadOnlyDictionary<string, string> properties) => HasPolicy(properties, "compact");
 
@@ -51,6 +53,8 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     public Dictionary<string, string> ForCopy(IReadOnlyDictionary<string, string> source)
     {
         Dictionary<string, string> properties = source.Where(property => IsCopied(property.Key)).ToDictionary();
+        // The destination's default is never weaker than this, and may be stronger.
+        if (!IsSameCluster && Number(properties, MinInSyncReplicas) == 1) properties.Remove(MinInSyncReplicas);
         foreach ((string name, string value) in overrides) properties[name] = value;
         // A compacted topic cannot be tiered, and would be refused.
         if (IsCompacted(properties)) properties.Remove("remote.storage.enable");
@@ -72,6 +76,10 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         }
 
         foreach (string name in ours.Keys.Where(name => IsCopied(name) && !wanted.ContainsKey(name))) changes[name] = null;
+
+        // The operator may have raised it for this cluster.
+        bool isLowered = (Number(wanted, MinInSyncReplicas) ?? 1) < Number(ours, MinInSyncReplicas);
+        if (isLowered && !IsOverridden(MinInSyncReplicas)) changes.Remove(MinInSyncReplicas);
         return changes;
     }
 
@@ -81,8 +89,8 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private static long? Number(IReadOnlyDictionary<string, string> properties, string name) =>
         long.TryParse(properties.GetValueOrDefault(name), CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private static bool IsAboutCluster(string name) => name == "min.insync.replicas"
-        || name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
+    private static bool IsAboutCluster(string name) =>
+        name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
 
     private bool IsCopied(string name) => filter.HasProperty(name) && !Own.Contains(name) && ConfigDefinitions.Topic.Find(name) is not null
         && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (IsSameCluster || !IsAboutCluster(name));

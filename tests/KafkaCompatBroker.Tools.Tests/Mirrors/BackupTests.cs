@@ -59,6 +59,18 @@ public sealed class BackupTests : IAsyncLifetime
         await _new.FailsAsync(Backup, "has the backups of the cluster");
     }
 
+    [Theory]
+    [InlineData("min.insync.replicas=2", "min.insync.replicas=2")]
+    public async Task A_default_of_the_source_that_protects_records_is_restored_with_the_topic(string ofBrokers, string ofTopic)
+    {
+        await _old.RunAsync($"configs --alter --entity-type brokers --entity-default --add-config {ofBrokers}");
+        await _old.RunAsync(Backup);
+
+        await _new.RunAsync(Restore);
+
+        Assert.Contains(ofTopic, (await _new.RunAsync("topics --describe --topic orders")).Output);
+    }
+
     [Fact]
     public async Task A_backup_with_nothing_new_adds_only_a_point()
     {

@@ -19,7 +19,7 @@ internal static class ConfigCalls
     /// The properties that are set on each resource itself, and the defaults that <paramref name="alsoDefault"/> accepts.
     /// </summary>
     public static Dictionary<string, DescribedProperties> Describe(
-        ClusterAccess cluster, ConfigResourceType type, IEnumerable<string> names, Func<string, bool>? alsoDefault = null)
+        ClusterAccess cluster, ConfigResourceType type, IEnumerable<string> names, Func<string, string, bool>? alsoDefault = null)
     {
         Dictionary<string, DescribedProperties> found = [];
         foreach (string[] some in names.Chunk(type == ConfigResourceType.Broker ? 1 : ResourcesPerRequest))
@@ -43,7 +43,8 @@ internal static class ConfigCalls
                 foreach (DescribeConfigsResponse.DescribeConfigsResourceResult config in result.Configs)
                 {
                     bool isOwn = (ConfigSource)config.ConfigSource == OwnSource(type, result.ResourceName);
-                    if (isOwn || alsoDefault?.Invoke(config.Name) == true) properties[config.Name] = config.Value ?? "";
+                    string value = config.Value ?? "";
+                    if (isOwn || alsoDefault?.Invoke(config.Name, value) == true) properties[config.Name] = value;
                 }
 
                 found[result.ResourceName] = new(properties, result.ErrorCode == ErrorCode.None ? null
