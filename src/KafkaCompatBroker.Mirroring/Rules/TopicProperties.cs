@@ -25,10 +25,14 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     /// <summary>A copy with a retention of its own may keep more than the source.</summary>
     public bool FollowsStart => IsCopied(RetentionMs) && IsCopied(RetentionBytes);
 
-    /// <summary>Whether a property is copied even as the source's default, because another default would lose or refuse records.</summary>
+    /// <summary>
+    /// Whether a property is copied even as the source's default, because another default would lose or refuse records. Some are copied
+    /// only where the source's operator has chosen another value than Kafka's.
+    /// </summary>
     public static bool IsNeededAsDefault(string name, string value) =>
         name is RetentionMs or RetentionBytes or DeleteRetentionMs or CleanupPolicy or "max.message.bytes"
-        || (name is MinInSyncReplicas && value != ConfigDefinitions.Topic[name].Default);
+        || (name is MinInSyncReplicas or "min.compaction.lag.ms" or "max.compaction.lag.ms" or "message.timestamp.type"
+            && value != ConfigDefinitions.Topic[name].Default);
 
     public static bool IsCompacted(IReadOnlyDictionary<string, string> properties) => HasPolicy(properties, "compact");
 

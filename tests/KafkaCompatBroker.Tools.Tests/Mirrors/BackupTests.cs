@@ -61,6 +61,8 @@ public sealed class BackupTests : IAsyncLifetime
 
     [Theory]
     [InlineData("min.insync.replicas=2", "min.insync.replicas=2")]
+    [InlineData("log.cleaner.min.compaction.lag.ms=604800000", "min.compaction.lag.ms=604800000")]
+    [InlineData("log.message.timestamp.type=LogAppendTime", "message.timestamp.type=LogAppendTime")]
     public async Task A_default_of_the_source_that_protects_records_is_restored_with_the_topic(string ofBrokers, string ofTopic)
     {
         await _old.RunAsync($"configs --alter --entity-type brokers --entity-default --add-config {ofBrokers}");
