@@ -18,6 +18,9 @@ public sealed class BackupLog(PointPartition? earlier)
 
     public IReadOnlyList<LogObject> Objects => _objects;
 
+    /// <inheritdoc cref="PointPartition.MayLackTombstones"/>
+    public bool MayLackTombstones { get; private set; } = earlier?.MayLackTombstones == true;
+
     /// <summary>Whether many runs have each added little. A new copy joins those objects, which every point has to name.</summary>
     public bool IsFragmented => _objects.Count > FewObjects && _objects.Average(static each => each.Bytes) < SmallObjectBytes;
 
@@ -32,10 +35,19 @@ public sealed class BackupLog(PointPartition? earlier)
         if (_isRestarted) return false;
         _isRestarted = true;
         _isReplaced = isReplaced;
+        MayLackTombstones = false;
         _objects.Clear();
         Copied = new(default, null);
         return true;
     }
+
+    /// <summary>
+    /// Notes that compaction has removed offsets before they were copied. If the objects are from an earlier run, these may have been
+    /// tombstones for their keys: delete.retention.ms may have been lowered and set back since.
+    /// </summary>
+    /// <param name="firstPointMs">The time of the first point that this run has read.</param>
+    public void NoteGap(long firstPointMs) =>
+        MayLackTombstones |= !_isRestarted && earlier is { Objects.Count: > 0 } && earlier.CompleteAtMs < firstPointMs;
 
     /// <summary>Notes a piece that is durable; <paramref name="stored"/> is null if it needed no object.</summary>
     public void Add(Piece piece, (LogObject Object, BatchMark LastBatch)? stored)
@@ -54,6 +66,7 @@ public sealed class BackupLog(PointPartition? earlier)
             Problem = problem,
             CompleteAtMs = problem is null || earlier is null ? timeMs : earlier.CompleteAtMs,
             IsReplaced = _isReplaced,
+            MayLackTombstones = MayLackTombstones,
             Objects = _objects.FindAll(stored => stored.NextOffset > range.Start),
             LastBatch = range.IsEmpty ? null : Copied.LastBatch,
         };

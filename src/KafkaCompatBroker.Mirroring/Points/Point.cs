@@ -1,4 +1,5 @@
 using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Points;
@@ -77,6 +78,10 @@ public sealed record PointPartition(long Start, long End)
 
     /// <summary>In a backup: the source has lost or replaced records, so these do not continue those of the previous point.</summary>
     public bool IsReplaced { get; init; }
+
+    /// <summary>In a backup: the objects may have keys whose tombstones were compacted away unseen, so a new copy must follow.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool MayLackTombstones { get; init; }
 
     /// <summary>In a backup: its batches, in the order of their offsets.</summary>
     public IReadOnlyList<LogObject> Objects { get; init; } = [];

@@ -19,6 +19,7 @@ internal sealed class BackupPass(
     private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
     private readonly HashSet<TopicPartition> _replaced = [];
     private BackupDestination? _destination;
+    private long? _firstPointMs;
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
     public HashSet<TopicPartition> Compacted { get; private set; } = [];
@@ -26,6 +27,7 @@ internal sealed class BackupPass(
     /// <summary>Returns the point with its objects. A dry run only says what it would copy.</summary>
     public Point Run(Point point, Point? previous)
     {
+        _firstPointMs ??= point.TimeMs;
         _logs.Clear();
         _copies.Clear();
         Dictionary<string, PointTopic> earlier = previous?.Topics.ToDictionary(static topic => topic.Name) ?? [];
@@ -40,12 +42,11 @@ internal sealed class BackupPass(
         }
 
         Copy();
-        Compacted =
-        [
-            .. from copy in _copies.Values
-               where copy is { IsDone: true, HasMetGap: true } && TopicProperties.IsCompacted(copy.Topic.Properties)
-               select copy.Key,
-        ];
+
+        // The topic may have been compacted only for an erasure.
+        PartitionCopy[] withGaps = [.. _copies.Values.Where(static copy => copy.HasMetGap)];
+        foreach (PartitionCopy copy in withGaps) _logs[copy.Key].NoteGap(_firstPointMs.Value);
+        Compacted = [.. from copy in withGaps where copy.IsDone && TopicProperties.IsCompacted(copy.Topic.Properties) select copy.Key];
         return Finish(point);
     }
 
@@ -88,7 +89,7 @@ internal sealed class BackupPass(
         return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
     }
 
-    /// <summary>Begins new copies where the store has lost an object, and of logs whose objects are too big or too many.</summary>
+    /// <summary>Begins new copies where objects are lost, too big or too many, or may have keys that were erased.</summary>
     private void RestartLogs(Point point)
     {
         Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
@@ -105,7 +106,7 @@ internal sealed class BackupPass(
 
             bool isWasteful = (sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))
                 || (log.IsFragmented && copy.Rules.Limit > log.Copied.Range.End);
-            if (missing is null && !isWasteful) continue;
+            if (missing is null && !isWasteful && !log.MayLackTombstones) continue;
             log.TryRestart(isReplaced: false);
             copy.CompleteAtMs = point.TimeMs;
         }

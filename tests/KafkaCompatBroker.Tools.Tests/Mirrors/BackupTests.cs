@@ -154,6 +154,33 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_that_was_erased_between_two_backups_is_not_restored()
+    {
+        await using CopiedCluster source = await CopiedCluster.StartAsync("log.cleaner.backoff.ms=10");
+        await source.Node.CreateTopicAsync("customers", 1, ("cleanup.policy", "compact"));
+        await source.WriteAsync("customers", "erased", "kept");
+        await source.RunAsync(Backup);
+        await source.RunAsync(
+            "configs --alter --topic customers --add-config delete.retention.ms=0,segment.ms=1,min.cleanable.dirty.ratio=0");
+        using (IProducer<string, string> producer = source.Producer())
+        {
+            await producer.ProduceAsync("customers", new() { Key = "erased", Value = null! });
+        }
+
+        await UntilAsync(async () =>
+        {
+            await source.WriteAsync("customers", "filler");
+            return source.Read("customers").Split(' ') is ["1=kept", not "2=", ..];
+        });
+        await source.RunAsync("configs --alter --topic customers --delete-config delete.retention.ms,segment.ms,min.cleanable.dirty.ratio");
+
+        await source.RunAsync(Backup);
+        await _new.RunAsync(Restore);
+
+        Assert.StartsWith("1=kept", _new.Read("customers"));
+    }
+
+    [Fact]
     public async Task Keep_reads_m_as_months_and_min_as_minutes()
     {
         await _old.RunAsync(Backup);
