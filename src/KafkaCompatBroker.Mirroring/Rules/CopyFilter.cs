@@ -9,9 +9,17 @@ public sealed class CopyFilter
 {
     private const string PrincipalsName = "acls.principals";
 
+    // A comma that is escaped, as in User:CN=a\,O=b, or that is part of a count, as in a{1,2}, separates nothing.
+    private const string Separator = @"\s*(?<!\\),(?!\d*})\s*";
+
     // MirrorMaker 2's names. Passing over them would copy what was meant to be left out.
     private static readonly string[] OtherNames = ["topics", "groups", "config.properties.exclude"];
 
+    private static readonly string[] TopicLists = ["topics.include", "topics.exclude"];
+    private static readonly string[] Names =
+        [.. TopicLists, "groups.include", "groups.exclude", "topic.properties.exclude", PrincipalsName];
+
+    private readonly IReadOnlyDictionary<string, string> _properties;
     private readonly Func<string, bool> _topics;
     private readonly Func<string, bool> _groups;
     private readonly Func<string, bool> _excludedProperties;
@@ -25,6 +33,7 @@ public sealed class CopyFilter
             throw new FormatException($"The property {other} is unknown. Use topics.include, groups.include or topic.properties.exclude.");
         }
 
+        _properties = properties;
         Func<string, bool> topicsIn = Read("topics.include", static _ => true);
         Func<string, bool> topicsOut = Read("topics.exclude", static name => name.StartsWith("__", StringComparison.Ordinal));
         Func<string, bool> groupsIn = Read("groups.include", static _ => true);
@@ -61,6 +70,34 @@ public sealed class CopyFilter
 
     public bool HasPrincipal(string name) => _principals(name);
 
-    // A comma that is escaped, as in User:CN=a\,O=b, or that is part of a count, as in a{1,2}, separates nothing.
-    private static string Alternatives(string list) => Regex.Replace(list, @"\s*(?<!\\),(?!\d*})\s*", "|");
+    /// <summary>Names each property that looks like one of these and is none, and each entry for topics that matches nothing.</summary>
+    /// <param name="topics">All topics of the source.</param>
+    public IEnumerable<string> FindMistakes(IReadOnlySet<string> topics)
+    {
+        IEnumerable<string> misspelt =
+            from name in _properties.Keys.Except(Names).Order(StringComparer.Ordinal)
+            where Regex.IsMatch(name, @"^(topics|groups|acls?)[._-]|^(topic|group).*(clude|list)")
+            select $"The property {name} is unknown and has no effect. These choose what is copied: {string.Join(", ", Names)}.";
+        IEnumerable<string> unmatched =
+            from name in TopicLists
+            from entry in Regex.Split(_properties.GetValueOrDefault(name, ""), Separator)
+            where entry != "" && MatchesNone(entry, topics)
+            select $"{name}: no topic matches {entry}. Write regular expressions for whole names, with commas and without quotes.";
+        return misspelt.Concat(unmatched);
+    }
+
+    private static bool MatchesNone(string entry, IReadOnlySet<string> topics)
+    {
+        try
+        {
+            return !topics.Contains(entry) && !topics.Any(new NamePattern(entry).Matches);
+        }
+        catch (FormatException)
+        {
+            // The whole list is valid, so this is a part of an expression with a comma, as in (a,b).
+            return false;
+        }
+    }
+
+    private static string Alternatives(string list) => Regex.Replace(list, Separator, "|");
 }

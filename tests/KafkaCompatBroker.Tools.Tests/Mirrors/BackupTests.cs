@@ -272,6 +272,19 @@ public sealed class BackupTests : IAsyncLifetime
         await _old.FailsAsync($"{Backup} --topics orders --keep 0s", "has none of the topics");
     }
 
+    [Theory]
+    [InlineData("topics.include=\"other,orders,more\"", "no topic matches \"other.")]
+    [InlineData("topics.exclude=orders;other", "no topic matches orders;other.")]
+    [InlineData("topic.exclude=orders", "topic.exclude is unknown")]
+    [InlineData("topics.include=(ord,x).*\ngroup.id=g\ntopic.metadata.refresh.interval.ms=1", null)]
+    public async Task A_mistake_in_the_choice_of_topics_is_named(string lines, string? warning)
+    {
+        string errors = (await _old.RunAsync($"{Backup} --command-config {_store.Write("choice.properties", lines)}")).Errors;
+
+        if (warning is null) Assert.Empty(errors);
+        else Assert.Contains(warning, errors);
+    }
+
     /// <summary>The folder is never written again: every release must restore it.</summary>
     [Fact]
     public async Task A_backup_of_format_1_is_restored()

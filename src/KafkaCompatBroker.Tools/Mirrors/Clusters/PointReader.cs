@@ -37,6 +37,11 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
     {
         if (rereadsProperties) _described.Clear();
         MetadataResponse.MetadataResponseTopic[] all = source.ListTopics();
+        if (rereadsProperties)
+        {
+            foreach (string mistake in filter.FindMistakes(all.Select(static topic => topic.Name ?? "").ToHashSet())) report.Warn(mistake);
+        }
+
         // No broker lists the groups of a partition without a leader. A user without DESCRIBE on that topic cannot find this out.
         _offlineCoordinators = all.Where(static topic => topic.Name == TopicName.GroupMetadata)
             .Sum(static topic => topic.Partitions.Count(static partition => partition.LeaderId < 0));
