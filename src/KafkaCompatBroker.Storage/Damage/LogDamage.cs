@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;
@@ -134,8 +135,41 @@ public sealed class LogDamage
         int truncations = _log.Truncations;
         Segment? segment = Array.Find(
             _log.Segments.All.ToArray(), candidate => candidate.BaseOffset >= fromOffset && !candidate.Damage.IsEmpty);
-        return segment is null ? null : new SegmentRepair(
-            new SegmentPatch(_log, segment, nowMs), new SegmentRewrite(_log, _appender, _compactor, truncations, nowMs), NoteLost);
+        return segment is null ? null : Begin(new SegmentPatch(_log, segment, nowMs), truncations, nowMs);
+    }
+
+    /// <summary>
+    /// The segments that end at or below the last stable offset, to copy a compacted log anew. The damaged ones come last, so that a copy
+    /// which is interrupted begins again. A damaged active segment is closed first.
+    /// </summary>
+    /// <exception cref="IOException">There is no room for a new segment.</exception>
+    public List<LocalSegment> ListStableSegments(long nowMs)
+    {
+        lock (_log.Lock)
+        {
+            ObjectDisposedException.ThrowIf(_log.IsClosed, _log);
+            if (!_log.Segments.Active.Damage.IsEmpty) _appender.Roll(_log.LogEndOffset, nowMs);
+            Segment[] all = _log.Segments.All.ToArray();
+            return [.. all.Zip(all.Skip(1))
+                .Where(pair => pair.Second.BaseOffset > _log.LogStartOffset && pair.Second.BaseOffset <= _log.LastStableOffset)
+                .OrderBy(static pair => !pair.First.Damage.IsEmpty)
+                .Select(static pair => new LocalSegment(pair.First.BaseOffset, pair.Second.BaseOffset, pair.First.SizeBytes, false))];
+        }
+    }
+
+    /// <summary>Begins to replace all batches of one of <see cref="ListStableSegments"/>; null when it is gone.</summary>
+    public SegmentRepair? BeginCopy(LocalSegment listed, long nowMs)
+    {
+        int truncations = _log.Truncations;
+        ReadOnlySpan<Segment> all = _log.Segments.All;
+        int at = SegmentList.Floor(all, listed.BaseOffset);
+        if (at < 0 || at + 1 == all.Length || (all[at].BaseOffset, all[at + 1].BaseOffset) != (listed.BaseOffset, listed.NextOffset))
+        {
+            return null;
+        }
+
+        DamagedRange whole = new(0, all[at].SizeBytes, listed.BaseOffset, listed.NextOffset);
+        return Begin(new SegmentPatch(_log, all[at], nowMs, whole), truncations, nowMs);
     }
 
     /// <summary>A read has met damage.</summary>
@@ -151,6 +185,9 @@ public sealed class LogDamage
         Volatile.Write(ref _unreadableOffset, offset);
         Report();
     }
+
+    private SegmentRepair Begin(SegmentPatch patch, int truncations, long nowMs) =>
+        new(patch, new SegmentRewrite(_log, _appender, _compactor, truncations, nowMs), NoteLost);
 
     private void NoteLost(LostRange range)
     {

@@ -21,20 +21,24 @@ internal sealed class SegmentPatch : IDisposable
     // The offsets that were given up last. Their empty batches are written when it is known where they end.
     private (long FirstOffset, long NextOffset) _givenUp = (-1, -1);
 
-    public SegmentPatch(LogState log, Segment segment, long nowMs)
+    public SegmentPatch(LogState log, Segment segment, long nowMs, DamagedRange? whole = null)
     {
         _log = log;
         Segment = segment;
-        Damage = segment.Damage;
+        ReplacesAll = whole is not null;
+        Damage = whole is { } range ? new SegmentDamage([range]) : segment.Damage;
         _markers = new LostMarkers(log, segment, nowMs);
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
-        _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, ".repair" + SegmentName.DeletedSuffix));
+        _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, (ReplacesAll ? ".copy" : ".repair") + SegmentName.DeletedSuffix));
     }
 
     public Segment Segment { get; }
 
     public SegmentDamage Damage { get; }
+
+    /// <summary>Whether the intact batches of the segment are replaced too.</summary>
+    public bool ReplacesAll { get; }
 
     public List<LostRange> Lost { get; } = [];
 

@@ -93,8 +93,8 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         int position = 0;
         foreach (DamagedRange range in patch.Damage.Ranges)
         {
-            bool isAtRange = range.SizeBytes == 0
-                ? intact.TryScanTo(range.Position, Copy) : !intact.TryScanToEnd(Copy) && intact.SkipDamage() == range;
+            bool isAtRange = patch.ReplacesAll || (range.SizeBytes == 0
+                ? intact.TryScanTo(range.Position, Copy) : !intact.TryScanToEnd(Copy) && intact.SkipDamage() == range);
             if (!isAtRange) return false;
 
             while (added.TryPeek(position, out BatchHeader header, out _) && header.BaseOffset < range.NextOffset)
@@ -105,7 +105,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
             }
         }
 
-        if (!intact.TryScanToEnd(Copy) || position < patch.SizeBytes) return false;
+        if (!(patch.ReplacesAll || intact.TryScanToEnd(Copy)) || position < patch.SizeBytes) return false;
         if (pending.WrittenCount > 0) repaired.Append(pending.WrittenSpan);
         return true;
 

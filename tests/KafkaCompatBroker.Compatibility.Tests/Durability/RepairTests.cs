@@ -43,6 +43,31 @@ public sealed class RepairTests
     }
 
     [BrokerExecutableFact]
+    public async Task An_oldest_segment_that_is_missing_after_a_crash_is_copied_back_or_else_the_log_starts_after_it()
+    {
+        await using var cluster = await StartAsync(Ours("broker"), Ours("broker"), Ours("controller"));
+        DamagedTopic topic = new(cluster);
+        await topic.FillAsync([1, 2]);
+        string[] segments = [.. Directory.GetFiles(topic.Directory(1), "*.log").Select(path => Path.GetFileName(path)).Order()];
+        await UntilAsync(() => File.Exists(Path.Combine(topic.Directory(1), "leader-epoch-checkpoint")));
+        await cluster.KillAsync(1);
+        File.Delete(Path.Combine(topic.Directory(1), segments[0]));
+        await cluster.StartAsync(1);
+
+        await topic.UntilLoggedAsync(1, "Repaired offsets 0 to");
+        Assert.Equal(topic.Bytes(2), topic.Bytes(1));
+
+        await topic.UntilInSyncAsync(1, 2);
+        foreach (int broker in (int[])[1, 2]) await cluster.StopAsync(broker);
+        foreach (int broker in (int[])[1, 2]) File.Delete(Directory.GetFiles(topic.Directory(broker), "*.log").Min()!);
+        foreach (int broker in (int[])[2, 1]) await cluster.StartAsync(broker);
+
+        await topic.UntilLoggedAsync(2, "are missing, and no replica has them");
+        int[] lost = [.. Enumerable.Range(0, int.Parse(Path.GetFileNameWithoutExtension(segments[1]), null))];
+        topic.AssertReadable(lost);
+    }
+
+    [BrokerExecutableFact]
     public async Task A_follower_that_rebuilds_finds_damage_and_gets_the_good_copy()
     {
         await using var cluster = await StartAsync(Ours(), Ours(), Ours());
@@ -102,7 +127,7 @@ public sealed class RepairTests
     }
 
     [BrokerExecutableFact]
-    public async Task What_the_other_replica_has_compacted_away_is_kept_and_reported_and_the_rest_is_repaired()
+    public async Task A_log_that_the_other_replica_has_compacted_further_is_copied_anew()
     {
         await using var cluster = await StartAsync(
             Ours() with { Properties = ["log.cleaner.backoff.ms=100"] },
@@ -116,13 +141,10 @@ public sealed class RepairTests
         topic.Flip(2, 50);
         topic.Flip(2, active - 10);
 
-        await topic.UntilLoggedAsync(2, "Offsets 50 to 50 of t-0 are lost");
-        await topic.UntilLoggedAsync(2, $"Repaired offsets {active - 10} to {active - 10} of t-0 from broker 1");
-        string text = System.Text.Encoding.Latin1.GetString(topic.Bytes(2));
-        int[] missing = [.. Enumerable.Range(0, DamagedTopic.RecordCount)
-            .Where(offset => !text.Contains($"value-{offset:D4}-", StringComparison.Ordinal))];
-        Assert.Equal([50], missing);
-        Assert.Single(Directory.GetFiles(topic.Directory(2), "*.lost"));
+        // Had offset 50 been a tombstone, the older values of its key would be alive again in a log that only lacks that batch.
+        await topic.UntilLoggedAsync(2, "Repaired offsets 50 to 50 of t-0 by copying the log anew from broker 1");
+        await UntilAsync(() => topic.Bytes(1).AsSpan().SequenceEqual(topic.Bytes(2)));
+        Assert.Empty(Directory.GetFiles(topic.Directory(2), "*.lost"));
     }
 
     [KafkaToolsFact]

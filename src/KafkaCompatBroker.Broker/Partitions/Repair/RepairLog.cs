@@ -9,6 +9,10 @@ internal static partial class RepairLog
     [LoggerMessage(280, LogLevel.Information, "Repaired offsets {FirstOffset} to {LastOffset} of {Partition} from broker {BrokerId}")]
     public static partial void Repaired(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
 
+    [LoggerMessage(286, LogLevel.Information, "Repaired offsets {FirstOffset} to {LastOffset} of {Partition} by copying the log anew from "
+        + "broker {BrokerId}, which may have compacted it differently")]
+    public static partial void CopiedAnew(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
+
     [LoggerMessage(281, LogLevel.Error, "Offsets {FirstOffset} to {LastOffset} of {Partition} are lost: they were damaged and no replica "
         + "delivered a good copy. Consumers and followers skip them. The damaged bytes are kept in {Path}; delete it to clear this alert")]
     public static partial void Lost(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, string path);
@@ -25,7 +29,7 @@ internal static partial class RepairLog
     public static partial void Failed(ILogger logger, TopicPartition partition, string reason);
 
     [LoggerMessage(284, LogLevel.Warning, "No replica has offsets {FirstOffset} to {LastOffset} of the compacted partition {Partition} as "
-        + "they were here. If a tombstone has expired on only one side, its key is back on this replica. To rule that out, reassign the "
-        + "partition without this broker, and then with it")]
+        + "they were here, and none has a whole log to copy. If a tombstone has expired on only one side, its key is back on this "
+        + "replica. To rule that out, reassign the partition without this broker, and then with it")]
     public static partial void CompactedDifferently(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition);
 }

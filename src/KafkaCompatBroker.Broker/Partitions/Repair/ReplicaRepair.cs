@@ -111,6 +111,24 @@ internal sealed class ReplicaRepair(
         foreach (RepairFetch fetch in comparesSizes ? Compare(range, local, sources, copies) : []) yield return fetch;
         if (comparesSizes && !copies.HasEqual && TryRestoreHeader(segment, range, filled)) yield break;
 
+        // No replica has compacted what is not stable.
+        if (local.IsCompacted && !copies.HasEqual && sources.Length > 0 && range.NextOffset > local.LogStartOffset
+            && range.NextOffset <= log.LastStableOffset)
+        {
+            CompactedLogCopy anew = new(partition, log, local, time.GetUtcNow().ToUnixTimeMilliseconds());
+            foreach (RepairFetch fetch in anew.Run(range, sources)) yield return fetch;
+            if (anew.Source is { } from)
+            {
+                RepairedCount++;
+                RepairLog.CopiedAnew(logger, range.FirstOffset, range.LastOffset, partition.Name, from);
+            }
+
+            if (anew.Source is not null || anew.MustRetry || !MayGiveUp(segment, range.FirstOffset, anew.Unavailable, sources.Length))
+            {
+                yield break;
+            }
+        }
+
         if (copies.AreAllSmaller && !MayGiveUp(segment, range.FirstOffset, copies.Unavailable, sources.Length)) yield break;
         if (copies.AreAllSmaller) segment.ExpectIncomplete(range);
 
