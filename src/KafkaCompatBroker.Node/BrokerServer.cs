@@ -228,6 +228,7 @@ public sealed class BrokerServer : IAsyncDisposable
         });
         _services.Add(StartPhase.QuorumJoined, new TopicRuleWarnings(cluster, _logger).CreateService());
         _services.Add(StartPhase.Serving, new UnusedSecurity(_config, publisher, _logger).CreateService());
+        if (shell is null) _services.Add(StartPhase.QuorumJoined, new QuorumEpochWatch(context, metadataLog, endpoints).CreateService());
         BindListeners(context, directories.Logs, cluster, (metadataLog, endpoints), quotas, (brokers, controllers));
 
         ControllerActivation activation = new(shell, endpoints, metadataLog, NodeId, _loggers.CreateLogger<ControllerShell>());

@@ -62,8 +62,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         var files = new MetadataLogFiles(
-            new RaftLogAdapter(log, snapshots, check.Synced, time), snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath),
-            check.AcceptPath, check.Undone);
+            new RaftLogAdapter(log, snapshots, check.Synced, check.LastRun, time), snapshots,
+            new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
+        check.LastRun.Begin(log.LogEndOffset);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 
@@ -123,6 +124,12 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
 
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
     public long? InitialHighWatermark => _driver?.InitialHighWatermark;
+
+    /// <inheritdoc cref="RaftNode.EpochAheadOfVoter"/>
+    public int? EpochAheadOfVoter => _driver?.EpochAheadOfVoter;
+
+    /// <summary>The failure of a node whose metadata is ahead of the active controller's.</summary>
+    public QuorumException AheadOfController() => _files.Log.AheadOfController();
 
     /// <summary>Raises kraft.version as the leader; completes when that is appended. Any thread.</summary>
     public Task<KRaftVersionOutcome> UpgradeAsync(short kraftVersion, bool onlyCheck) =>

@@ -36,9 +36,9 @@ internal static partial class QuorumLog
     public static partial void Damaged(ILogger logger, string directory, string finding);
 
     [LoggerMessage(181, LogLevel.Error, "This node has lost records of the metadata log: it ends at offset {EndOffset}, and was synced up "
-        + "to {SyncedOffset}. Until it has fetched them from a leader it does not vote, so the other voters must form a majority. Start "
-        + "them all. If too few of them have a whole log, run 'touch {AcceptPath}' and restart this node, on only as many nodes as a "
-        + "majority needs: records that only those nodes had are then lost")]
+        + "to {SyncedOffset}. Until it has fetched them from a leader it votes only for a node that has them. Start all voters. If they "
+        + "still elect no leader, run 'touch {AcceptPath}' and restart this node, on only as many nodes as a majority needs: records "
+        + "that only those nodes had are then lost")]
     public static partial void RecordsLost(ILogger logger, long endOffset, long syncedOffset, string acceptPath);
 
     [LoggerMessage(182, LogLevel.Information, "The metadata log is whole again, at offset {EndOffset}")]
@@ -50,6 +50,18 @@ internal static partial class QuorumLog
 
     [LoggerMessage(184, LogLevel.Information, "Snapshot {Name} replaces the damaged part of the metadata log; no record is lost")]
     public static partial void DamageReplaced(ILogger logger, string name);
+
+    [LoggerMessage(186, LogLevel.Warning, "{Directory} was copied while its node ran. The metadata log in the copy ends at offset "
+        + "{EndOffset}, and had reached {SyncedOffset} when the copy was complete. The node goes on without the changes in between")]
+    public static partial void CopyAccepted(ILogger logger, string directory, long endOffset, long syncedOffset);
+
+    [LoggerMessage(187, LogLevel.Error, "All voters are up, and none has the metadata log up to offset {SyncedOffset}, which this node had "
+        + "reached. The newest log among them wins, and later changes of metadata are undone")]
+    public static partial void LossGivenUp(ILogger logger, long syncedOffset);
+
+    [LoggerMessage(188, LogLevel.Error, "The quorum has lost the committed metadata from offset {Offset} on, and this node follows it. Its "
+        + "former metadata log is kept in {Path}. To get that metadata back, stop all nodes and make it the metadata log of each")]
+    public static partial void CommittedReplaced(ILogger logger, long offset, string path);
 
     [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log; it tries again after log.scrub.period.ms")]
     public static partial void ScrubFailed(ILogger logger, Exception exception);

@@ -46,6 +46,7 @@ internal sealed class RaftDriver
     private long _initialHighWatermark = -1;
     private long _cleanMs;
     private bool _hasReportedLoss;
+    private bool _hasReportedGivenUp;
     private volatile bool _isStopping;
     private volatile bool _hasEnded;
 
@@ -77,6 +78,15 @@ internal sealed class RaftDriver
 
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
     public long? InitialHighWatermark => Volatile.Read(ref _initialHighWatermark) is >= 0 and var offset ? offset : null;
+
+    /// <inheritdoc cref="RaftNode.EpochAheadOfVoter"/>
+    public int? EpochAheadOfVoter
+    {
+        get
+        {
+            lock (_gate) return _node?.EpochAheadOfVoter;
+        }
+    }
 
     /// <summary>The leader and its epoch, as this node sees them. Thread-safe.</summary>
     public Leadership Leadership
@@ -308,15 +318,32 @@ internal sealed class RaftDriver
 
     private void ProcessAllReady(RaftNode node)
     {
+        if (node.IsAheadOfLeader) throw _files.Log.AheadOfController();
         while (node.HasReady)
         {
             (Ready Ready, long EndOffset) taken;
             lock (_gate) taken = (node.TakeReady(), node.EndOffset);
             if (_initialHighWatermark < 0 && node.InitialHighWatermark is { } initial) Volatile.Write(ref _initialHighWatermark, initial);
+            if (taken.Ready.TruncateTo is { } cut && cut < _files.Log.CommittedOffset && GiveUpCommitted(cut)) return;
             ProcessReady(node, taken.Ready, taken.EndOffset);
             lock (_gate) node.Advance(taken.Ready, _clock.NowMs);
             foreach (var chunk in taken.Ready.SnapshotChunks) StoreSnapshotChunk(node, chunk);
         }
+    }
+
+    // The quorum has lost records while this node was down. Its log may agree with the leader's in offsets and epochs, and yet have other
+    // records there. So it is fetched anew, by a new core, unless a part has been applied. True if it is.
+    private bool GiveUpCommitted(long endOffset)
+    {
+        bool startsAnew = _feed.Applied == 0;
+        QuorumLog.CommittedReplaced(_logger, endOffset, _files.Log.KeepCopy(startsAnew ? 0 : endOffset));
+        if (!startsAnew) return false;
+
+        _files.Log.Discard(endOffset);
+        lock (_gate) _node = null;
+        FailPendingRequests();
+        StartNode();
+        return true;
     }
 
     private void StartOverLater(DiskFullException full)
@@ -461,6 +488,8 @@ internal sealed class RaftDriver
         }
 
         _scrub.StartIfDue(_feed.Applied, nowMs, Post, _keeper.Repair);
+        if (node.GivenUpEnd is { } givenUp && !_hasReportedGivenUp) QuorumLog.LossGivenUp(_logger, givenUp.Offset);
+        _hasReportedGivenUp = node.GivenUpEnd is not null;
         if (nowMs >= _cleanMs || _hasReportedLoss != node.LostEnd.HasValue) ReportLoss(node);
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;

@@ -8,16 +8,24 @@ using KafkaCompatBroker.Storage.Metadata;
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>Adapts the log of __cluster_metadata-0 to the Raft core. Used on the driver's thread only.</summary>
-internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, SyncedEndFile synced, TimeProvider time) : IRaftLog
+internal sealed class RaftLogAdapter(
+    PartitionLog log, SnapshotStore snapshots, SyncedEndFile synced, MetadataRunFile lastRun, TimeProvider time) : IRaftLog
 {
     private const int ScanBytes = 1024 * 1024;
     private const int NoOpBatchBytesMax = 80;
+    private const long CommitNoteIntervalMs = 1_000;
+
+    private long _highWatermark;
+    private long _commitNotedMs;
 
     public string DirectoryPath => log.DirectoryPath;
 
     public long StartOffset => log.LogStartOffset;
 
     public long EndOffset => log.LogEndOffset;
+
+    /// <summary>The records below it were committed, in this run or an earlier one.</summary>
+    public long CommittedOffset => lastRun.CommittedOffset;
 
     /// <summary>Bytes of all segments.</summary>
     public long SizeBytes => log.SizeBytes;
@@ -45,6 +53,7 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         return new RaftLogState(log.LogStartOffset, log.LogEndOffset, epochs, snapshots.Oldest, newest?.Id, voters)
         {
             SyncedEnd = synced.End,
+            MayGiveUpLoss = !Directory.EnumerateFiles(log.DirectoryPath, "*.cut").Any(),
         };
     }
 
@@ -70,6 +79,27 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         log.TruncateTo(endOffset, NowMs);
     }
 
+    /// <summary>Copies the log before a truncation below <see cref="CommittedOffset"/>; returns where to.</summary>
+    public string KeepCopy(long endOffset)
+    {
+        string path = MetadataLogCopy.Keep(log, NowMs);
+        lastRun.Set(endOffset);
+        return path;
+    }
+
+    /// <summary>Empties the log. The records below the offset count as lost, so the node cannot lead with what is left.</summary>
+    public void Discard(long endOffset)
+    {
+        TruncateTo(endOffset);
+        log.TruncateTo(0, NowMs);
+    }
+
+    public QuorumException AheadOfController() => new(
+        "The metadata of this node is ahead of the active controller's: the quorum has lost committed records, for example with its "
+        + "disks or by a restore. The node stops, because it would acknowledge records by metadata that the cluster no longer has. To get "
+        + $"that metadata back, stop all nodes and put a copy of {DirectoryPath} in place of the controllers'. To go on without it, start "
+        + $"the node again. If it stops again, first move that directory out of its log directory and delete {synced.Path}.");
+
     public void Flush() => log.Flush();
 
     /// <summary>Records that the whole log is synced.</summary>
@@ -89,7 +119,13 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
         }
     }
 
-    public void HighWatermarkMoved(long highWatermark) => log.UpdateHighWatermark(highWatermark);
+    public void HighWatermarkMoved(long highWatermark)
+    {
+        log.UpdateHighWatermark(_highWatermark = highWatermark);
+        if (highWatermark <= lastRun.CommittedOffset || Math.Abs(NowMs - _commitNotedMs) < CommitNoteIntervalMs) return;
+        _commitNotedMs = NowMs;
+        lastRun.Set(highWatermark);
+    }
 
     public IReadOnlyList<RaftEntry> Read(long offset, int bytesMax)
     {
@@ -139,7 +175,9 @@ internal sealed class RaftLogAdapter(PartitionLog log, SnapshotStore snapshots, 
 
     public void Close(bool clean)
     {
+        if (clean && _highWatermark > lastRun.CommittedOffset) lastRun.Set(_highWatermark);
         log.Close(clean);
+        if (clean) lastRun.End();
         try
         {
             if (clean) synced.Flush();

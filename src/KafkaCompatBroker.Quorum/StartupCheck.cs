@@ -18,6 +18,8 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     public SyncedEndFile Synced { get; } = new(directory.Store, directory.Id);
 
+    public MetadataRunFile LastRun { get; } = new(directory.Store);
+
     public UndoneRecords Undone { get; } = new(directory.Store);
 
     public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
@@ -28,6 +30,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     {
         bool isAccepted = directory.Store.FileExists(AcceptPath);
         MetadataLogScan scan = MetadataLogScan.Run(_logPath, Synced.End);
+        if (scan.HasLostRecords && LastRun.IsCopyOfRunningNode) scan = AcceptCopy(scan);
         bool isDamaged = Report(scan);
         if (scan.DamagedSnapshots.Contains(SnapshotName.Bootstrap) && scan.SyncedEnd.Offset == 0)
         {
@@ -50,6 +53,18 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         directory.Store.Delete(AcceptPath);
         directory.Store.SyncDirectory(directory.Path);
         return isDamaged;
+    }
+
+    // The log was copied before the file that says how long it is. Apache Kafka starts from such a copy, and nothing here has more.
+    private MetadataLogScan AcceptCopy(MetadataLogScan scan)
+    {
+        MetadataLogScan alone = MetadataLogScan.Run(_logPath, default);
+        if (alone.HasLostRecords || alone.UsableEnd.Offset == 0) return scan;
+
+        Undone.Add(scan.SyncedEnd.Offset - alone.UsableEnd.Offset);
+        QuorumLog.CopyAccepted(logger, _logPath, alone.UsableEnd.Offset, scan.SyncedEnd.Offset);
+        Synced.Set(alone.UsableEnd, Synced.WasOnlyVoter == true);
+        return alone;
     }
 
     private void NoteLoss(MetadataLogScan scan, bool isAccepted)

@@ -36,6 +36,7 @@ internal sealed class LogView
         }
 
         LostEnd = disk.SyncedEnd;
+        MayGiveUpLoss = disk.MayGiveUpLoss;
         ForgetRestoredLoss();
     }
 
@@ -53,6 +54,15 @@ internal sealed class LogView
 
     /// <inheritdoc cref="RaftNode.LostEnd"/>
     public LogPosition? LostEnd { get; private set; }
+
+    /// <inheritdoc cref="RaftLogState.MayGiveUpLoss"/>
+    public bool MayGiveUpLoss { get; }
+
+    /// <inheritdoc cref="RaftNode.GivenUpEnd"/>
+    public LogPosition? GivenUpEnd { get; private set; }
+
+    /// <summary>The end that a candidate's log must reach for this node's vote: what this log has, or has had.</summary>
+    public LogPosition AcknowledgedEnd => LostEnd ?? End;
 
     public VoterSet Voters => _voters.Latest;
 
@@ -186,6 +196,15 @@ internal sealed class LogView
 
     /// <summary>The driver has synced everything handed out, except what has been truncated since.</summary>
     public void HandedOutIsDurable() => DurableEndOffset = _handedOutTo;
+
+    /// <summary>No other voter has records after this position, so lost records beyond it are not waited for.</summary>
+    public void ExpectNoMoreThan(LogPosition newest)
+    {
+        if (LostEnd is not { } lost || newest.IsAtLeastAsNewAs(lost)) return;
+        GivenUpEnd ??= lost;
+        LostEnd = newest;
+        ForgetRestoredLoss();
+    }
 
     // A record of a later epoch is enough: its leader had everything that was committed, and what it lacked can never be committed.
     private void ForgetRestoredLoss()

@@ -19,4 +19,7 @@ public sealed record RaftLogState(
     /// The end that the log is known to have had on the disk. A log that is behind it has lost records that it may have acknowledged.
     /// </summary>
     public LogPosition SyncedEnd { get; init; }
+
+    /// <summary>Whether lost records that no voter has may be given up. Not if they are still here, damaged, for a person to mend.</summary>
+    public bool MayGiveUpLoss { get; init; }
 }

@@ -54,10 +54,22 @@ public sealed class RaftNode
     public long EndOffset => _state.Log.EndOffset;
 
     /// <summary>
-    /// The end that the log had before it lost synced records; null when it is whole. Until it has fetched as much again, the node neither
-    /// votes nor becomes a candidate.
+    /// The end that the log had before it lost synced records; null when it is whole. Until it has fetched as much again, the node
+    /// becomes no candidate, and votes only for one that has those records.
     /// </summary>
     public LogPosition? LostEnd => _state.Log.LostEnd;
+
+    /// <summary>The end that the log had before it lost records which no other voter has either; null if there were none.</summary>
+    public LogPosition? GivenUpEnd => _state.Log.GivenUpEnd;
+
+    /// <summary>Whether the leader lacks records that this node knows as committed, so that the quorum must have lost them.</summary>
+    public bool IsAheadOfLeader => _state.IsAheadOfLeader;
+
+    /// <summary>
+    /// The epoch of the last record here, if the latest response came from a voter in an earlier epoch; otherwise null. That voter is
+    /// usually just behind. If it leads, the quorum has lost that epoch, and this node can never follow it.
+    /// </summary>
+    public int? EpochAheadOfVoter { get; private set; }
 
     /// <summary>Every record below this is committed and will never change.</summary>
     public long HighWatermark => _state.Log.HighWatermark;
@@ -199,6 +211,7 @@ public sealed class RaftNode
             _state.Requests.BackOff(response.Source, nowMs);
             return;
         }
+        EpochAheadOfVoter = response.Epoch < _state.Log.LastEpoch ? _state.Log.LastEpoch : null;
         if (response.Epoch < _state.Epoch)
         {
             _state.Requests.BackOff(response.Source, nowMs);

@@ -30,7 +30,7 @@ internal sealed class RaftState
         Epoch = _persisted.LeaderEpoch;
         LeaderId = _persisted.LeaderId;
         Voted = _persisted.Voted;
-        int logEpoch = (log.LostEnd ?? log.End).Epoch;
+        int logEpoch = log.AcknowledgedEnd.Epoch;
         if (logEpoch > Epoch)
         {
             Epoch = logEpoch;
@@ -56,6 +56,9 @@ internal sealed class RaftState
 
     /// <inheritdoc cref="RaftNode.InitialHighWatermark"/>
     public long? InitialHighWatermark { get; set; }
+
+    /// <inheritdoc cref="RaftNode.IsAheadOfLeader"/>
+    public bool IsAheadOfLeader { get; set; }
 
     public Role Role { get; private set; } = null!;
 

@@ -5,8 +5,11 @@ namespace KafkaCompatBroker.Raft;
 /// <summary>Handles requests from other nodes. Every request gets exactly one response; a parked fetch gets it later.</summary>
 internal sealed class RequestHandling(RaftState state)
 {
+    private readonly LossReview _loss = new(state);
+
     public void Handle(RaftVoteRequest request, long nowMs)
     {
+        _loss.Note(request.Candidate, request.LastLog, asksForVote: true);
         var error = Check(request);
         if (error != RaftError.None)
         {
@@ -14,9 +17,9 @@ internal sealed class RequestHandling(RaftState state)
             return;
         }
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
-        // With lost records this node could vote for a candidate that lacks what was committed with this node's acknowledgement.
-        var granted = state.Log.LostEnd is null && request.Epoch == state.Epoch
-            && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.End));
+        // Lost records count too, or this node could vote for a candidate that lacks what was committed with its acknowledgement.
+        var granted = request.Epoch == state.Epoch
+            && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd));
         if (granted && !request.PreVote)
         {
             state.GrantVote(request.Candidate);
@@ -79,6 +82,7 @@ internal sealed class RequestHandling(RaftState state)
 
     public void Handle(RaftFetchRequest request, long nowMs)
     {
+        _loss.Note(request.Replica, request.Position, asksForVote: false);
         if (CheckLeader(request.Epoch) is var error and not RaftError.None)
         {
             state.Send(Responses.Fetch(state, request, error));

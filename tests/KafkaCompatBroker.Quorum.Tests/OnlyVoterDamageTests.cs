@@ -233,7 +233,8 @@ public sealed class OnlyVoterDamageTests : IDisposable
         synced.Set(end with { Offset = end.Offset + lost }, isOnlyVoter: false);
         var log = new RaftLogAdapter(
             store.OpenMetadataLog(directory, new LogConfig()),
-            new SnapshotStore(directory.Store, _files.Log, TimeProvider.System, NullLogger.Instance), synced, TimeProvider.System);
+            new SnapshotStore(directory.Store, _files.Log, TimeProvider.System, NullLogger.Instance), synced,
+            new MetadataRunFile(directory.Store), TimeProvider.System);
         log.TruncateTo(5);
         log.NoteSynced(isOnlyVoter: false);
         log.Close(clean: false);

@@ -58,7 +58,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
             "if (!State.IsVoter && State.Log.VoterHistory.LatestOffset < committed) Resign(nowMs);", ""),
         new("removed_replica_does_not_stand", "RaftState.cs",
             "Log.VoterHistory.MayStillVote(Options.Local, Log.HighWatermark);", "IsVoter;"),
-        new("votes_with_lost_records", "RequestHandling.cs", "state.Log.LostEnd is null && request.Epoch", "request.Epoch"),
+        new("votes_with_lost_records", "RequestHandling.cs", "(state.Log.AcknowledgedEnd)", "(state.Log.End)"),
         new("stands_with_lost_records", "RaftState.cs", "Log.LostEnd is null && Log.VoterHistory", "Log.VoterHistory"),
         new("forgets_the_voters_of_a_snapshot", "LogView.cs", "_voters.ResetTo(snapshot.Offset - 1, voters);",
             "_voters.ResetTo(snapshot.Offset - 1, null);"),

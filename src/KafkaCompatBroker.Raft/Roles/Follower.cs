@@ -178,7 +178,8 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     {
         var common = State.Log.EndOfEpoch(diverging.Epoch);
         var endOffset = common.Epoch == diverging.Epoch ? Math.Min(common.Offset, diverging.Offset) : common.Offset;
-        if (endOffset < State.Log.HighWatermark) return false;
+        State.IsAheadOfLeader = endOffset < State.Log.HighWatermark;
+        if (State.IsAheadOfLeader) return false;
         State.Log.TruncateTo(endOffset);
         return true;
     }

@@ -37,6 +37,10 @@ internal static unsafe partial class FileIdentity
         return mounts.OfType<string>().ToArray(mount => $"{boot} {mount} {file}");
     }
 
+    /// <summary>A number that stays with a file through restarts, and that a copy of it does not have; null where there is none.</summary>
+    public static long? BirthOf(string path) => !OperatingSystem.IsLinux() ? File.GetCreationTimeUtc(path).Ticks
+        : StatusOf(path, BirthTime) is { } status ? (status.BirthSeconds * 1_000_000_000) + status.BirthNanoseconds : null;
+
     // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.
     private static string? InstanceOf(in Status file)
     {

@@ -76,6 +76,7 @@ internal sealed class SimulatedDisk
         return new RaftLogState(_start.Offset, EndOffset, epochs, OldestSnapshot ?? bootstrapId, NewestSnapshot?.Id ?? bootstrapId, voters)
         {
             SyncedEnd = SyncedEnd,
+            MayGiveUpLoss = true,
         };
     }
 

@@ -1,0 +1,125 @@
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Quorum.Tests;
+
+/// <summary>Voters come back with less than they have had: from copies, or without their metadata log.</summary>
+public sealed class RolledBackQuorumTests : IDisposable
+{
+    private static readonly Dictionary<string, string> Quick = new()
+    {
+        ["controlled.shutdown.enable"] = "false",
+        ["controller.quorum.fetch.timeout.ms"] = "1000",
+    };
+
+    private readonly ScratchDirectory _copies = new();
+
+    public void Dispose() => _copies.Dispose();
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_cluster_starts_from_files_that_were_copied_while_its_metadata_changed(int size)
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(size, isDynamic: false, Quick);
+        await CreateAsync(quorum.Nodes, "earlier");
+        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(FilesOf(node).Log, _copies[$"{at}/__cluster_metadata-0"]);
+        await CreateAsync(quorum.Nodes, "later");
+        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(DataOf(node), _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+
+        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Replace(DataOf(node), _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+
+        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+    }
+
+    [Fact]
+    public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
+        await CreateAsync(quorum.Nodes, "earlier");
+        await quorum.Nodes[0].Server.StopAsync();
+        await quorum.Nodes[2].RestartAsync();
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Nodes.Skip(1)) Directory.Delete(FilesOf(node).Log, recursive: true);
+
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+
+        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public async Task A_broker_stops_when_its_controller_is_rolled_back(int laterElections)
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, Quick);
+        TestBroker broker = cluster.Brokers[0];
+        Copy(DataOf(cluster.Controller), _copies["controller"]);
+        for (int count = 0; count < laterElections; count++) await cluster.Controller.RestartAsync();
+        await CreateAsync([broker], "later");
+        await cluster.Controller.Server.StopAsync();
+
+        Replace(DataOf(cluster.Controller), _copies["controller"]);
+        await cluster.Controller.RunAsync();
+
+        await UntilAsync(() => broker.Server.Failure.IsCompleted);
+        Assert.Contains("is ahead of the active controller's", (await broker.Server.Failure).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_broker_keeps_its_metadata_log_before_it_follows_a_controller_that_was_rolled_back_meanwhile()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, Quick);
+        TestBroker broker = cluster.Brokers[0];
+        await CreateAsync([broker], "earlier");
+        Copy(DataOf(cluster.Controller), _copies["controller"]);
+        await CreateAsync([broker], "later");
+        await broker.Server.StopAsync();
+        await cluster.Controller.Server.StopAsync();
+
+        Replace(DataOf(cluster.Controller), _copies["controller"]);
+        await cluster.Controller.RunAsync();
+        await broker.RunAsync();
+
+        await UntilHasAsync(broker, "earlier");
+        string kept = Assert.Single(Directory.GetDirectories(FilesOf(broker).Log, "replaced-*"));
+        Assert.Contains("later", File.ReadAllText(Assert.Single(Directory.GetFiles(kept, "*.log"))), StringComparison.Ordinal);
+        Assert.Single(Directory.GetDirectories(DataOf(broker), "later-0.*-stray"));
+    }
+
+    private static string DataOf(TestBroker node) => Path.Combine(node.Directory, "data");
+
+    private static MetadataFiles FilesOf(TestBroker node) => new(DataOf(node));
+
+    private static async Task CreateAsync(IReadOnlyList<TestBroker> nodes, string topic)
+    {
+        await nodes[0].CreateTopicAsync(topic);
+        foreach (TestBroker node in nodes) await UntilHasAsync(node, topic);
+    }
+
+    private static Task UntilHasAsync(TestBroker node, string topic) =>
+        UntilAsync(() => node.Server.Metadata.Image.Topic(topic) is not null);
+
+    // Leaves what has been copied before, and the locked file of a running node.
+    private static void Copy(string from, string to)
+    {
+        Directory.CreateDirectory(to);
+        foreach (string file in Directory.GetFiles(from).Where(static path => Path.GetExtension(path) is not (".lock" or ".tmp")))
+        {
+            File.WriteAllBytes(Path.Combine(to, Path.GetFileName(file)), Storage.Files.SharedFile.ReadAllBytes(file));
+        }
+
+        foreach (string directory in Directory.GetDirectories(from))
+        {
+            string copy = Path.Combine(to, Path.GetFileName(directory));
+            if (!Directory.Exists(copy)) Copy(directory, copy);
+        }
+    }
+
+    private static void Replace(string directory, string copy)
+    {
+        Directory.Delete(directory, recursive: true);
+        Copy(copy, directory);
+    }
+}
