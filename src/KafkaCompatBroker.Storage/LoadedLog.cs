@@ -36,6 +36,9 @@ internal sealed record LoadedLog(
     /// <summary>Whether the log has had segments from <see cref="LogStartOffset"/> on that are not on this disk.</summary>
     public bool LacksOldestSegments { get; init; }
 
+    /// <summary>Segments that lack the records from an offset up to the next segment, by their checksum files.</summary>
+    public IReadOnlyList<(Segment Segment, long Offset)> Missing { get; init; } = [];
+
     public bool HasGapMark { get; init; }
 
     /// <summary>Whether the last run did not close the log, so that its high watermark may have been above the checkpointed one.</summary>

@@ -25,6 +25,9 @@ internal sealed class LogRecovery
     private readonly SetAsideFiles _setAside;
     private readonly ReplayMarks _replayMarks;
     private readonly EpochHistory _checkpointedEpochs = new();
+
+    // Full segments whose checksum files name records that are gone, each with the first offset that is missing.
+    private readonly List<(Segment Segment, long Offset)> _missing = [];
     private long _cleanEnd;
     private bool _mayHaveGaps;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
@@ -132,6 +135,7 @@ internal sealed class LogRecovery
             Lost = files.Lost,
             HasGapMark = files.HasGapMark,
             LacksOldestSegments = lacksOldest,
+            Missing = _missing,
             IsRecovered = !checkpoint.CleanShutdown,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
@@ -187,7 +191,7 @@ internal sealed class LogRecovery
     {
         Segment segment = _segments.All[at];
         int length = segment.File.FileLength;
-        if (ReadTransactions(segment, nextBaseOffset) is { } transactions)
+        if (ReadTransactions(segment, nextBaseOffset, ReadChecksums(segment, nextBaseOffset)) is { } transactions)
         {
             segment.StartLoaded(nextBaseOffset, length, indexes: null, transactions);
         }
@@ -199,9 +203,20 @@ internal sealed class LogRecovery
         segment.File.CloseDescriptor();
     }
 
+    private IndexChecksums ReadChecksums(Segment full, long nextBaseOffset)
+    {
+        IndexChecksums checksums = IndexChecksums.Read(_environment.Store, full);
+        if (checksums.SuccessorOffset <= full.BaseOffset) return checksums;
+
+        // A segment that has had a timestamp has had a batch.
+        if (checksums.LastTime != 0 && full.File.FileLength == 0) _missing.Add((full, full.BaseOffset));
+        else if (checksums.SuccessorOffset < nextBaseOffset) _missing.Add((full, full.SuccessorOffset = checksums.SuccessorOffset));
+        return checksums;
+    }
+
     // Null when the file is damaged. A missing one says that nothing was aborted, unless it has a checksum or the offset index
     // is missing, too.
-    private TransactionIndex? ReadTransactions(Segment segment, long nextOffset)
+    private TransactionIndex? ReadTransactions(Segment segment, long nextOffset, IndexChecksums checksums)
     {
         if (!_indexed.Contains(segment.BaseOffset))
         {
@@ -209,7 +224,7 @@ internal sealed class LogRecovery
         }
 
         byte[]? bytes = _environment.Store.ReadAll(segment.PathOf(SegmentName.TransactionIndexSuffix));
-        if (!IndexChecksums.AcceptTransactions(_environment.Store, segment, bytes)) return null;
+        if (!checksums.AcceptTransactions(_environment.Store, segment, bytes)) return null;
         return bytes is null ? new TransactionIndex() : TransactionIndex.TryParse(segment.BaseOffset, nextOffset, bytes);
     }
 
@@ -262,7 +277,8 @@ internal sealed class LogRecovery
         {
             segment.StartEmpty();
         }
-        else if (position == length && ReadTransactions(segment, nextOffset) is { } transactions)
+        else if (position == length
+            && ReadTransactions(segment, nextOffset, IndexChecksums.Read(_environment.Store, segment)) is { } transactions)
         {
             segment.StartLoaded(nextOffset, length, indexes: null, transactions);
         }
@@ -293,6 +309,7 @@ internal sealed class LogRecovery
 
             int length = segment.File.FileLength;
             bool isLast = at + 1 == baseOffsets.Length;
+            if (!isLast) _ = ReadChecksums(segment, baseOffsets[at + 1]);
             var recovery = new SegmentRecovery(_environment, segment, _producers.States, _epochs, _checkpointedEpochs, _config)
             {
                 MayHaveGaps = _mayHaveGaps,
@@ -347,6 +364,7 @@ internal sealed class LogRecovery
         }
 
         DropEmptyEnd();
+        _segments.Active.SuccessorOffset = 0;
         for (int at = first; at + 1 < _segments.All.Length; at++) _segments.All[at].ReachTo(baseOffsets[at + 1]);
         _producers.States.AdvanceTo(_segments.Active.End.NextOffset);
         return _segments.Active.End.NextOffset;

@@ -30,7 +30,9 @@ public sealed class PartitionLog : IDisposable
     {
         TopicId = topicId;
         _log = new LogState(environment, topicPartition, directory, config, loaded);
-        _reader = new LogReader(_log.Segments, new MissingBatches(_log));
+        var missing = new MissingBatches(_log);
+        foreach ((Segment segment, long offset) in loaded.Missing) missing.NoteMissingFrom(segment, offset);
+        _reader = new LogReader(_log.Segments, missing);
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);

@@ -87,6 +87,27 @@ public sealed class MissingRecordsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_segment_that_a_compacted_log_has_lost_is_damage_at_every_start(bool isRemoved, bool wasClean)
+    {
+        Write(step: 2);
+        string[] lostInCrash = wasClean ? [] : [".kafka_cleanshutdown", "recovery-point-offset-checkpoint"];
+        foreach (string name in lostInCrash) File.Delete(Path.Combine(_home.Path, name));
+        string[] files = FilesOf(_home.Path, "*.log");
+        if (isRemoved) Array.ForEach(FilesOf(_home.Path, $"{BaseOffset(files[1]):d20}.*"), File.Delete);
+        else File.WriteAllBytes(files[1], []);
+
+        for (int start = 0; start < 2; start++)
+        {
+            using TestLog test = TestLog.Open(_home.Path, Config with { IsCompacted = true });
+            Assert.Equal([(BaseOffset(files[1]), BaseOffset(files[2]))], test.Log.Damage.Ranges.Select(ToOffsets));
+            test.Store.Close(clean: true);
+        }
+    }
+
+    [Theory]
     [InlineData("retention")]
     [InlineData("DeleteRecords")]
     [InlineData("a later start of the leader")]

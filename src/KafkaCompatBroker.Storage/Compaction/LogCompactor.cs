@@ -148,7 +148,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     {
         var cleaned = new Segment(
             log.Environment.Store, log.Directory, group[0].BaseOffset, log.Config, nowMs, group[0].JitterMs)
-        { LastUsedMs = nowMs };
+        { LastUsedMs = nowMs, SuccessorOffset = upperOffset };
         try
         {
             cleaned.StartApart(log.Directory);

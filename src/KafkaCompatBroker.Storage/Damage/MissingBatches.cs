@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// <summary>
 /// Finds offsets that have no bytes between two segments, as when a file was emptied or removed, and notes them as damage of the earlier
 /// one. Only compaction leaves gaps rightly. A log that was compacted once keeps them. One that Apache Kafka or an earlier release
-/// compacted has no <see cref="GapMark"/>, so a gap counts only where the batches around it show no other. Any thread.
+/// compacted has no <see cref="GapMark"/>, so a gap counts only where the batches around it show no other. In a log with gaps only
+/// <see cref="Segment.SuccessorOffset"/> shows a loss. Any thread.
 /// </summary>
 internal sealed class MissingBatches(LogState log)
 {
@@ -24,6 +25,14 @@ internal sealed class MissingBatches(LogState log)
         if (segment == log.Segments.Active || end.NextOffset <= log.LogStartOffset || !IsSuspect(segment, end.NextOffset - 1)) return;
         if (EndOfBatches(segment, LastIndexedPosition(segment)) != end.NextOffset) CheckGap(segment, end);
         segment.IsEndChecked = true;
+    }
+
+    /// <summary>Notes what the load of the log has found missing, unless a truncation has outdated that evidence.</summary>
+    /// <exception cref="IOException">The segment cannot be read.</exception>
+    public void NoteMissingFrom(Segment segment, long offset)
+    {
+        bool isFull = log.Segments.All[..^1].Contains(segment) && log.TopicPartition != LogStore.MetadataPartition;
+        if (isFull && offset < segment.End.NextOffset && EndOfBatches(segment, 0) <= offset) Note(segment, offset, segment.End);
     }
 
     /// <summary>

@@ -58,6 +58,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         try
         {
             repaired.LastUsedMs = nowMs;
+            repaired.SuccessorOffset = new LogReader(log.Segments).UpperBoundAt(old.BaseOffset, logEndOffset: 0);
             repaired.StateMadeOverDamage = old.StateMadeOverDamage;
             repaired.Epochs = patch.ContradictsEpochHistory ? KnownEpochs.None : old.Epochs;
             repaired.StartApart(log.Directory);

@@ -6,11 +6,16 @@ namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>
 /// OFFSET.crc.deleted: the CRC-32C of each index file of a segment, and of the last time entry, which is also read alone. 0 stands for
-/// none. An index that does not match is rebuilt from the segment, so a stale or damaged checksum costs only time.
+/// none. An index that does not match is rebuilt from the segment, so a stale or damaged checksum costs only time. The base offset of
+/// the next segment follows, with a checksum of its own.
 /// </summary>
 internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint LastTime, uint Transactions)
 {
-    private const int FileBytes = 16;
+    private const int ChecksumBytes = 16;
+    private const int FileBytes = ChecksumBytes + sizeof(long) + sizeof(uint);
+
+    /// <inheritdoc cref="Segment.SuccessorOffset"/>
+    public long SuccessorOffset { get; init; }
 
     public static IndexChecksums Of(ReadOnlySpan<byte> offsets, ReadOnlySpan<byte> times, ReadOnlySpan<byte> transactions) => new(
         Crc32C.Compute(offsets), Crc32C.Compute(times), Crc32C.Compute(times[Math.Max(0, times.Length - TimeIndex.EntryBytes)..]),
@@ -21,8 +26,10 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
     /// <summary>The checksums; none when the file is missing or torn.</summary>
     public static IndexChecksums Read(IFileStore store, Segment segment)
     {
-        if (store.ReadAll(segment.PathOf(SegmentName.ChecksumSuffix)) is not { Length: FileBytes } bytes) return default;
-        return new(At(0), At(4), At(8), At(12));
+        if (store.ReadAll(segment.PathOf(SegmentName.ChecksumSuffix)) is not { Length: ChecksumBytes or FileBytes } bytes) return default;
+        ReadOnlySpan<byte> successor = bytes.Length == FileBytes ? bytes.AsSpan(ChecksumBytes, sizeof(long)) : [];
+        bool isIntact = !successor.IsEmpty && Crc32C.Compute(successor) == At(ChecksumBytes + sizeof(long));
+        return new(At(0), At(4), At(8), At(12)) { SuccessorOffset = isIntact ? BinaryPrimitives.ReadInt64BigEndian(successor) : 0 };
 
         uint At(int position) => BinaryPrimitives.ReadUInt32BigEndian(bytes.AsSpan(position));
     }
@@ -31,14 +38,13 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
     /// Checks the content of a transaction index at a start. One that Apache Kafka or an earlier release wrote gets its checksum now,
     /// because no batch confirms its entries.
     /// </summary>
-    public static bool AcceptTransactions(IFileStore store, Segment segment, ReadOnlySpan<byte> content)
+    public bool AcceptTransactions(IFileStore store, Segment segment, ReadOnlySpan<byte> content)
     {
-        IndexChecksums checksums = Read(store, segment);
-        if (checksums.Transactions != 0 || content.IsEmpty) return Matches(checksums.Transactions, content);
+        if (Transactions != 0 || content.IsEmpty) return Matches(Transactions, content);
 
         try
         {
-            (checksums with { Transactions = Crc32C.Compute(content) }).Write(store, segment, durable: false);
+            (this with { Transactions = Crc32C.Compute(content) }).Write(store, segment, durable: false);
         }
         catch (DiskFullException)
         {
@@ -55,6 +61,8 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
         BinaryPrimitives.WriteUInt32BigEndian(bytes[4..], Times);
         BinaryPrimitives.WriteUInt32BigEndian(bytes[8..], LastTime);
         BinaryPrimitives.WriteUInt32BigEndian(bytes[12..], Transactions);
+        BinaryPrimitives.WriteInt64BigEndian(bytes[ChecksumBytes..], SuccessorOffset);
+        BinaryPrimitives.WriteUInt32BigEndian(bytes[^sizeof(uint)..], Crc32C.Compute(bytes[ChecksumBytes..^sizeof(uint)]));
         store.Write(segment.PathOf(SegmentName.ChecksumSuffix), bytes, durable);
     }
 }

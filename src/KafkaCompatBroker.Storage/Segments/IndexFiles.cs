@@ -60,7 +60,7 @@ internal sealed class IndexFiles(IFileStore store, Segment segment)
         byte[] offsets = indexes.Offsets.ToBytes();
         byte[] times = indexes.Time.ToBytes();
         byte[] aborted = transactions.ToBytes();
-        IndexChecksums.Of(offsets, times, aborted).Write(store, segment, durable);
+        (IndexChecksums.Of(offsets, times, aborted) with { SuccessorOffset = segment.SuccessorOffset }).Write(store, segment, durable);
 
         // The offset index is written last, so that its presence means that the others are complete.
         if (transactions.Count > 0)

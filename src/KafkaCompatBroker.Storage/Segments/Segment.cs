@@ -45,6 +45,12 @@ internal sealed class Segment : IDisposable
 
     public long JitterMs { get; }
 
+    /// <summary>
+    /// The base offset of the next segment; 0 if there is none, or it is not known. Compaction keeps the offset at which a group of
+    /// segments begins, so this shows a missing segment also where offsets have gaps.
+    /// </summary>
+    public long SuccessorOffset { get; set; }
+
     /// <summary>Whether the index files on disk hold what memory holds.</summary>
     public bool IndexesWritten { get; set; }
 
@@ -227,6 +233,7 @@ internal sealed class Segment : IDisposable
             _ = SegmentSearch.TryFindBatch(this, offset, SizeBytes, out position, out _);
             position = Damage.SkipBackwards(position);
             long nextOffset = position == 0 ? BaseOffset : SegmentSearch.NextOffsetAt(this, position);
+            SuccessorOffset = 0;
             Indexes.Truncate(nextOffset, position);
             _transactions.Truncate(nextOffset);
             _indexes.Files.Disagree();

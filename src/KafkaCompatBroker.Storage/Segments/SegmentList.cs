@@ -92,6 +92,11 @@ internal sealed class SegmentList
     private void Publish(Segment[] segments)
     {
         foreach (Segment segment in segments) segment.Epochs ??= _epochs;
+        for (int at = 1; at < segments.Length; at++)
+        {
+            if (segments[at - 1].SuccessorOffset == 0) segments[at - 1].SuccessorOffset = segments[at].BaseOffset;
+        }
+
         Volatile.Write(ref _segments, segments);
     }
 }
