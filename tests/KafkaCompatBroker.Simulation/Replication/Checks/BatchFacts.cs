@@ -47,8 +47,10 @@ internal sealed record BatchFacts(long Offset, long NextOffset, int Epoch, uint 
         while (offset < end)
         {
             LogSlice slice = log.Read(offset, 8_000, log.LogEndOffset, atLeastOneBatch: true);
+
+            // A checkpointed high watermark may lie inside a segment that is missing.
             if (slice.Status == ReadStatus.Corrupt
-                && log.Damage.Ranges.Find(range => range.FirstOffset == offset) is { NextOffset: > 0 } damage)
+                && log.Damage.Ranges.Find(range => range.FirstOffset <= offset && offset < range.NextOffset) is { NextOffset: > 0 } damage)
             {
                 offset = damage.NextOffset;
                 continue;
