@@ -103,7 +103,9 @@ internal sealed class Housekeeping(
     /// <exception cref="StorageException">The directory has failed.</exception>
     public void WriteLoweredRecoveryPoint(LogDirectory directory)
     {
-        if (!WriteRecoveryPoints(directory))
+        // A start would take a log that ends below its checkpoint for one that has lost records.
+        if (!WriteRecoveryPoints(directory)
+            && !directory.LowerCheckpointInPlace(OffsetCheckpoint.RecoveryPointFile, RecoveryPoints(directory)))
         {
             throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
         }
@@ -126,8 +128,10 @@ internal sealed class Housekeeping(
     }
 
     private bool WriteRecoveryPoints(LogDirectory directory)
-        => directory.WriteCheckpoint(
-            OffsetCheckpoint.RecoveryPointFile, Offsets(directory, static _ => true, static log => log.TrustedEnd), durable: true);
+        => directory.WriteCheckpoint(OffsetCheckpoint.RecoveryPointFile, RecoveryPoints(directory), durable: true);
+
+    private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> RecoveryPoints(LogDirectory directory)
+        => Offsets(directory, static _ => true, static log => log.TrustedEnd);
 
     private bool WriteLogStarts(LogDirectory directory)
     {

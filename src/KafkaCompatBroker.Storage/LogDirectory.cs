@@ -198,6 +198,24 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
+    /// <summary>Lowers the entries of a checkpoint that are above the offsets, on a full disk. False when that failed too.</summary>
+    internal bool LowerCheckpointInPlace(string fileName, IEnumerable<KeyValuePair<(string Topic, int Partition), long>> offsets)
+    {
+        lock (_written)
+        {
+            Dictionary<(string Topic, int Partition), long> lowered = new(_written.GetValueOrDefault(fileName) ?? []);
+            foreach ((var key, long offset) in offsets)
+            {
+                if (lowered.GetValueOrDefault(key) > offset) lowered[key] = offset;
+            }
+
+            bool isWritten = false;
+            Attempt("write checkpoint", () => isWritten = OffsetCheckpoint.TryOverwrite(Store, fileName, lowered));
+            if (isWritten) _written[fileName] = lowered;
+            return isWritten;
+        }
+    }
+
     /// <summary>Whether any checkpoint on disk has an entry for a log.</summary>
     internal bool IsInCheckpoint(TopicPartition topicPartition)
     {

@@ -47,6 +47,20 @@ public sealed class LogTruncationTests
         Assert.Equal((0, 12), (broker.Log.LogStartOffset, broker.Log.LogEndOffset));
     }
 
+    [Fact]
+    public void A_truncation_on_a_full_disk_is_not_taken_for_a_loss_after_a_kill()
+    {
+        LogBroker broker = WithFlushedSegments(seed: 0);
+        broker.Store.Tick(broker.Time.NowMs + 600_000);
+        Array.ForEach(broker.Disks, disk => disk.IsFull = true);
+
+        broker.Log.TruncateTo(Kept, broker.Time.NowMs);
+        broker.Restart(losesPower: false);
+
+        Assert.Equal(Kept, broker.Log.LogEndOffset);
+        Assert.Empty(broker.Store.Incomplete.FormerEnds);
+    }
+
     private static LogBroker WithFlushedSegments(ulong seed)
     {
         LogBroker broker = new(new SimulatedRandom(seed), directories: 2, new LogConfig { SegmentBytes = 320 }, tell: null, home: null);

@@ -30,15 +30,22 @@ public static class OffsetCheckpoint
 
     public static void Write(
         IFileStore store, string fileName, IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, bool durable)
-    {
-        var text = new StringBuilder(16 + (offsets.Count * 32));
-        text.Append(CultureInfo.InvariantCulture, $"{Version}\n{offsets.Count + 1}\n");
-        foreach (((string topic, int partition), long offset) in offsets)
-        {
-            text.Append(CultureInfo.InvariantCulture, $"{topic} {partition} {offset}\n");
-        }
+        => store.Replace(Path.Combine(store.Root, fileName), Format(offsets, leadingZeros: 0), durable);
 
-        store.Replace(Path.Combine(store.Root, fileName), Checksums.WithLine(text.ToString()), durable);
+    /// <summary>
+    /// Writes the offsets over the file's bytes, durably, which needs no free space. A power loss meanwhile may tear the file, so this is
+    /// only for a full disk. False if the offsets need more bytes than the file has.
+    /// </summary>
+    internal static bool TryOverwrite(
+        IFileStore store, string fileName, IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets)
+    {
+        // The file keeps its length, so that one call changes it.
+        string path = Path.Combine(store.Root, fileName);
+        int spareBytes = (store.ReadAll(path)?.Length ?? 0) - Format(offsets, leadingZeros: 0).Length;
+        if (spareBytes < 0) return false;
+        store.WriteFrom(path, 0, Format(offsets, spareBytes));
+        store.Flush(path);
+        return true;
     }
 
     internal static Dictionary<(string Topic, int Partition), long>? Parse(byte[] content)
@@ -64,6 +71,18 @@ public static class OffsetCheckpoint
 
         offsets.Remove((Checksums.LineName, 0));
         return offsets;
+    }
+
+    private static byte[] Format(IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, int leadingZeros)
+    {
+        var text = new StringBuilder(16 + (offsets.Count * 32));
+        text.Append(Version + "\n").Append('0', leadingZeros).Append(CultureInfo.InvariantCulture, $"{offsets.Count + 1}\n");
+        foreach (((string topic, int partition), long offset) in offsets)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"{topic} {partition} {offset}\n");
+        }
+
+        return Checksums.WithLine(text.ToString());
     }
 
     private static bool TryNumber(string text, out long number)
