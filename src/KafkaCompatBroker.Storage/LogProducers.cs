@@ -43,7 +43,7 @@ public sealed class LogProducers
     {
         try
         {
-            return new WrittenBatchSearch(_log.Segments, batch).Find(_log.LogStartOffset, _log.LogEndOffset);
+            return WrittenBatchSearch.Find(_log.Segments, batch, _log.LogStartOffset, _log.LogEndOffset);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

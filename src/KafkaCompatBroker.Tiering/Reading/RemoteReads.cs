@@ -22,6 +22,9 @@ public sealed class RemoteReads
     private const string Work = "read remote segments";
     private const int SearchBytes = 256 * 1024;
 
+    // Bounds what one produce request can make the broker download.
+    private const long RetrySearchBytesMax = 256L << 20;
+
     private readonly TieringContext _context;
     private readonly RemoteMetadata _metadata;
     private readonly DownloadCache _cache;
@@ -66,6 +69,10 @@ public sealed class RemoteReads
     public Task<(ErrorCode Error, TimestampedOffset? Found)> FindByTimestampAsync(
         PartitionLog log, long timestampMs, CancellationToken timeout) =>
         RunAsync(log, () => SearchAsync(log, timestampMs, timeout));
+
+    /// <summary>Finds a retried batch below the local start offset. Null also after a failure or the timeout.</summary>
+    public async Task<WrittenBatch?> FindBatchAsync(PartitionLog log, BatchIdentity batch, CancellationToken timeout) =>
+        (await RunAsync(log, () => SearchAsync(log, batch, timeout)).WithoutHostPool()).Item2;
 
     /// <summary>Starts the timeout of searches: that of the request, or remote.list.offsets.request.timeout.ms if it has none.</summary>
     public CancellationTokenSource StartSearchTimeout(int requestedMs = 0)
@@ -235,6 +242,34 @@ public sealed class RemoteReads
         }
 
         return null;
+    }
+
+    private async Task<WrittenBatch?> SearchAsync(PartitionLog log, BatchIdentity batch, CancellationToken cancellation)
+    {
+        long endOffset = log.Tier.LocalStartOffset;
+        BatchBisection search = new(batch, log.LogStartOffset, endOffset, RetrySearchBytesMax);
+        while (search.NextRange() is var (offset, to))
+        {
+            while (offset < to)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                RemoteRange range = new(offset, endOffset, SearchBytes);
+                using RemoteRead read = await ReadWithinQuotaAsync(log, range, isCommitted: false, cancellation).WithoutHostPool();
+                offset = !read.Records.IsEmpty && VisitAll(search, read.Records.Span) ? read.NextOffset : to;
+            }
+        }
+
+        return search.Found;
+    }
+
+    private static bool VisitAll(BatchBisection search, ReadOnlySpan<byte> bytes)
+    {
+        for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])
+        {
+            if (!search.Visit(batch)) return false;
+        }
+
+        return true;
     }
 
     private static TimestampedOffset? FirstAtOrAfter(ReadOnlySpan<byte> bytes, long timestampMs, long startOffset)

@@ -27,7 +27,7 @@ internal sealed class LateRetry(
             : null;
 
     /// <summary>Corrects the response if the batch is in the log, and lets <paramref name="pending"/> wait for its commit.</summary>
-    public async Task ResolveAsync(IDiskReads disk, WaitingProduce pending)
+    public async Task ResolveAsync(IDiskReads disk, WaitingProduce pending, int timeoutMs)
     {
         PartitionLog log = partition.Log;
         WrittenBatch? found;
@@ -39,6 +39,13 @@ internal sealed class LateRetry(
         {
             response.ErrorCode = ErrorCode.KafkaStorageError;
             return;
+        }
+
+        if (found is null && partition.Tier is { } tier && log.Tier.LocalStartOffset > log.LogStartOffset)
+        {
+            // The client must still be waiting when a store that is slow or down leaves it with Kafka's response.
+            using CancellationTokenSource timeout = tier.Reads.StartSearchTimeout(timeoutMs / 2);
+            found = await tier.Reads.FindBatchAsync(log, batch, timeout.Token).WithoutHostPool();
         }
 
         if (found is { } written)

@@ -147,7 +147,7 @@ internal struct ProduceAppends(
     {
         if (_lateRetries is not null)
         {
-            foreach (LateRetry retry in _lateRetries) await retry.ResolveAsync(disk, pending).WithoutHostPool();
+            foreach (LateRetry retry in _lateRetries) await retry.ResolveAsync(disk, pending, request.TimeoutMs).WithoutHostPool();
         }
 
         await pending.WaitAsync(request.TimeoutMs).WithoutHostPool();
