@@ -134,9 +134,12 @@ internal sealed class ReplicaChecks(ClusterHistory history)
     // With flush.messages=1 a batch is committed only when it is on the devices of all in-sync replicas.
     private void CheckDurable(TopicPartition name)
     {
+        // A start takes its recovery point from the checkpoint, which names the last offset of a synced batch instead of the next.
+        BatchFacts last = Committed(name).All[^1];
+        long syncedEnd = Math.Max(last.Offset + 1, last.NextOffset - 1);
         foreach (int id in history.Metadata.Placement(name).Isr)
         {
-            if (history.Metadata.Registered(id)?.Logs.Find(name)?.RecoveryPoint < Committed(name).End)
+            if (history.Metadata.Registered(id)?.Logs.Find(name)?.RecoveryPoint < syncedEnd)
             {
                 throw new InvariantViolation("Durable", $"{name} is committed to {Committed(name).End}, but not synced on {id}");
             }
