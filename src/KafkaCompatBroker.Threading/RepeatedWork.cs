@@ -11,23 +11,33 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
-    private Completion _hurried = new();
+    private TaskCompletionSource _hurried = new();
     private Task? _running;
+    private bool _isHurried;
     private bool _isStopped;
+
+    /// <summary>Starts work on another thread than the caller's. A simulation, which has one thread, makes it a later event.</summary>
+    public Func<Func<Task>, Task> Run { get; init; } = static work => Workers.Run(work);
 
     /// <summary>Begins the rounds after a pause, unless they are running.</summary>
     public void Start(TimeSpan firstPause = default)
     {
         lock (_lock)
         {
-            if (!_isStopped) _running ??= Workers.Run(() => RepeatAsync(firstPause, _stopping.Token));
+            if (!_isStopped) _running ??= Run(() => RepeatAsync(firstPause, _stopping.Token));
         }
     }
 
     /// <summary>Ends the current pause, or the one after the current round.</summary>
     public void Hurry()
     {
-        lock (_lock) _hurried.TrySetResult();
+        lock (_lock)
+        {
+            if (_isHurried) return;
+            _isHurried = true;
+            TaskCompletionSource hurried = _hurried;
+            _ = Run(() => Task.FromResult(hurried.TrySetResult()));
+        }
     }
 
     /// <summary>No round starts after this call. The task completes when the current one has ended, which is cancelled.</summary>
@@ -58,7 +68,7 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
     {
         lock (_lock)
         {
-            if (_hurried.Task.IsCompleted) _hurried = new();
+            if (_isHurried) (_isHurried, _hurried) = (false, new());
             if (!_isStopped && isNeeded()) return true;
             _running = null;
             return false;
