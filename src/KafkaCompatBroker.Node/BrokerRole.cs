@@ -41,7 +41,7 @@ internal sealed class BrokerRole
     private readonly NodeDirectories _directories;
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
-    private readonly ReplicaReporter _reporter;
+    private readonly DiskFaultDriver _faults;
     private readonly StrayReplicas _strays;
 
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
@@ -68,8 +68,7 @@ internal sealed class BrokerRole
         {
             DoesControllerAcceptReports = () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
         };
-        DirectoryAssignments assignments = new(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
-        _reporter = new ReplicaReporter(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
+        _faults = new DiskFaultDriver(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         QueryPeersAfterFaults(cluster, peers);
         HangingTransactions = new(host, cluster, peers, node.Time);
         CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
@@ -98,8 +97,7 @@ internal sealed class BrokerRole
         [
             .. Housekeeping(),
             NodeService.Of("partitions", () => host.Follow(publisher), host.Stop),
-            NodeService.Of("directories of replicas", () => assignments.Follow(publisher), assignments.Dispose),
-            NodeService.Of("reports of replicas", () => _reporter.Follow(publisher), _reporter.Dispose),
+            NodeService.Of("reports of directories", () => _faults.Start(publisher), _faults.Dispose),
             new("replica fetchers", static () => { }, fetchers.StopAsync)
             {
                 Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
@@ -131,7 +129,7 @@ internal sealed class BrokerRole
     /// </summary>
     public void WatchDisks(NetworkServer network)
     {
-        StalledDirectories stalls = new(_host, network, _reporter.Wake, _node.Loggers.CreateLogger<PartitionHost>());
+        StalledDirectories stalls = new(_host, network, _faults.Report, _node.Loggers.CreateLogger<PartitionHost>());
         DiskWatcher watcher = new(_directories.Data, _node.Config.Failures.StallTimeoutMs, network, stalls);
         _node.Stops.Add("disk watcher", _ => watcher.Dispose());
     }
@@ -184,12 +182,12 @@ internal sealed class BrokerRole
     // A broker with a faulty disk may get neither metadata nor records, so it asks the other brokers for what it must still know.
     private void QueryPeersAfterFaults(ClusterView cluster, PeerListener peers)
     {
-        LeaderLookups lookups = new(_host, cluster, new PeerConnections(peers, $"broker-{NodeId}-leaders", () => _host.Image), _node.Time);
-        _host.Withdrawals.Changed += _ => lookups.Start();
-        _node.Stops.Add("lookups of leaders", _ => lookups.Dispose());
-        WithdrawnLogStarts starts = new(_host, new PeerConnections(peers, $"broker-{NodeId}-log-starts", () => _host.Image), _node.Time);
-        _host.Withdrawals.Changed += _ => starts.Start();
-        _node.Stops.Add("log starts of withdrawn replicas", _ => starts.Dispose());
+        PeerConnections forLeaders = new(peers, $"broker-{NodeId}-leaders", () => _host.Image);
+        new LeaderLookups(_host, cluster, forLeaders, _node.Time).AddTo(_faults);
+        _node.Stops.Add("lookups of leaders", _ => forLeaders.Dispose());
+        PeerConnections forStarts = new(peers, $"broker-{NodeId}-log-starts", () => _host.Image);
+        new WithdrawnLogStarts(_host, forStarts, _node.Time).AddTo(_faults);
+        _node.Stops.Add("log starts of withdrawn replicas", _ => forStarts.Dispose());
     }
 
     private BrokerLifecycle CreateLifecycle(ActiveController controller, ClusterView cluster)

@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// may be unable to learn their new leaders, and would send clients back to itself. While its metadata may lag behind that, it sends
 /// Metadata requests to the other brokers and gives clients the leaders from those responses.
 /// </summary>
-internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, PeerConnections peers, TimeProvider time) : IDisposable
+internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, PeerConnections peers, TimeProvider time)
 {
     // The response lists every partition of the cluster, so the longer a request takes, the less often it is sent.
     private const int PausePerRequestTime = 5;
@@ -21,20 +21,11 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    private RepeatedWork? _rounds;
     private int _turn;
 
-    private RepeatedWork Rounds => LazyInitializer.EnsureInitialized(
-        ref _rounds, () => new(() => host.Withdrawals.MayBeOutdated(host.Image), RunRoundAsync, time));
-
-    /// <summary>Starts the lookups unless they are running. They end when the metadata shows every handover.</summary>
-    public void Start() => Rounds.Start(PauseMin);
-
-    public void Dispose()
-    {
-        _ = Rounds.StopAsync();
-        peers.Dispose();
-    }
+    /// <summary>The lookups start with a fault, and end when the metadata shows every handover.</summary>
+    public void AddTo(DiskFaultDriver driver) =>
+        driver.RepeatAfterFaults(() => host.Withdrawals.MayBeOutdated(host.Image), RunRoundAsync, PauseMin);
 
     private async Task<TimeSpan> RunRoundAsync(CancellationToken token)
     {

@@ -3,49 +3,17 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
-/// <summary>
-/// Builds this broker's ReportReplicas requests; <see cref="ReplicaReporter"/> sends them. No method waits for a disk. One thread at a
-/// time.
-/// </summary>
-internal sealed class ReplicaReports(PartitionHost host, LogStore logs, TimeProvider time)
+/// <summary>Observes this broker's directories and logs for <see cref="DiskFaultRequests"/>. Any thread.</summary>
+internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
 {
-    private readonly Dictionary<LogDirectory, DirectoryProbation> _probations = [];
-
-    // The metadata may be on the stalled disk, so it need not show the note of an earlier report.
-    private bool _mayHaveNote;
-
     /// <summary>Whether the controller may need this broker's log to elect a leader.</summary>
     public static bool IsLeaderless(PartitionImage partition) => partition is { Leader: PartitionImage.NoLeader, Replicas.Length: > 1 };
 
-    /// <summary>The request that is due now; null if there is nothing to report.</summary>
-    public ReportReplicasRequest? Next(long brokerEpoch)
-    {
-        MetadataImage image = host.Image;
-        ReportReplicasRequest request = new()
-        {
-            BrokerId = host.BrokerId,
-            BrokerEpoch = brokerEpoch,
-
-            // A single broker has nobody to hand over to, and its full disk no room for notes.
-            Directories = image.Brokers.Count > 1 ? UnhealthyDirectories() : [],
-            DamagedLeaders = host.Withdrawals.WithFault(ReplicaFaults.Damaged).ToArray(
-                static id => new ReportReplicasRequest.PartitionData { TopicId = id.TopicId, PartitionIndex = id.Partition }),
-            LeaderlessLogs = LeaderlessLogs(image),
-        };
-        _mayHaveNote |= request.Directories.Length > 0;
-        bool isDue = _mayHaveNote || OwnNotes.Of(image).ContainsKey(DiskNotes.NameOf(host.BrokerId))
-            || request.DamagedLeaders.Length > 0 || request.LeaderlessLogs.Length > 0;
-        return isDue ? request : null;
-    }
-
-    /// <summary>The controller has applied a request.</summary>
-    public void Accepted(ReportReplicasRequest request) => _mayHaveNote = request.Directories.Length > 0;
-
-    private ReportReplicasRequest.DirectoryData[] UnhealthyDirectories()
+    /// <summary>What a report is made of. It does not wait for a disk.</summary>
+    public DiskObservations Observe(MetadataImage image)
     {
         HashSet<DiskActivity> refusing = [];
         foreach (TopicIdPartition id in host.Withdrawals.WithFault(ReplicaFaults.DiskFull))
@@ -53,20 +21,42 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs, TimeProv
             if (Find(id.TopicId, id.Partition) is { } partition) refusing.Add(partition.Log.Disk);
         }
 
-        List<ReportReplicasRequest.DirectoryData> unhealthy = [];
-        long nowMs = time.MonotonicMs();
-        foreach (LogDirectory directory in logs.Directories)
-        {
-            if (directory.IsOffline || !host.DataDirectories.Contains(directory.Path)) continue;
-            if (!_probations.TryGetValue(directory, out DirectoryProbation? probation)) _probations[directory] = probation = new();
-            DirectoryCondition condition = probation.Update(Observe(directory, refusing.Contains(directory.Disk)), nowMs);
-            if (condition != DirectoryCondition.Healthy) unhealthy.Add(new() { Id = directory.Id, Condition = (sbyte)condition });
-        }
-
-        return [.. unhealthy];
+        return new(
+            logs.Directories.Where(directory => !directory.IsOffline && host.DataDirectories.Contains(directory.Path))
+                .ToArray(directory => (directory.Path, directory.Id, ConditionOf(directory, refusing.Contains(directory.Disk)))),
+            host.Withdrawals.WithFault(ReplicaFaults.Damaged),
+            LeaderlessLogs(image));
     }
 
-    private static DirectoryCondition Observe(LogDirectory directory, bool hasRefusedRecords)
+    /// <summary>The directory that the metadata should have for a replica; null if it has no log, or its directory has no id.</summary>
+    public Uuid? DirectoryOf(TopicIdPartition id)
+    {
+        if (host.Withdrawals.IsWanted(id)) return Uuid.LostDirectory;
+        Uuid directory = Find(id.TopicId, id.Partition) is { } replica ? logs.DirectoryOf(replica.Log).Id : Uuid.Zero;
+        return directory == Uuid.Zero ? null : directory;
+    }
+
+    /// <summary>Clears the faults of replicas whose disks are healthy again. It queries the free space of the file systems.</summary>
+    public void ClearEndedFaults()
+    {
+        ClearWhere(ReplicaFaults.DiskStalled, static directory => !directory.Disk.IsStalled);
+        ClearWhere(ReplicaFaults.DiskFull, directory => !directory.Disk.IsStalled && logs.HasRoom(directory));
+    }
+
+    private void ClearWhere(ReplicaFaults fault, Predicate<LogDirectory> isHealthy)
+    {
+        Dictionary<LogDirectory, bool> judged = [];
+        foreach (TopicIdPartition id in host.Withdrawals.WithFault(fault))
+        {
+            // A replica whose log could not be created keeps its fault until it has one.
+            if (Find(id.TopicId, id.Partition) is not { } partition) continue;
+            LogDirectory directory = logs.DirectoryOf(partition.Log);
+            if (!judged.ContainsKey(directory)) judged[directory] = isHealthy(directory);
+            if (judged[directory]) host.Withdrawals.Clear(id, fault);
+        }
+    }
+
+    private static DirectoryCondition ConditionOf(LogDirectory directory, bool hasRefusedRecords)
     {
         if (directory.Disk.IsStalled) return DirectoryCondition.Stalled;
         if (hasRefusedRecords || directory.Reserve.IsReached) return DirectoryCondition.Full;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
@@ -7,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 
 /// <summary>
-/// Tracks this broker's faulty replicas. <see cref="DirectoryAssignments"/> assigns a replica that should withdraw to the directory LOST
+/// Tracks this broker's faulty replicas. <see cref="DiskFaultDriver"/> assigns a replica that should withdraw to the directory LOST
 /// (KIP-858). If the controller agrees, as Apache Kafka's always does, it removes the replica from the ISR. The replica does not fetch
 /// until it is assigned to its real directory again. Thread-safe. No method waits for a disk, and nothing is persisted.
 /// </summary>
@@ -152,6 +153,21 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         }
 
         Changed?.Invoke([id]);
+    }
+
+    /// <summary>Takes the controller's response for the directory LOST, and the image under which the request was made.</summary>
+    internal void Decided(AssignReplicasToDirsResponse.DirectoryData lost, MetadataImage imageAtRequest)
+    {
+        foreach (AssignReplicasToDirsResponse.TopicData topic in lost.Topics)
+        {
+            foreach (AssignReplicasToDirsResponse.PartitionData partition in topic.Partitions)
+            {
+                TopicIdPartition id = new(topic.TopicId, partition.PartitionIndex);
+                PartitionImage? before = imageAtRequest.Topic(id.TopicId)?.Partition(id.Partition);
+                if (partition.ErrorCode == ErrorCode.None) Accepted(id, before?.Leader == host.BrokerId ? before.LeaderEpoch : -1);
+                else Refused(id);
+            }
+        }
     }
 
     private void EndLeadership(Partition partition, int leaderEpoch)

@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
-using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,25 +13,16 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// A replica that has withdrawn because its disk is full does not fetch, so it would never learn that the records which fill the disk were
 /// deleted. While there are such replicas, this class requests the log start offsets from their leaders.
 /// </summary>
-internal sealed class WithdrawnLogStarts(PartitionHost host, PeerConnections peers, TimeProvider time) : IDisposable
+internal sealed class WithdrawnLogStarts(PartitionHost host, IBrokerConnections peers, TimeProvider time)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-
     private readonly PartitionClient _client = new(peers, TimeSpan.FromSeconds(5));
-    private RepeatedWork? _rounds;
 
-    private RepeatedWork Rounds => LazyInitializer.EnsureInitialized(ref _rounds, () => new(() => Full.Length > 0, RunRoundAsync, time));
+    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
     private TopicIdPartition[] Full => host.Withdrawals.WithFault(ReplicaFaults.DiskFull);
 
-    /// <summary>Starts the requests unless they are running. They end when no replica lacks space.</summary>
-    public void Start() => Rounds.Start(Interval);
-
-    public void Dispose()
-    {
-        _ = Rounds.StopAsync();
-        peers.Dispose();
-    }
+    /// <summary>The requests start with a fault, and end when no replica lacks space.</summary>
+    public void AddTo(DiskFaultDriver driver) => driver.RepeatAfterFaults(() => Full.Length > 0, RunRoundAsync, Interval);
 
     private async Task<TimeSpan> RunRoundAsync(CancellationToken token)
     {

@@ -80,6 +80,7 @@ internal sealed class MetadataChecks(ClusterHistory history)
     {
         foreach (int id in old.Isr.Where(id => IsWithdrawn(now, id) && !IsWithdrawn(old, id)))
         {
+            history.Note(Situation.ReplicaWithdrew);
             if (old.Isr.Length - 1 < Math.Max(2, history.Swarm.Settings.MinInSync))
             {
                 throw new InvariantViolation("EnoughCopies", $"{id} withdraws from {name}, which is {Picture(old)}");

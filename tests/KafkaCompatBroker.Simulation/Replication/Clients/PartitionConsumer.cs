@@ -73,13 +73,14 @@ internal sealed class PartitionConsumer(ClusterHistory history, TopicPartition n
         BrokerProcess? source = History.Serving(_readsFollowers ? Random.Pick(placement.Replicas) : placement.Leader);
         FetchResponse? response = await CallAsync(source, broker => broker.Requests.FetchAsync(request));
         if (response is not { Responses: [{ Partitions: [var answer] }] }) return;
-        if (answer.ErrorCode == ErrorCode.None && source!.Host.Placement(name.Topic, name.Partition)?.LeaderEpoch < placement.LeaderEpoch)
+        Tell($"reads {name} at {asked.FetchOffset} from {source!.Id}: {answer.ErrorCode}, {answer.Records?.Length} bytes");
+        if (answer.ErrorCode == ErrorCode.None && source.Host.Placement(name.Topic, name.Partition)?.LeaderEpoch < placement.LeaderEpoch)
         {
             throw new InvariantViolation("KnownEpoch", $"{source.Id} serves {name} in epoch {placement.LeaderEpoch} before it knows that");
         }
 
         if (answer.ErrorCode == ErrorCode.None) Take(answer);
-        if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source!.Id != placement.Leader) return;
+        if (answer.ErrorCode != ErrorCode.OffsetOutOfRange || source.Id != placement.Leader) return;
         if (!History.Swarm.DeletesRecords) throw new InvariantViolation("ConsistentRead", $"{name} has no offset {_position} any more");
         if (await ListAsync(placement, BrokerRequests.Earliest) is { } earliest) _position = Math.Max(_position, earliest.Offset);
     }

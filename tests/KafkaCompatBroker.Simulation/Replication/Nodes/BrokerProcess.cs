@@ -18,6 +18,8 @@ internal sealed class BrokerProcess : Actor
 {
     private const int RetryMs = 100;
 
+    private static readonly TimeSpan FaultInterval = TimeSpan.FromMilliseconds(100);
+
     private static readonly LogStoreOptions StoreOptions = new()
     {
         Directories = [ClusterSettings.Directory],
@@ -38,9 +40,6 @@ internal sealed class BrokerProcess : Actor
         new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level },
     ];
 
-    private readonly DirectoryAssigner _assigner;
-    private readonly ReportSender _reporter;
-    private readonly WithdrawalReviews _reviews;
     private readonly MetadataPublisher _publisher = new();
     private readonly Dictionary<int, FollowerLane> _followers = [];
     private long _wakeMs;
@@ -61,7 +60,7 @@ internal sealed class BrokerProcess : Actor
         if (isTiered) Host.Tier = new SimulatedTieringHost(this).Create();
         if (Logs.Directories[0] is { Meta: null } unformatted)
         {
-            unformatted.WriteMeta(new MetaProperties(ClusterSettings.ClusterId, Id, DirectoryAssigner.DirectoryOf(Id)), default);
+            unformatted.WriteMeta(new MetaProperties(ClusterSettings.ClusterId, Id, DirectoryId), default);
         }
 
         Host.Load(History.Metadata.Image);
@@ -69,11 +68,10 @@ internal sealed class BrokerProcess : Actor
             .PreviousEpoch;
         Coordinators = new BrokerCoordinators(this);
         Requests = new BrokerRequests(this);
-        _assigner = new DirectoryAssigner(this);
-        _reviews = new WithdrawalReviews(Host, Logs, machine.Clock);
-        _reporter = new ReportSender(this);
-        Host.Withdrawals.Changed += _assigner.Send;
-        Host.Withdrawals.Changed += _ => _reporter.Wake();
+        BrokerConnections connections = new(this);
+        ProcessClock clock = new(this, Lane.ShowingStall);
+        Faults = new(Host, Logs, connections, () => Epoch, clock, RunLater) { Interval = FaultInterval };
+        new WithdrawnLogStarts(Host, connections, clock) { Interval = FaultInterval }.AddTo(Faults);
     }
 
     public BrokerMachine Machine { get; }
@@ -92,6 +90,8 @@ internal sealed class BrokerProcess : Actor
 
     public BrokerRequests Requests { get; }
 
+    public DiskFaultDriver Faults { get; }
+
     public long PreviousEpoch { get; }
 
     /// <summary>The broker epoch; -1 until it is registered.</summary>
@@ -105,6 +105,8 @@ internal sealed class BrokerProcess : Actor
     public bool IsDoomed { get; set; }
 
     public long WallMs => Machine.Clock.WallMs;
+
+    private Uuid DirectoryId => new(5, (ulong)Id);
 
     public Partition? Find(TopicPartition name) =>
         Host.Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null;
@@ -141,6 +143,7 @@ internal sealed class BrokerProcess : Actor
         while (_publisher.Image.Offset < Epoch) await SleepAsync(20);
         strays.SetAside(_publisher.Image);
         Host.Follow(_publisher);
+        Faults.Start(_publisher);
         _hasReplicas = true;
         if (History.Swarm.FlipsBits || History.Swarm.LosesLogs) Spawn(new ReplicaRepairer(this).RunAsync);
         TakeRoles(new MetadataChanges());
@@ -164,7 +167,7 @@ internal sealed class BrokerProcess : Actor
             ClusterId = ClusterSettings.ClusterId,
             IncarnationId = History.NextId(),
             Features = Features,
-            LogDirs = [DirectoryAssigner.DirectoryOf(Id)],
+            LogDirs = [DirectoryId],
             PreviousBrokerEpoch = PreviousEpoch,
         };
         History.Metadata.Registers(request);
@@ -219,9 +222,6 @@ internal sealed class BrokerProcess : Actor
 
         Coordinators.MetadataChanged(changes);
         Host.Tier?.MetadataChanged(changes);
-        Host.Withdrawals.Review();
-        _assigner.CompareWithMetadata();
-        _reporter.Wake();
     }
 
     private void KeepHouse()
@@ -236,12 +236,16 @@ internal sealed class BrokerProcess : Actor
             Lane.RunBackgroundWork();
         }));
         Lane.Watch();
-        Lane.ShowingStall(_reviews.Review);
-        _reporter.Wake();
         int open = Logs.Directories[0].LogCount;
         Host.OpenOffline();
         if (Logs.Directories[0].LogCount > open) TakeRoles(new MetadataChanges());
         foreach (Partition partition in Host.Partitions) partition.MaybeShrinkIsr(WallMs);
+    }
+
+    private Task RunLater(Func<Task> work)
+    {
+        After(0, () => Lane.ShowingStall(() => Spawn(work)));
+        return Task.CompletedTask;
     }
 
     private void WakeIn(long delayMs)

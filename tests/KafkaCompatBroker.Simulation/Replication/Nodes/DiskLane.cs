@@ -33,6 +33,7 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
     {
         bool isFrozen = broker.Machine.IsDiskFrozen;
         CallSample writes = new(Count: isFrozen ? 1 : 0, HasOverrun: isFrozen, HasProgress: !isFrozen);
+        (bool, bool) before = (_health.IsHanging, _health.IsStalled);
         _health.Update(writes, syncs: writes, hasLongWrites: false, NowMs - _sampledMs);
         _sampledMs = NowMs;
         bool isStalled = _health.IsStalled;
@@ -46,6 +47,7 @@ internal sealed class DiskLane(BrokerProcess broker) : IStorageLane, IDisposable
             else broker.Host.Withdrawals.Clear(id, ReplicaFaults.DiskStalled);
         }
 
+        if (before != (_health.IsHanging, isStalled)) broker.Faults.Report();
         broker.History.Note(Situation.DiskStalled, isStalled);
     }
 

@@ -1,12 +1,10 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Client.Partitions;
-using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
 using KafkaCompatBroker.Tiering;
 using KafkaCompatBroker.Tiering.Upkeep;
@@ -15,7 +13,7 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Simulation.Replication.Tiered;
 
 /// <summary>Connects the product's tiered storage to a simulated broker. An error that it did not expect ends the history.</summary>
-internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost, IBrokerConnections, ILogger
+internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost, ILogger
 {
     private static readonly TieringOptions Options = new()
     {
@@ -50,17 +48,7 @@ internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost,
     // The administrator creates the topic before any other.
     public Task CreateTopicAsync(CreateTopicsRequest.CreatableTopic topic) => Task.CompletedTask;
 
-    public PartitionClient Peers => new(this, Timeout.InfiniteTimeSpan);
-
-    public async Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> =>
-        (TResponse?)await broker.CallAsync(broker.History.Serving(brokerId), other => other.Requests.HandleAsync(request))
-        ?? throw new IOException("No response.");
-
-    public void Drop(int brokerId)
-    {
-    }
+    public PartitionClient Peers => new(new BrokerConnections(broker), Timeout.InfiniteTimeSpan);
 
     public Uuid NewSegmentId() => new(7, (ulong)broker.History.NextNumber() << 32);
 

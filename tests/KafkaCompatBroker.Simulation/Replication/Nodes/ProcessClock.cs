@@ -1,9 +1,9 @@
-using KafkaCompatBroker.Simulation.Replication.Nodes;
-
-namespace KafkaCompatBroker.Simulation.Replication.Tiered;
+namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
 /// <summary>The clocks of a broker's machine, with timers that are events of one process.</summary>
-internal sealed class ProcessClock(BrokerProcess broker) : TimeProvider
+/// <param name="broker">The process.</param>
+/// <param name="around">Runs the callback of each timer; null to call it directly.</param>
+internal sealed class ProcessClock(BrokerProcess broker, Action<Action>? around = null) : TimeProvider
 {
     public override long TimestampFrequency => broker.Machine.Clock.TimestampFrequency;
 
@@ -13,7 +13,8 @@ internal sealed class ProcessClock(BrokerProcess broker) : TimeProvider
 
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        EventTimer timer = new(broker, () => callback(state));
+        Action fire = () => callback(state);
+        EventTimer timer = new(broker, around is null ? fire : () => around(fire));
         timer.Change(dueTime, period);
         return timer;
     }
