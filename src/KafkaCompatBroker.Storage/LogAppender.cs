@@ -143,8 +143,11 @@ internal sealed class LogAppender
         var facts = new RollFacts(
             active.BaseOffset, active.SizeBytes, active.FirstTimestampMs, active.CreatedMs, indexes.Offsets.Count, indexes.Time.Count,
             active.JitterMs);
-        return RollPolicy.ShouldRoll(facts, _log.Config, bytes, maxTimestampMs, lastOffset, nowMs)
-            ? Roll(Math.Max(firstOffset, _log.LogEndOffset), nowMs) : active;
+        if (!RollPolicy.ShouldRoll(facts, _log.Config, bytes, maxTimestampMs, lastOffset, nowMs)) return active;
+
+        // Replicas disagree about the leader epoch of a gap, and recognize a remote segment by the epoch at its end.
+        bool startsAtGap = _log.Config.Tiering is not null && lastOffset - _log.LogEndOffset < int.MaxValue;
+        return Roll(startsAtGap ? _log.LogEndOffset : Math.Max(firstOffset, _log.LogEndOffset), nowMs);
     }
 
     private void Appended(Segment segment, int bytes, long lastOffset, long nowMs)

@@ -130,6 +130,19 @@ public class AppendAndReadTests
     }
 
     [Fact]
+    public void A_full_segment_of_a_tiered_log_ends_with_its_last_batch_and_not_with_a_gap()
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 100, Tiering = new() });
+        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("a", "b"), 0, 0), TestLog.NowMs);
+        test.Log.AppendFromLeader(Batches.Assigned(Batches.Of("c"), 20, 2), TestLog.NowMs);
+        test.Kill();
+
+        using TestLog recovered = TestLog.Open(test.Path, TestLog.Config() with { Tiering = new() });
+        Assert.Equal(2, recovered.Log.Tier.SegmentsFrom(0).First().NextOffset);
+        Assert.Equal([(0, "a"), (1, "b"), (20, "c")], TestLog.ReadAll(recovered.Log, 0));
+    }
+
+    [Fact]
     public void Leases_outlive_roll_truncation_and_deletion()
     {
         using TestLog test = TestLog.Create(TestLog.Config() with { SegmentBytes = 1000 });
