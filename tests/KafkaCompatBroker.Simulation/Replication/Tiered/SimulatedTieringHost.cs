@@ -39,7 +39,11 @@ internal sealed class SimulatedTieringHost(BrokerProcess broker) : ITieringHost,
     public TieredStorage Create()
     {
         LocalTieredLayout store = new(new FaultyObjectStore(broker, broker.History.Objects));
-        return new TieredStorage(new TieringContext(this, store, Options, new ProcessClock(broker), this), broker.Logs.Directories[0]);
+
+        // The product's least memory holds a whole read, so a fetch that has timed out finds its bytes again. Only copied topics have
+        // segments here that take longer than a fetch.
+        TieringOptions options = broker.History.Swarm.IsMirrored ? Options with { ReadMemoryBytes = 32_768 } : Options;
+        return new TieredStorage(new TieringContext(this, store, options, new ProcessClock(broker), this), broker.Logs.Directories[0]);
     }
 
     public IHostedReplica? Find(TopicPartition name) =>
