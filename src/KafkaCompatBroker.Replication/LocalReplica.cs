@@ -10,11 +10,22 @@ namespace KafkaCompatBroker.Replication;
 /// <param name="localId">Id of this broker.</param>
 public sealed class LocalReplica(int localId)
 {
+    // The produces and fetches that are parked.
     private readonly WaitingLists _waits = new();
+
+    // The progress of the followers, and the ISR proposal in flight. Only a leader uses it.
     private readonly InSyncReplicas _inSync = new(localId);
+
+    // How many bytes each kind of reader could have read so far. A parked fetch wakes when its count changes.
     private ReadableByteCounts _readable;
+
+    // While flush.messages requires a sync, the high watermark stays at or below this offset. Otherwise it is long.MaxValue.
     private long _syncedEndOffset = long.MaxValue;
+
+    // The required sync is complete when the recovery point has reached this offset.
     private long _syncTargetOffset;
+
+    // The newest assignment. Its leader epoch and its partition epoch never go back.
     private PartitionAssignment _assignment = new(-1, -1, -1, [], []);
 
     /// <summary><c>replica.lag.time.max.ms</c>: how long a follower may lag and stay in the ISR.</summary>
@@ -108,6 +119,7 @@ public sealed class LocalReplica(int localId)
         if (isNewEpoch) EpochStartOffset = LogEndOffset;
         _inSync.Assign(assignment, isNewEpoch, nowMs);
         AdvanceHighWatermark();
+        CheckOffsets();
         return isNewEpoch;
     }
 
@@ -210,6 +222,7 @@ public sealed class LocalReplica(int localId)
         LastStableOffset = Math.Min(LastStableOffset, HighWatermark);
         _syncTargetOffset = Math.Min(_syncTargetOffset, logEndOffset);
         _readable.Truncated();
+        CheckOffsets();
     }
 
     /// <summary>Applies the high watermark from the leader's fetch response on a follower.</summary>
@@ -383,6 +396,14 @@ public sealed class LocalReplica(int localId)
     }
 
     private ErrorCode CommitResult => _inSync.MaximalCount >= InSyncRequired ? ErrorCode.None : ErrorCode.NotEnoughReplicasAfterAppend;
+
+    private void CheckOffsets()
+    {
+        if (LogStartOffset <= HighWatermark && LastStableOffset <= HighWatermark && HighWatermark <= LogEndOffset) return;
+        throw new InvalidOperationException(
+            $"The offsets of a replica are out of order: start {LogStartOffset}, last stable {LastStableOffset}, "
+            + $"high watermark {HighWatermark}, end {LogEndOffset}");
+    }
 
     private void AdvanceHighWatermark()
     {

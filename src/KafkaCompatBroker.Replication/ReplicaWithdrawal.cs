@@ -25,7 +25,10 @@ public sealed class ReplicaWithdrawal
     private const long FirstBackoffMs = 100;
     private const long BackoffMsMax = 5_000;
 
+    // The pause that follows the controller's next refusal.
     private long _backoffMs = FirstBackoffMs;
+
+    // The replica requests no withdrawal before this time, after a refusal or a forced return.
     private long _withdrawsFromMs = long.MinValue;
 
     /// <summary>The faults that are reported and not cleared.</summary>
@@ -65,6 +68,11 @@ public sealed class ReplicaWithdrawal
             // harm if min.insync.replicas keeps a single replica from acknowledging.
             bool isSafe = facts.IsCheckedByController || facts.IsLeader || facts.InSyncRequired > 1;
             IsWanted = hasReason && isSafe && facts.OthersWriting >= required && nowMs >= _withdrawsFromMs;
+            if (IsWanted && facts.OthersInSync < required)
+            {
+                throw new InvalidOperationException($"A replica would withdraw although too few others are in sync: {facts}.");
+            }
+
             return IsWanted;
         }
 

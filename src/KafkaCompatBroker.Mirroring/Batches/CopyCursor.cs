@@ -11,11 +11,23 @@ public sealed class CopyCursor
 {
     private readonly CopyRules _rules;
     private readonly Func<byte[]> _readLastBatch;
+
+    // The destination's last batch, until a fetch has shown that the source has it too. Nothing is copied before.
     private BatchMark? _unproven;
+
+    // The destination's log start offset after all pieces so far. It never goes back.
     private long _start;
+
+    // The log start offset that the destination should get as soon as its end has reached it.
     private long _sourceStart;
+
+    // The next offset to fetch. It is at least End, and above it only if the source starts later.
     private long _next;
+
+    // The source has no batch from _next up to this offset. If that is above End, an empty batch takes the destination there.
     private long _gapEnd;
+
+    // Whether a gap in the current response ends the copy, because it may hide tombstones that the destination needs.
     private bool _refusesGaps;
 
     /// <param name="copied">What the destination has.</param>
@@ -92,6 +104,7 @@ public sealed class CopyCursor
             End = _next = _gapEnd;
         }
 
+        CheckProgress(expectedEnd, batches.Length);
         if (_rules.FollowsStart) _sourceStart = Math.Max(_sourceStart, fetched.Range.Start);
         long start = Math.Min(_sourceStart, End);
         if (batches.IsEmpty && start <= _start) return null;
@@ -100,6 +113,13 @@ public sealed class CopyCursor
     }
 
     private static CopyException Broken(string message) => new(message) { NeedsNewCopy = true };
+
+    // The end moves exactly when there are batches, only forwards, and only after the proof.
+    private void CheckProgress(long endBefore, int bytes)
+    {
+        if (IsProven && End <= _next && (bytes > 0 ? End > endBefore : End == endBefore)) return;
+        throw new InvalidOperationException($"A copy went from offset {endBefore} to {End} with {bytes} bytes, and continues at {_next}.");
+    }
 
     private bool TryProve(Fetched fetched)
     {

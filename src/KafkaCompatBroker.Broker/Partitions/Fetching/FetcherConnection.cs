@@ -20,13 +20,30 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
     private const long ConsumerRoundMs = 1_000;
 
     private readonly Lock _lock = new();
+
+    // The parked partitions. All belong to _session and were read by _reader, and a closed connection has none.
     private readonly Dictionary<FetchedPartition, ParkedPartition> _parked = [];
+
+    // The session of the last fetch that could park; null before the first.
     private FetchSession? _session;
+
+    // The fetch that waits now, which an unparked partition ends. It is taken without the lock.
     private FetchOperation? _waiting;
+
+    // Who that last fetch was from, and how far it could read. Another reader unparks everything.
     private (int ReplicaId, ReadLimit Limit) _reader;
+
+    // When all partitions were last unparked, so that a fetch reads each of them.
     private long _roundMs;
+
+    // Whether a partition was unparked since the current fetch arrived, which then must not wait.
     private bool _hasUnparked;
+
+    // Nothing is parked any more, because the connection has ended or consumers share it.
     private bool _isClosed;
+
+    private FetchSession SessionOfParked =>
+        _session ?? throw new InvalidOperationException("A partition is parked on a connection without a fetch session.");
 
     /// <summary>Whether a fetch may park partitions. One with a minimum size has to count the bytes of all.</summary>
     public static bool MayPark(in FetchPlan plan, in FetchParameters parameters) =>
@@ -156,7 +173,7 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
         foreach ((FetchedPartition requested, ParkedPartition parked) in _parked)
         {
             parked.Partition.Unpark(parked);
-            lock (_session!) _session.Unpark(requested);
+            lock (SessionOfParked) SessionOfParked.Unpark(requested);
         }
 
         _parked.Clear();
@@ -173,9 +190,10 @@ internal sealed class FetcherConnection(long lagTimeMaxMs)
         lock (_lock)
         {
             if (_parked.GetValueOrDefault(requested) != parked) return;
+            if (_isClosed) throw new InvalidOperationException("A partition is parked on a closed connection.");
 
             _parked.Remove(requested);
-            lock (_session!) _session.Unpark(requested);
+            lock (SessionOfParked) SessionOfParked.Unpark(requested);
             _hasUnparked = true;
         }
 
