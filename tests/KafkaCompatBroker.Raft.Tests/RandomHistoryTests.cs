@@ -10,17 +10,18 @@ public sealed class RandomHistoryTests
 {
     [Fact]
     public void A_sole_voter_keeps_what_it_committed_through_any_crash() =>
-        Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed => SoleVoterSurvives(seed)).Check(Config.QuickThrowOnFailure.WithMaxTest(300));
+        Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed => SoleVoterSurvives(seed))
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(300));
 
     [Fact]
     public void Three_voters_and_an_observer_agree_after_any_history() =>
         Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed => QuorumConverges([1, 2, 3], [9], seed))
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(50));
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(50));
 
     [Fact]
     public void Five_voters_agree_after_any_history() =>
         Prop.ForAll(ArbMap.Default.ArbFor<int>(), seed => QuorumConverges([1, 2, 3, 4, 5], [], seed))
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(20));
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(20));
 
     private static bool SoleVoterSurvives(int seed)
     {

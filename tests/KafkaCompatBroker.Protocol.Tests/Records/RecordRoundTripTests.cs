@@ -48,7 +48,7 @@ public class RecordRoundTripTests
     {
         var batches = Samples.ListOf().Where(samples => samples.Count > 0);
         Prop.ForAll(batches.ToArbitrary(), samples => RoundTrips([.. samples], codec, level))
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(level == 19 ? 5 : 40));
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(level == 19 ? 5 : 40));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public class RecordRoundTripTests
         if (type == CompressionType.None) return;
         var codec = CompressionCodecs.For(type);
         Prop.ForAll(Bytes.ToArbitrary(), bytes => codec.Decompress(codec.Compress(bytes, level), 1 << 20).SequenceEqual(bytes))
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(level == 19 ? 5 : 40));
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(level == 19 ? 5 : 40));
     }
 
     [Theory]

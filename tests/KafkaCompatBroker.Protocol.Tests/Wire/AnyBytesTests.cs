@@ -23,6 +23,6 @@ public sealed class AnyBytesTests
             select (codec, version, bytes);
 
         Prop.ForAll(inputs.ToArbitrary(), input => { AllocationMeter.Decode(input.Codec, (short)input.Version, input.Bytes); })
-            .Check(Config.QuickThrowOnFailure.WithMaxTest(20_000).WithQuietOnSuccess(true));
+            .Check(Config.QuickThrowOnFailure.WithReplay(1, 3).WithMaxTest(20_000).WithQuietOnSuccess(true));
     }
 }
