@@ -41,4 +41,7 @@ public enum Situation
     DamageRepaired,
     RepairSourceDamaged,
     RestartedDuringRepair,
+    FollowerDiffersBelowLogStart,
+    FirstBatchOverlapsFollower,
+    RegistrationOvertaken,
 }

@@ -151,7 +151,9 @@ internal sealed class BrokerProcess : Actor
         while (await BeatAsync() is var response && response is not { ShouldShutDown: true })
         {
             // A start that cannot succeed ends, and is tried again.
-            if (!IsServing && response?.ErrorCode == ErrorCode.StaleBrokerEpoch) Machine.Kill(RetryMs);
+            bool isOvertaken = !IsServing && response?.ErrorCode == ErrorCode.StaleBrokerEpoch;
+            History.Note(Situation.RegistrationOvertaken, isOvertaken);
+            if (isOvertaken) Machine.Kill(RetryMs);
             await SleepAsync(IsServing && !IsStopping ? ClusterSettings.HeartbeatMs : RetryMs);
         }
 

@@ -2,8 +2,10 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Following;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Simulation.Replication.Checks;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 
@@ -98,7 +100,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             return step.Kind switch
             {
-                FollowerStepKind.Append => copy.Append(step.Response, broker.WallMs, out _),
+                FollowerStepKind.Append => Append(copy, step.Response),
                 FollowerStepKind.Truncate => Truncate(copy, step.Response.DivergingEpoch),
                 FollowerStepKind.FindOffsets => await MoveInsideAsync(copy),
                 _ => step.Response.ErrorCode,
@@ -120,6 +122,21 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             // The next fetch tries again.
         }
+    }
+
+    private ErrorCode Append(FollowerCopy copy, FetchResponse.PartitionData response)
+    {
+        // The leader cannot compare the epochs of a follower that ends where its own log starts.
+        (long start, long end, int lastEpoch) = copy.Position;
+        if (start < end && end == response.LogStartOffset)
+        {
+            BatchFacts? committed = broker.History.Replicas.Committed(copy.Partition.Name).At(end - 1);
+            broker.History.Note(Situation.FollowerDiffersBelowLogStart, committed is not null && committed.Epoch != lastEpoch);
+            bool hasBatch = RecordBatchView.TryRead((response.Records ?? default).Span, out RecordBatchView first) == RecordBatchStatus.Ok;
+            broker.History.Note(Situation.FirstBatchOverlapsFollower, hasBatch && first.BaseOffset < end);
+        }
+
+        return copy.Append(response, broker.WallMs, out _);
     }
 
     private ErrorCode Truncate(FollowerCopy copy, FetchResponse.EpochEndOffset diverging)
