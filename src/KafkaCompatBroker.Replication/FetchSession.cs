@@ -38,6 +38,8 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
     /// <param name="requested">The partition in the later request.</param>
     public void UpdateFrom(FetchedPartition requested)
     {
+        // A follower drops a response that arrives after it has learned of a new leader epoch, also if the leader stays.
+        if (requested.CurrentLeaderEpoch != CurrentLeaderEpoch && requested.FollowerLogStartOffset >= 0) _sentHighWatermark = -1;
         FetchOffset = requested.FetchOffset;
         BytesMax = requested.BytesMax;
         CurrentLeaderEpoch = requested.CurrentLeaderEpoch;

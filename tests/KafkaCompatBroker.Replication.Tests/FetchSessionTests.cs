@@ -17,6 +17,18 @@ public sealed class FetchSessionTests
     }
 
     [Fact]
+    public void A_follower_in_a_new_leader_epoch_gets_the_high_watermark_again()
+    {
+        FetchedPartition partition = new(new(default, "t", 0)) { CurrentLeaderEpoch = 1, FollowerLogStartOffset = 0 };
+        partition.MarkSent(Nothing);
+
+        partition.UpdateFrom(new(partition.Key) { CurrentLeaderEpoch = 1, FollowerLogStartOffset = 0 });
+        Assert.False(partition.MustBeInResponse(Nothing));
+        partition.UpdateFrom(new(partition.Key) { CurrentLeaderEpoch = 2, FollowerLogStartOffset = 0 });
+        Assert.True(partition.MustBeInResponse(Nothing));
+    }
+
+    [Fact]
     public void Epochs_count_up_and_wrap_to_one()
     {
         FetchSession session = Open(Named("t", 0));
