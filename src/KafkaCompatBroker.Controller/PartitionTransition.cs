@@ -247,7 +247,7 @@ internal sealed class PartitionTransition(ControllerContext context, TopicImage 
     private (int Leader, int[] Isr, bool IsUnclean) Recover(int first, int[] isr)
     {
         int[] live = Array.FindAll(TargetReplicas, IsUp);
-        int leader = Recovery.Choose(first, live, areAllLive: live.Length == TargetReplicas.Length, Election);
+        int leader = Recovery.Choose(first, live, down: [.. TargetReplicas.Except(live)], Election);
         return leader == PartitionImage.NoLeader ? (leader, isr, false) : (leader, [leader], true);
     }
 

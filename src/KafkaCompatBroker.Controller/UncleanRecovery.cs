@@ -17,11 +17,11 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
     /// <summary>The leader; <see cref="PartitionImage.NoLeader"/> if the election must wait.</summary>
     /// <param name="first">The replica that Apache Kafka would elect.</param>
     /// <param name="live">The replicas that are up.</param>
-    /// <param name="areAllLive">Whether no replica is down.</param>
+    /// <param name="down">The others.</param>
     /// <param name="election">What the operator has allowed or requested.</param>
-    public int Choose(int first, int[] live, bool areAllLive, ElectionKind election)
+    public int Choose(int first, int[] live, int[] down, ElectionKind election)
     {
-        if (MustWait(first, live, areAllLive, election)) return PartitionImage.NoLeader;
+        if (MustWait(first, live, down, election)) return PartitionImage.NoLeader;
         if (LogOf(first) is not { } best) return first;
 
         int chosen = first;
@@ -43,19 +43,34 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         return isEmpty && unknown != PartitionImage.NoLeader ? unknown : chosen;
     }
 
-    private bool MustWait(int first, int[] live, bool areAllLive, ElectionKind election)
+    private bool MustWait(int first, int[] live, int[] down, ElectionKind election)
     {
         if (election == ElectionKind.Forced) return false;
 
         // The records that the last leader has lost may be on any other replica, and nowhere else.
         bool needsAll = election != ElectionKind.Unclean && !IsComplete(first);
-        if (needsAll && !areAllLive) return true;
+        foreach (int broker in needsAll ? down : [])
+        {
+            if (!IsKnownToBeBehind(broker, live)) return true;
+        }
+
         foreach (int broker in live)
         {
             if (IsSilent(broker) && (needsAll || !context.Logs.IsOverdue(id, partition.LeaderEpoch, context.Image.Brokers[broker])))
             {
                 return true;
             }
+        }
+
+        return false;
+    }
+
+    // A live replica still has everything that was acknowledged before this broker went down.
+    private bool IsKnownToBeBehind(int down, int[] live)
+    {
+        foreach (int broker in live)
+        {
+            if (LogOf(broker)?.AheadOf.Contains(down) == true) return true;
         }
 
         return false;

@@ -48,6 +48,7 @@ public sealed class LogStore : IDisposable
         _housekeeping = new Housekeeping(options, directories, _logs, NowMs);
         _deletions = new LogDeletions(directories, _housekeeping, time);
         Incomplete = new IncompleteLogs(directories);
+        Absent = new AbsentReplicas(directories);
         Futures = new FutureLogs(_logs, _deletions, _housekeeping, logger);
         foreach (LogDirectory directory in directories)
         {
@@ -73,6 +74,9 @@ public sealed class LogStore : IDisposable
 
     /// <summary>The logs that have lost records while the broker was down.</summary>
     public IncompleteLogs Incomplete { get; }
+
+    /// <summary>What the replicas on brokers that are down can have at most.</summary>
+    public AbsentReplicas Absent { get; }
 
     /// <summary>How many of the logs that <see cref="Load"/> has found so far it is done with. Any thread.</summary>
     public (int Done, int All) LoadProgress => (Volatile.Read(ref _loadedCount), Volatile.Read(ref _foundCount));
@@ -154,6 +158,7 @@ public sealed class LogStore : IDisposable
         {
             directory.Attempt("load copies", () => LoadFutures(directory));
             directory.Attempt("load kept offsets", directory.Kept.ResumeOffsets);
+            Absent.Load(directory);
         }
 
         _housekeeping.AreLogsOpen = true;

@@ -37,6 +37,7 @@ public sealed class PartitionHost(
     private readonly UnsupportedTopics _tieredTopics = new();
     private readonly ReplicaLogs _replicaLogs = new(logs);
     private readonly IncompleteReplicas _incomplete = new(config.NodeId, logs, logger);
+    private readonly FencedReplicas _fenced = new(config.NodeId, logs);
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
@@ -231,6 +232,7 @@ public sealed class PartitionHost(
             _incomplete.Confirm(image);
             MetadataChanges everything = new();
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
+            everything.ChangedBrokers.UnionWith(image.Brokers.Keys);
             Apply(image, everything);
             logs.RecordLogStarts();
             ResizeFetchers(image);
@@ -276,6 +278,7 @@ public sealed class PartitionHost(
         if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
         if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
+        if (changes.ChangedTopics.Count + changes.DeletedTopics.Count + changes.ChangedBrokers.Count > 0) _fenced.Update(image, changes);
         ReportFaults();
     }
 

@@ -39,7 +39,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
             {
                 TopicPartition name = new(topic.Name, index);
                 if (!IsCandidate(topic.Partitions[index]) || logs.Find(name) is not null) continue;
-                if (logs.Incomplete.FormerEnds.ContainsKey(name)) continue;
+                if (logs.Incomplete.FormerEnds.ContainsKey(name) || HasNeverHadRecords(name, topic.Partitions[index])) continue;
                 missing.Add(name);
                 Missing(logger, name);
             }
@@ -66,6 +66,12 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
             || (placement.Leader != PartitionImage.NoLeader && placement.Isr.Contains(brokerId)));
     }
 
+    // The controller has accepted that the last run lost nothing, so the broker was killed before it made this log. That proof goes by
+    // names: a directory of another topic id may have stood in for the log.
+    private bool HasNeverHadRecords(TopicPartition name, PartitionImage placement) =>
+        placement.EligibleLeaderReplicas.Contains(brokerId)
+        && logs.Directories.All(directory => !directory.WasCleanShutdown && directory.Kept.Strays.All(stray => stray.Name != name));
+
     private static PartitionImage? PlacementOf(MetadataImage image, TopicPartition name) =>
         image.Topic(name.Topic)?.Partition(name.Partition);
 
@@ -76,8 +82,8 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
 
     [LoggerMessage(267, LogLevel.Warning,
         "The log of {Partition} has lost records: it ends at offset {EndOffset}, but had reached {FormerEndOffset}. It copies them from "
-        + "the leader. If no replica is eligible to lead, the partition waits until all its replicas are up; if one will not return, "
-        + "run kafka-leader-election.sh --election-type unclean.")]
+        + "the leader. If no replica is eligible to lead, the partition waits for the replicas that may have more; if one will not "
+        + "return, run kafka-leader-election.sh --election-type unclean.")]
     private static partial void Incomplete(ILogger logger, TopicPartition partition, long endOffset, long formerEndOffset);
 
     [LoggerMessage(268, LogLevel.Error,
@@ -87,7 +93,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
 
     [LoggerMessage(269, LogLevel.Warning,
         "The log of {Partition} has lost records: it is missing, although this replica was in sync. Unless another replica is "
-        + "eligible, the partition has no leader until all its replicas are up; if one will not return, "
+        + "eligible, the partition waits for the replicas that may have more; if one will not return, "
         + "run kafka-leader-election.sh --election-type unclean.")]
     private static partial void Missing(ILogger logger, TopicPartition partition);
 }
