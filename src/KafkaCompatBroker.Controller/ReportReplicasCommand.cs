@@ -8,8 +8,8 @@ namespace KafkaCompatBroker.Controller;
 
 /// <summary>
 /// Decides ReportReplicas, in which a broker says what only it can know: the conditions of its log directories, which of its leaders are
-/// damaged, and where its logs of leaderless partitions end. The controller notes the conditions and elects leaders; no replica leaves an
-/// ISR by this request.
+/// damaged, where its logs of leaderless partitions end, and which numbers they have used. The controller notes the conditions and elects
+/// leaders; no replica leaves an ISR by this request.
 /// </summary>
 internal static class ReportReplicasCommand
 {
@@ -20,13 +20,14 @@ internal static class ReportReplicasCommand
             return Decision<ReportReplicasResponse>.WithoutRecords(new ReportReplicasResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
         }
 
-        List<IMessage> records = [];
+        List<IMessage> records = [.. UsedNumbersCommand.Records(context.Image, request)];
+        if (records.Count > 0) context = After(context, records);
         string name = DiskNotes.NameOf(broker.Id);
         string? note = NoteOf(context.Image, broker, request)?.ToString();
         if (note != OwnNotes.Of(context.Image).GetValueOrDefault(name))
         {
             records.Add(OwnNotes.Record(name, note));
-            context = After(context, records);
+            context = After(context, records[^1..]);
         }
 
         if (context.Image.ConditionOf(broker.Id).IsFaulty())

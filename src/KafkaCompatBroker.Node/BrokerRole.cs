@@ -67,6 +67,7 @@ internal sealed class BrokerRole
         PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, replicaLogger)
         {
             DoesControllerAcceptReports = () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
+            DoesControllerMovePastNumbers = () => cluster.Image.MovesPastUsedNumbers(cluster.ActiveControllerId),
         };
         _faults = new DiskFaultDriver(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         QueryPeersAfterFaults(cluster, peers);

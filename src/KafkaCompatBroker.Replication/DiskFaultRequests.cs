@@ -10,7 +10,14 @@ namespace KafkaCompatBroker.Replication;
 /// <param name="Damaged">The replicas that have corrupt batches.</param>
 /// <param name="Logs">The logs that the controller may need to know of.</param>
 public sealed record DiskObservations(
-    (string Path, Uuid Id, DirectoryCondition Condition)[] Directories, TopicIdPartition[] Damaged, ReportReplicasRequest.LogData[] Logs);
+    (string Path, Uuid Id, DirectoryCondition Condition)[] Directories, TopicIdPartition[] Damaged, ReportReplicasRequest.LogData[] Logs)
+{
+    /// <summary>The leader epochs that logs have used ahead of the metadata.</summary>
+    public ReportReplicasRequest.EpochData[] HigherEpochs { get; init; } = [];
+
+    /// <summary>The highest producer id in the logs, if the metadata has not handed it out; otherwise -1.</summary>
+    public long UsedProducerId { get; init; } = -1;
+}
 
 /// <summary>
 /// Turns what a broker observes of its disks into requests to the controller. ReportReplicas names the faults, and only our own controller
@@ -48,7 +55,7 @@ public sealed class DiskFaultRequests(int brokerId, Func<TopicIdPartition, Uuid?
 
         _mayHaveNote |= unhealthy.Count > 0;
         bool hasNote = _mayHaveNote || OwnNotes.Of(image).ContainsKey(DiskNotes.NameOf(brokerId));
-        return !hasNote && observed is { Damaged: [], Logs: [] } ? null : new()
+        return !hasNote && observed is { Damaged: [], Logs: [], HigherEpochs: [], UsedProducerId: < 0 } ? null : new()
         {
             BrokerId = brokerId,
             BrokerEpoch = brokerEpoch,
@@ -56,6 +63,8 @@ public sealed class DiskFaultRequests(int brokerId, Func<TopicIdPartition, Uuid?
             DamagedLeaders = observed.Damaged.ToArray(
                 static id => new ReportReplicasRequest.PartitionData { TopicId = id.TopicId, PartitionIndex = id.Partition }),
             LeaderlessLogs = observed.Logs,
+            HigherEpochs = observed.HigherEpochs,
+            UsedProducerId = observed.UsedProducerId,
         };
     }
 

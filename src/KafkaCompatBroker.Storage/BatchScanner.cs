@@ -36,9 +36,6 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <summary>The offset after the last intact batch, or after the last damage that was skipped.</summary>
     public long NextOffset { get; private set; } = nextOffset;
 
-    /// <summary>From this offset on the bytes may be the remains of a crash, where a leader epoch that goes back ends the log.</summary>
-    public long FlushedEnd { get; init; } = long.MaxValue;
-
     /// <summary>The log end offset at a clean shutdown, or 0. It shows a damaged base offset in the last batch.</summary>
     public long CleanEnd { get; init; }
 
@@ -218,10 +215,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
 
         bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);
         if (known >= 0 && !_isHistoryContradicted && !(hasNext && ContradictsHistory(next.BaseOffset, nextEpoch))) return false;
-        if (epoch < _epoch)
-        {
-            return header.BaseOffset < FlushedEnd && hasNext && nextEpoch < _epoch;
-        }
+        if (epoch < _epoch) return hasNext && nextEpoch < _epoch;
 
         bool isAboveNext = hasNext && nextEpoch >= Math.Max(_epoch, 0) && nextEpoch < epoch;
         return !isAboveNext || (_bytes.TryPeek(end + next.SizeInBytes, out _, out int thirdEpoch) && thirdEpoch >= epoch);

@@ -39,6 +39,9 @@ internal sealed record LoadedLog(
     /// <summary>Segments that lack the records from an offset up to the next segment, by their checksum files.</summary>
     public IReadOnlyList<(Segment Segment, long Offset)> Missing { get; init; } = [];
 
+    /// <summary>The leader epoch of the last batch, if the epochs were not read from the batches; otherwise -1.</summary>
+    public int LastBatchEpoch { get; init; } = -1;
+
     public bool HasGapMark { get; init; }
 
     /// <summary>Whether the last run did not close the log, so that its high watermark may have been above the checkpointed one.</summary>

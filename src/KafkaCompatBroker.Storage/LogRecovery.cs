@@ -29,6 +29,7 @@ internal sealed class LogRecovery
     // Full segments whose checksum files name records that are gone, each with the first offset that is missing.
     private readonly List<(Segment Segment, long Offset)> _missing = [];
     private long _cleanEnd;
+    private int _lastBatchEpoch = -1;
     private bool _mayHaveGaps;
     private IReadOnlySet<long> _indexed = new HashSet<long>();
     private ProducerStates? _statesAfterReindexed;
@@ -136,6 +137,7 @@ internal sealed class LogRecovery
             HasGapMark = files.HasGapMark,
             LacksOldestSegments = lacksOldest,
             Missing = _missing,
+            LastBatchEpoch = clean ? _lastBatchEpoch : -1,
             IsRecovered = !checkpoint.CleanShutdown,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
@@ -270,7 +272,8 @@ internal sealed class LogRecovery
 
             position = BatchScanner.Scan(
                 segment.File, offsets.Last.Position, offsets.Count > 0 ? walk.Current.BaseOffset : segment.BaseOffset, segment.OffsetLimit,
-                (in RecordBatchView batch, int _) => nextOffset = batch.NextOffset, _cleanEnd);
+                (in RecordBatchView batch, int _) => (nextOffset, _lastBatchEpoch) = (batch.NextOffset, batch.PartitionLeaderEpoch),
+                _cleanEnd);
         }
 
         if (length == 0)

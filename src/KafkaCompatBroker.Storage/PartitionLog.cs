@@ -22,6 +22,7 @@ public sealed class PartitionLog : IDisposable
     private readonly LogReader _reader;
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
+    private readonly int _lastLoadedEpoch;
     private volatile AppendedBatch? _appended;
     private bool _lacksOldestSegments;
 
@@ -29,6 +30,7 @@ public sealed class PartitionLog : IDisposable
         LogEnvironment environment, TopicPartition topicPartition, Uuid topicId, string directory, LogConfig config, LoadedLog loaded)
     {
         TopicId = topicId;
+        _lastLoadedEpoch = loaded.LastBatchEpoch;
         _log = new LogState(environment, topicPartition, directory, config, loaded);
         var missing = new MissingBatches(_log);
         foreach ((Segment segment, long offset) in loaded.Missing) missing.NoteMissingFrom(segment, offset);
@@ -110,6 +112,9 @@ public sealed class PartitionLog : IDisposable
     public long ActiveSegmentBaseOffset => _log.Segments.Active.BaseOffset;
 
     public int LatestEpoch => _log.Epochs.History.LatestEpoch;
+
+    /// <summary>As <see cref="LatestEpoch"/>, but also right for segments that were put here without their epoch checkpoint.</summary>
+    public int HighestEpoch => Math.Max(LatestEpoch, Truncations == 0 ? _lastLoadedEpoch : -1);
 
     public LogProducers Producers { get; }
 

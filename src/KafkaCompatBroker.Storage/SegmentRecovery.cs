@@ -63,7 +63,6 @@ internal sealed class SegmentRecovery(
         int length = file.FileLength;
         using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit)
         {
-            FlushedEnd = flushedEnd,
             CleanEnd = cleanEnd,
             ExpectsNoGap = ExpectsNoGap,
             EpochOf = offset => offset < flushedEnd ? checkpointed.EpochOf(offset) : -1,

@@ -46,17 +46,20 @@ internal sealed class ReportingCluster
 
     public void ReportDamage(int id) => Send(id, new() { DamagedLeaders = [new() { TopicId = TopicId }] });
 
-    public void ReportLog(int id, int lastEpoch, long end, bool isIncomplete = false) => Send(id, new()
+    public void ReportLog(int id, int lastEpoch, long end, bool isIncomplete = false, params int[] aheadOf) => Send(id, new()
     {
         LeaderlessLogs =
         [
             new()
             {
                 TopicId = TopicId, LeaderEpoch = Partition.LeaderEpoch, LastRecordEpoch = lastEpoch, EndOffset = end,
-                IsIncomplete = isIncomplete,
+                IsIncomplete = isIncomplete, AheadOf = aheadOf,
             },
         ],
     });
+
+    public void ReportEpoch(int id, int leaderEpoch, int usedEpoch) =>
+        Send(id, new() { HigherEpochs = [new() { TopicId = TopicId, LeaderEpoch = leaderEpoch, UsedEpoch = usedEpoch }] });
 
     /// <summary>Whether the controller lets the replica leave the ISR.</summary>
     public bool Withdraw(int id) => Assign(id, Uuid.LostDirectory) == ErrorCode.None;

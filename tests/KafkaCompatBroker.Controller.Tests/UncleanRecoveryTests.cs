@@ -43,6 +43,35 @@ public sealed class UncleanRecoveryTests
     }
 
     [Fact]
+    public void A_replica_that_is_down_is_not_waited_for_if_a_live_log_is_ahead_of_it()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(1);
+        cluster.Start(2);
+        cluster.ReportLog(1, lastEpoch: 0, end: 80, isIncomplete: true);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90, isIncomplete: true);
+        Assert.Equal(NoLeader, cluster.Partition.Leader);
+
+        cluster.ReportLog(2, lastEpoch: 0, end: 90, isIncomplete: true, aheadOf: 3);
+
+        Assert.Equal(2, cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(0, 7, true)]
+    [InlineData(1, 7, false)]
+    [InlineData(0, int.MaxValue, false)]
+    public void A_leader_epoch_that_a_log_has_used_is_passed_without_another_change(int seenEpoch, int usedEpoch, bool isRaised)
+    {
+        ReportingCluster cluster = new([1, 2, 3]);
+
+        cluster.ReportEpoch(3, seenEpoch, usedEpoch);
+
+        Assert.Equal((isRaised, 1), (cluster.Partition.LeaderEpoch > 7, cluster.Partition.Leader));
+        Assert.Equal([1, 2, 3], cluster.Partition.Isr);
+    }
+
+    [Fact]
     public void An_operator_ends_the_wait_for_a_replica_that_will_not_return()
     {
         ReportingCluster cluster = AllDown();

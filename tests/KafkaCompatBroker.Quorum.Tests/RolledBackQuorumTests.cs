@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
@@ -86,6 +87,42 @@ public sealed class RolledBackQuorumTests : IDisposable
         string kept = Assert.Single(Directory.GetDirectories(FilesOf(broker).Log, "replaced-*"));
         Assert.Contains("later", File.ReadAllText(Assert.Single(Directory.GetFiles(kept, "*.log"))), StringComparison.Ordinal);
         Assert.Single(Directory.GetDirectories(DataOf(broker), "later-0.*-stray"));
+    }
+
+    [Fact]
+    public async Task After_older_metadata_the_leader_epoch_and_the_producer_ids_pass_those_in_the_log()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(Quick);
+        await CreateAsync([node], "t");
+        Copy(FilesOf(node).Log, _copies["older"]);
+        for (int count = 0; count < 3; count++) await node.RestartAsync();
+        (int Epoch, long ProducerId) before = await ProduceAsync(node);
+        await node.Server.StopAsync();
+
+        Replace(FilesOf(node).Log, _copies["older"]);
+        File.Delete(FilesOf(node).SyncedEnd);
+        await node.RunAsync();
+
+        await UntilAsync(() => node.Server.Metadata.Image.Topic("t")!.Partitions[0].LeaderEpoch > before.Epoch);
+        Assert.True((await ProduceAsync(node)).ProducerId > before.ProducerId);
+    }
+
+    private static async Task<(int Epoch, long ProducerId)> ProduceAsync(TestBroker node)
+    {
+        using TestClient client = await node.ConnectAsync();
+        InitProducerIdResponse producer = await UntilAsync(
+            () => client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4),
+            static response => response.ErrorCode == ErrorCode.None);
+        ProduceRequest request = new()
+        {
+            Acks = -1,
+            TimeoutMs = 10_000,
+            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(producer.ProducerId, 0, 0, "a") }] }],
+        };
+        await UntilAsync(
+            () => client.CallAsync<ProduceRequest, ProduceResponse>(request, 9),
+            static response => response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None);
+        return (node.Server.Metadata.Image.Topic("t")!.Partitions[0].LeaderEpoch, producer.ProducerId);
     }
 
     private static string DataOf(TestBroker node) => Path.Combine(node.Directory, "data");

@@ -170,6 +170,21 @@ public sealed class MissingRecordsTests : IDisposable
         Assert.Equal(isKnownAsKill ? [(offset, offset + 1)] : [], test.Log.Damage.Ranges.Select(ToOffsets));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Unflushed_batches_are_not_cut_because_their_leader_epoch_goes_back(int count)
+    {
+        using (TestLog killed = TestLog.Open(_home.Path, TestLog.Config()))
+        {
+            foreach (int epoch in (int[])[7, 7, .. Enumerable.Repeat(2, count)]) killed.Append(Batches.Of("a"), epoch);
+        }
+
+        using TestLog test = TestLog.Open(_home.Path, TestLog.Config());
+
+        Assert.Equal((2 + count, 7), (TestLog.ReadAll(test.Log, 0).Count, test.Log.HighestEpoch));
+    }
+
     [Fact]
     public void A_clean_shutdown_does_not_count_when_the_checkpoints_are_gone_with_the_logs()
     {

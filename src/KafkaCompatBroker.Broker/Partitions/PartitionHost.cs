@@ -43,6 +43,7 @@ public sealed class PartitionHost(
     private volatile MetadataImage _image = MetadataImage.Empty;
     private ReplicaMoves? _moves;
     private ReplicaWithdrawals? _withdrawals;
+    private NumbersAhead? _ahead;
     private LeaderContext? _context;
 
     /// <summary>How long a follower may lag and stay in the ISR.</summary>
@@ -56,6 +57,12 @@ public sealed class PartitionHost(
 
     /// <summary>Whether the active controller is known to accept ReportReplicas.</summary>
     public Func<bool> DoesControllerAcceptReports { get; init; } = static () => true;
+
+    /// <summary>Whether the active controller is known to move past the numbers of <see cref="Ahead"/>.</summary>
+    public Func<bool> DoesControllerMovePastNumbers { get; init; } = static () => true;
+
+    /// <summary>The leader epochs and producer ids that the logs have used ahead of the metadata.</summary>
+    public NumbersAhead Ahead => LazyInitializer.EnsureInitialized(ref _ahead, () => new(DoesControllerMovePastNumbers, time, logger));
 
     /// <summary>How many replicas have lost records while the broker was down, and are not in sync again.</summary>
     public int IncompleteCount => logs.Incomplete.FormerEnds.Count;
@@ -234,6 +241,7 @@ public sealed class PartitionHost(
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
             everything.ChangedBrokers.UnionWith(image.Brokers.Keys);
             Apply(image, everything);
+            Ahead.FindProducerId(logs.Logs);
             logs.RecordLogStarts();
             ResizeFetchers(image);
             Moves.Resume();
@@ -429,6 +437,13 @@ public sealed class PartitionHost(
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
             {
+                int leaderEpoch = topic.Partitions[index].LeaderEpoch;
+                if (log.HighestEpoch > leaderEpoch && Ahead.MustWait(log, leaderEpoch, log.HighestEpoch))
+                {
+                    _topicsWithOfflineReplicas.Add(topic.Id);
+                    return null;
+                }
+
                 MirrorSource? copiedFrom = image.CopiedFrom(topic.Id);
                 if (copiedFrom is not null) _copiedTopics.Add(topic.Id);
                 return new Partition(name, topic.Id, _brokerId, log, Context, copiedFrom) { Counts = counts, Tier = Tier };

@@ -90,7 +90,8 @@ public static class ImageRecords
         }
     }
 
-    private static PartitionRecord Partition(TopicImage topic, int index, bool keepsDirectories)
+    /// <summary>The record of one partition.</summary>
+    public static PartitionRecord Partition(TopicImage topic, int index, bool keepsDirectories)
     {
         PartitionImage partition = topic.Partitions[index];
         return new PartitionRecord

@@ -10,13 +10,15 @@ public static class OwnNodes
 
     /// <summary>
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
-    /// <see cref="MirrorNotes"/> and serve DescribeFindings. Each release raises it, so that a cluster of mixed releases is recognized.
+    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>. Each release
+    /// raises it, so that a cluster of mixed releases is recognized.
     /// </summary>
     public const short Level = 4;
 
     private const short LevelOfReplicaReports = 2;
     private const short LevelOfMirrors = 3;
     private const short LevelOfFindings = 3;
+    private const short LevelOfUsedNumbers = 4;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -31,9 +33,11 @@ public static class OwnNodes
 
     /// <summary>Whether a controller is known to accept ReportReplicas.</summary>
     public static bool AcceptsReplicaReports(this MetadataImage image, int controllerId) =>
-        image.Controllers.TryGetValue(controllerId, out ControllerImage? controller)
-            ? controller.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports
-            : image.Brokers.GetValueOrDefault(controllerId)?.ReportsReplicas() == true;
+        LevelOfController(image, controllerId) >= LevelOfReplicaReports;
+
+    /// <summary>Whether a controller is known to move past <see cref="UsedNumbers"/>.</summary>
+    public static bool MovesPastUsedNumbers(this MetadataImage image, int controllerId) =>
+        LevelOfController(image, controllerId) >= LevelOfUsedNumbers;
 
     /// <summary>The ids of the registered brokers and controllers that ignore <see cref="MirrorNotes"/>, in order.</summary>
     public static int[] NodesWithoutMirrors(this MetadataImage image) =>
@@ -47,4 +51,8 @@ public static class OwnNodes
     /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
     public static bool IsForeignController(this MetadataImage image, int id) =>
         (image.Controllers.GetValueOrDefault(id)?.IsOwn() ?? image.Brokers.GetValueOrDefault(id)?.IsOwn()) == false;
+
+    private static short? LevelOfController(MetadataImage image, int id) =>
+        (image.Controllers.GetValueOrDefault(id)?.Features ?? image.Brokers.GetValueOrDefault(id)?.Features)
+        ?.GetValueOrDefault(Feature)?.Highest;
 }

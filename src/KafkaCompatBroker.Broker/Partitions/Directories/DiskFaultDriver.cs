@@ -61,6 +61,7 @@ internal sealed class DiskFaultDriver : IDisposable
         RepeatAfterFaults(() => _host.Withdrawals.NeedsReview, ReviewAsync, Interval);
         _isStarted = true;
         _host.Withdrawals.Changed += OnFaults;
+        _host.Ahead.Found += Report;
         _host.Moves.Moved += partition =>
         {
             _host.Fetchers?.Relocate(partition);

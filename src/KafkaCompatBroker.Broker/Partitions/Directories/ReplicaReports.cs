@@ -25,7 +25,11 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
             logs.Directories.Where(directory => !directory.IsOffline && host.DataDirectories.Contains(directory.Path))
                 .ToArray(directory => (directory.Path, directory.Id, ConditionOf(directory, refusing.Contains(directory.Disk)))),
             host.Withdrawals.WithFault(ReplicaFaults.Damaged),
-            LeaderlessLogs(image));
+            LeaderlessLogs(image))
+        {
+            HigherEpochs = host.Ahead.Epochs(image),
+            UsedProducerId = host.Ahead.ProducerId(image),
+        };
     }
 
     /// <summary>The directory that the metadata should have for a replica; null if it has no log, or its directory has no id.</summary>
