@@ -165,6 +165,12 @@ internal sealed class LogState
         set => Volatile.Write(ref _doubtfulEndOffset, value);
     }
 
+    /// <summary>Where the log ended at the start of the broker; -1 if it was created or moved since.</summary>
+    public long LoadedEndOffset { get; set; } = -1;
+
+    /// <summary>Whether a tiered log was loaded without its oldest segments, and it is not known yet that the store has them all.</summary>
+    public bool MayLackLocalSegments { get; set; }
+
     public long LogEndOffset
     {
         get => Volatile.Read(ref _logEndOffset);

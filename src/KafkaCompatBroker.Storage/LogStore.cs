@@ -433,6 +433,7 @@ public sealed class LogStore : IDisposable
         var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded)
         {
             CleanedUpTo = directory.CleanedOffsets.GetValueOrDefault(key),
+            LoadedEndOffset = loaded.LogEndOffset,
         };
 
         // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.

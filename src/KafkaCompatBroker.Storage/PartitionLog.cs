@@ -74,6 +74,7 @@ public sealed class PartitionLog : IDisposable
                 _log.MoveStart(Segments.First.BaseOffset);
             }
 
+            _log.MayLackLocalSegments |= _lacksOldestSegments && value.Tiering is not null;
             _lacksOldestSegments = false;
             _log.Config = value;
         }
@@ -126,6 +127,9 @@ public sealed class PartitionLog : IDisposable
 
     /// <summary>Everything below went through a round of compaction; 0 before the first.</summary>
     public long CleanedUpTo { get => _log.CleanedUpTo; internal init => _log.CleanedUpTo = value; }
+
+    /// <inheritdoc cref="LogState.LoadedEndOffset"/>
+    internal long LoadedEndOffset { init => _log.LoadedEndOffset = value; }
 
     /// <summary>How often the log was truncated since it was opened.</summary>
     public int Truncations => _log.Truncations;

@@ -36,6 +36,10 @@ internal static partial class TieringLog
         + "for segments of it: {Reason}")]
     public static partial void StartedUnchecked(ILogger logger, TopicPartition partition, long offset, string reason);
 
+    [LoggerMessage(2940, LogLevel.Information, "{Partition} continues at offset {Offset}. The store could not be searched for later "
+        + "segments of it: {Reason}")]
+    public static partial void ContinuedUnchecked(ILogger logger, TopicPartition partition, long offset, string reason);
+
     [LoggerMessage(2920, LogLevel.Information, "The leader epochs of the remote part of {Partition} were taken from __remote_log_metadata")]
     public static partial void EpochsRestored(ILogger logger, TopicPartition partition);
 

@@ -61,6 +61,51 @@ public sealed class LostDiskTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task A_disk_that_was_rolled_back_continues_after_the_segments_that_were_copied_since()
+    {
+        await _partition.CreateAsync();
+        await _partition.ProduceAsync(0, 6);
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
+        await _partition.Broker.Server.StopAsync();
+        string data = Path.Combine(_partition.Broker.Directory, "data");
+        Dictionary<string, byte[]> older = Directory.GetFiles(data, "*", SearchOption.AllDirectories)
+            .ToDictionary(static path => path, File.ReadAllBytes);
+        await _partition.Broker.RunAsync();
+        await _partition.Broker.RestartAsync();
+        await _partition.ProduceAsync(6, 13);
+        await _partition.UntilOffsetAsync(TestPartition.EarliestLocal, 12);
+        await _partition.Broker.Server.StopAsync();
+        Array.ForEach(Directory.GetFiles(data, "*", SearchOption.AllDirectories), File.Delete);
+        foreach ((string path, byte[] bytes) in older) await File.WriteAllBytesAsync(path, bytes);
+
+        await _partition.Broker.RunAsync();
+
+        await _partition.ProduceAsync(12, 14);
+        await _partition.AssertRecordsAsync(0, 14);
+    }
+
+    [Fact]
+    public async Task A_local_segment_that_is_lost_before_it_was_copied_comes_back_from_another_replica()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2, _store.PropertiesWith());
+        TestPartition first = new(cluster.Brokers[0]);
+        await first.CreateAsync([1, 2]);
+        await first.ProduceAsync(0, 6);
+        await first.UntilOffsetAsync(TestPartition.EarliestLocal, 4);
+        await first.AlterAsync(("remote.log.copy.disable", "true"), ("local.retention.bytes", "-2"));
+        await first.ProduceAsync(6, 13);
+        await first.Broker.Server.StopAsync();
+        string oldest = Path.Combine(first.Broker.Directory, "data", "tiered-0", $"{4:d20}.log");
+        byte[] lost = await File.ReadAllBytesAsync(oldest);
+        File.Delete(oldest);
+
+        await first.Broker.RunAsync();
+
+        await Eventually.UntilAsync(() => File.Exists(oldest) && new FileInfo(oldest).Length == lost.Length);
+        Assert.Equal(lost, Storage.Files.SharedFile.ReadAllBytes(oldest));
+    }
+
+    [Fact]
     public async Task A_log_that_has_always_been_empty_does_not_wait_for_the_store()
     {
         await _partition.CreateAsync();

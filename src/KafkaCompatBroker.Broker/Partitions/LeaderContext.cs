@@ -1,5 +1,6 @@
-using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Replication;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -13,6 +14,9 @@ public sealed record LeaderContext(
     Action<TopicIdPartition, ReplicaFaults> ReportFault)
 {
     private const long UsualLagTimeMaxMs = 30_000;
+
+    /// <summary>Has the controller raise leader epochs; null if there is no controller.</summary>
+    public NumbersAhead? Ahead { get; init; }
 
     /// <summary>The context of a standalone broker.</summary>
     public static LeaderContext Standalone { get; } = new(static _ => true, static (_, _) => { }, UsualLagTimeMaxMs, static (_, _) => { });

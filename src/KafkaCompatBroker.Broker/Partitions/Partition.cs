@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Partitions.Mirroring;
 using KafkaCompatBroker.Broker.Partitions.Remote;
@@ -66,6 +67,8 @@ public sealed class Partition
     public TieredStorage? Tier { get; init; }
 
     internal RemoteEndWait RemoteEnd => new(_state, _writer);
+
+    internal NumbersAhead? Ahead => _context.Ahead;
 
     internal PartitionMirror Mirror => new(_state, _writer);
 

@@ -60,10 +60,12 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
     public int ResumedLeaderEpoch { get; set; }
 
     /// <summary>
-    /// Whether the replica leads with a log that is empty or has lost records, and may have to continue after remote segments.
+    /// Whether the replica leads with a log that may have to continue after remote segments: it is empty or has lost records, or it has
+    /// just been loaded and no other replica could show that it is outdated.
     /// </summary>
     public bool AwaitsRemoteEnd =>
-        Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch && Log.Tier.MayEndTooEarly;
+        Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch
+        && (Log.Tier.MayEndTooEarly || (ResumedLeaderEpoch == 0 && Replica.Assignment.Replicas.Count == 1 && Log.Tier.IsAsLoaded));
 
     /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode RequestError =>

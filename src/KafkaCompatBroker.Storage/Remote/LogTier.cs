@@ -36,6 +36,19 @@ public readonly struct LogTier
     /// <summary>Whether the log is empty or has lost records, and got none since. The remote store may then have later ones.</summary>
     public bool MayEndTooEarly => _log.LogEndOffset is var end && (end == 0 || end == _log.DoubtfulEndOffset);
 
+    /// <summary>Whether the log has got no record since the start. Nothing local shows whether its disk was rolled back.</summary>
+    public bool IsAsLoaded => _log.LogEndOffset == _log.LoadedEndOffset;
+
+    /// <inheritdoc cref="LogState.MayLackLocalSegments"/>
+    public bool MayLackLocalSegments => _log is { MayLackLocalSegments: true, Truncations: 0 };
+
+    /// <summary>Reports any offsets between the remote and the local segments as damage. Waits for the disk.</summary>
+    public void NoteRemoteEnd(long offset)
+    {
+        if (MayLackLocalSegments && offset < LocalStartOffset) _damage.NoteMissingStart(offset);
+        _log.MayLackLocalSegments = false;
+    }
+
     /// <summary>
     /// Whether an epoch has ended in the remote part, whose epochs this log has lost and not yet restored.
     /// <see cref="PartitionLog.OffsetForEpoch"/> then gives only an upper bound.

@@ -87,10 +87,17 @@ public sealed class LogRestore
         PartitionImage? placement = _context.Host.Image.Topic(log.TopicId)?.Partition(log.TopicPartition.Partition);
         if (end > 0 && placement is { Isr.Length: > 1 }) return default;
         MetadataFeed? feed = _metadata.Find(log.Id());
-        if (feed is not null) await feed.CatchUpAsync(cancellation).WithoutHostPool();
-        RemoteSegment? last = feed?.Query(log.Id(), segments => segments.All
-            .Where(segment => segment.IsCopied && segment.LastEpoch < leader.Epoch)
-            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset, segment.Presence != Presence.Missing)));
+        if (feed is not null && log.Tier.MayEndTooEarly) await feed.CatchUpAsync(cancellation).WithoutHostPool();
+        if (end > 0 && placement is { Replicas.Length: 1 }
+            && await new UnlistedSegments(_context, _marker, leader, feed).FindContinuationAsync(cancellation).WithoutHostPool()
+                is [_, ..] unlisted)
+        {
+            feed = await ListAgainAsync(log, unlisted, cancellation).WithoutHostPool();
+        }
+
+        RemoteSegment[] copied = feed?.Query(log.Id(), static segments => segments.All.Where(static each => each.IsCopied).ToArray()) ?? [];
+        RemoteSegment? last = leader.RequireEarlier(copied)
+            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset, segment.Presence != Presence.Missing));
         if (replica.LocalStartOffset < end)
         {
             // The local records are replaced, so the store must have them all.
@@ -106,6 +113,27 @@ public sealed class LogRestore
         }
 
         return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
+    }
+
+    // The local records are about to be replaced, so consumers must find them in the store.
+    private async Task<MetadataFeed> ListAgainAsync(PartitionLog log, RemoteSegment[] unlisted, CancellationToken cancellation)
+    {
+        if (_metadata.Find(log.Id()) is null) await _metadata.CreateTopicAsync().WaitAsync(cancellation).WithoutHostPool();
+        MetadataFeed feed = _metadata.Require(log.Id());
+        await feed.CatchUpAsync(cancellation).WithoutHostPool();
+        string topic = log.TopicPartition.Topic;
+        foreach (RemoteSegment segment in unlisted)
+        {
+            segment.State = RemoteSegmentState.CopyStarted;
+            if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is null)
+            {
+                await feed.WriteAsync([segment.ToRecord(topic, log.Id())], cancellation).WithoutHostPool();
+            }
+
+            await feed.WriteAsync(topic, log.Id(), [segment], RemoteSegmentState.CopyFinished, cancellation).WithoutHostPool();
+        }
+
+        return feed;
     }
 
     // Their markers were in the lost part of the log, and no coordinator will send them again.

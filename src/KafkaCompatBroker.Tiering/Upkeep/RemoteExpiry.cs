@@ -14,6 +14,7 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
     public async Task<RemoteSegment[]> ExpireAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)
     {
         PartitionLog log = leader.Log;
+        await FindLostSegmentsAsync(log, feed, cancellation).WithoutHostPool();
         await CorrectLogStartAsync(leader, feed, cancellation).WithoutHostPool();
         LogConfig config = log.Config;
         if (config.IsDeleted)
@@ -39,6 +40,27 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
 
         leader.DivergentSegments = divergent.Length;
         return garbage;
+    }
+
+    /// <summary>
+    /// Has local segments repaired that were lost before they were copied. Call it before anything is copied or the start is corrected,
+    /// which would both take the gap for granted.
+    /// </summary>
+    public async Task FindLostSegmentsAsync(PartitionLog log, MetadataFeed feed, CancellationToken cancellation)
+    {
+        if (!log.Tier.MayLackLocalSegments) return;
+        long localStart = log.Tier.LocalStartOffset;
+        long remoteEnd = feed.Query(log.Id(), segments => segments.All
+            .Where(static segment => segment.State != RemoteSegmentState.CopyStarted).Select(static segment => segment.NextOffset)
+            .Append(Math.Max(log.LogStartOffset, segments.DeletedEndOffset)).Max());
+
+        // The metadata may have been lost, and not the segments.
+        if (remoteEnd < localStart && await FindUnlistedAsync(log, feed, localStart, cancellation).WithoutHostPool() is not null)
+        {
+            remoteEnd = localStart;
+        }
+
+        await log.OnDiskAsync(() => log.Tier.NoteRemoteEnd(remoteEnd), cancellation).WithoutHostPool();
     }
 
     private async Task CorrectLogStartAsync(Leadership leader, MetadataFeed feed, CancellationToken cancellation)

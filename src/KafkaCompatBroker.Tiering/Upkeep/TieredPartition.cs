@@ -117,6 +117,7 @@ internal sealed class TieredPartition
         feed ??= _services.Metadata.Require(log.Id());
         await feed.CatchUpAsync(cancellation).WithoutHostPool();
         await _services.Sync.RestoreEpochsAsync(log, feed, cancellation).WithoutHostPool();
+        await _services.Expiry.FindLostSegmentsAsync(log, feed, cancellation).WithoutHostPool();
         if (await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).WithoutHostPool() is { } missing)
         {
             await ReportMissingAsync(leader, log, missing, cancellation).WithoutHostPool();

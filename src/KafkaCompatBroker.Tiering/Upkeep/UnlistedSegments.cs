@@ -9,8 +9,8 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>
-/// Searches the store for a leader whose log is empty and whose metadata lists no copied segment. Usually the partition has never had a
-/// record. But one lost disk can take both the log and the metadata, and the log must not use the offsets of its remote records again.
+/// Searches the store for segments that the metadata does not list. Usually there are none. But one disk that is lost or rolled back can
+/// take both the end of the log and the metadata, and the log must not use the offsets of its remote records again.
 /// </summary>
 internal sealed class UnlistedSegments(TieringContext context, StoreMarker marker, Leadership leader, MetadataFeed? feed)
 {
@@ -19,7 +19,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
 
     private PartitionLog Log => leader.Log;
 
-    /// <summary>The segment after which the log continues; null if there is none.</summary>
+    /// <summary>For an empty log whose metadata lists no copy: the segment after which it continues; null if there is none.</summary>
     public async Task<RemoteSegment?> FindLastAsync(CancellationToken cancellation)
     {
         // If another replica is in sync with the empty log, no disk was lost.
@@ -52,18 +52,58 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
             candidates.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool()));
         }
 
-        return candidates.Where(segment => segment.LastEpoch < leader.Epoch)
-            .MaxBy(static segment => (segment.LastEpoch, segment.NextOffset));
+        return leader.RequireEarlier(candidates).MaxBy(static segment => (segment.LastEpoch, segment.NextOffset));
+    }
+
+    /// <summary>
+    /// For the only replica, with records: the unlisted segments, if they continue its log. Producers wait for this only briefly, because
+    /// nothing shows that the disk was rolled back.
+    /// </summary>
+    public async Task<RemoteSegment[]> FindContinuationAsync(CancellationToken cancellation)
+    {
+        List<StoredSegment> unlisted = [];
+        try
+        {
+            await WithTimeoutAsync(SearchAsync, cancellation).WithoutHostPool();
+        }
+        catch (Exception cause) when (FailureReports.IsExpected(cause))
+        {
+            TieringLog.ContinuedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
+            return [];
+        }
+
+        if (!unlisted.Exists(stored => stored.Key.StartOffset >= Log.ActiveSegmentBaseOffset)) return [];
+        List<RemoteSegment> found = [];
+        foreach (StoredSegment stored in unlisted.OrderBy(static stored => stored.Key.StartOffset))
+        {
+            found.Add(RemoteSegment.Of(await context.Store.DescribeAsync(stored, cancellation).WithoutHostPool()));
+        }
+
+        // They may also be of a former log, whose offsets this one has used again.
+        long last = Log.LogEndOffset - 1;
+        RemoteSegment[] listed = feed?.Query(Log.Id(), segments => segments.Covering(last).ToArray()) ?? [];
+        bool continues = found.Concat(listed).Any(segment =>
+            segment.StartOffset <= last && last < segment.NextOffset && segment.EpochOf(last) == Log.EpochOf(last));
+        return continues ? [.. found] : [];
+
+        async Task SearchAsync(CancellationToken deadline)
+        {
+            if (feed is not null) await feed.CatchUpAsync(deadline).WithoutHostPool();
+            unlisted = await ListAsync(deadline).WithoutHostPool();
+        }
     }
 
     // The listing itself may take long, because it may be long.
-    private async Task RequireResponseAsync(CancellationToken cancellation)
+    private Task RequireResponseAsync(CancellationToken cancellation) =>
+        WithTimeoutAsync(deadline => context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline), cancellation);
+
+    private async Task WithTimeoutAsync(Func<CancellationToken, Task> work, CancellationToken cancellation)
     {
         using CancellationTokenSource deadline = new(ResponseTimeout, context.Time);
         using CancellationTokenRegistration linked = cancellation.UnsafeRegister(_ => deadline.Cancel(), null);
         try
         {
-            await context.Store.Markers.ExistsAsync(context.Host.ClusterId, deadline.Token).WithoutHostPool();
+            await work(deadline.Token).WithoutHostPool();
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
