@@ -81,12 +81,17 @@ public sealed class DiskReserve(IFileStore store, long? configuredBytes, ILogger
     /// How many bytes must be freed so that, after <paramref name="wantedBytes"/> more are written, the volume is not near its reserve.
     /// Near is the level at which producers go on, plus the default reserve for what they write until the next measurement.
     /// </summary>
-    internal long MissingBytes(long wantedBytes)
+    internal long MissingBytes(long wantedBytes) => Math.Max(0, (wantedBytes - BytesUntilNear()) ?? 0);
+
+    /// <summary>How much can be written before the volume is near its reserve; null if its size is not known.</summary>
+    public long? SpareBytes() => BytesUntilNear() is { } bytes ? Math.Max(0, bytes) : null;
+
+    private long? BytesUntilNear()
     {
-        if (store.Space() is not { TotalBytes: > 0 } space) return 0;
+        if (store.Space() is not { TotalBytes: > 0 } space) return null;
 
         long reserveBytes = Math.Min(configuredBytes ?? DefaultBytes(space), space.TotalBytes);
-        return Math.Max(0, (2 * reserveBytes) + DefaultBytes(space) + wantedBytes - space.FreeBytes);
+        return space.FreeBytes - (2 * reserveBytes) - DefaultBytes(space);
     }
 
     private static long DefaultBytes(DiskSpace space) => Math.Min(DefaultBytesMax, space.TotalBytes / DefaultShareOfVolume);

@@ -109,6 +109,9 @@ public sealed class LogDirectory : IDisposable
     /// <summary>Deletes one of <see cref="KeptLogs.Strays"/>; false if the directory has failed. It waits for the disk.</summary>
     public bool DiscardStray(string path) => Attempt("discard stray log", () => Kept.DiscardStray(path));
 
+    /// <summary>Makes one of its logs durable; false if the directory has failed or is full. It waits for the disk.</summary>
+    public bool Flush(PartitionLog log) => Attempt("flush", log.Flush);
+
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)
     {

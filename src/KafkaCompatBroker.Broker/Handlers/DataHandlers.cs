@@ -30,6 +30,8 @@ public sealed class DataHandlers(
         .Add(new DescribeMirrorsHandler(cluster))
         .Add(new DescribeDeletedHandler(logs, WaitingFetches.Disk))
         .Add(new FetchDeletedHandler(logs, WaitingFetches.Disk))
+        .Add(new DescribeStraysHandler(logs, host.DataDirectories, WaitingFetches.Disk, timers.Time))
+        .Add(new FlushReplicasHandler(logs, WaitingFetches.Disk))
         .Add(new DescribeProducersHandler(host))
         .Add(new DescribeLogDirsHandler(
             logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))

@@ -13,7 +13,7 @@ internal static class RequestAudit
     public static bool HasChanges(ApiKey api) => api is ApiKey.DeleteRecords or ApiKey.DeleteGroups or ApiKey.OffsetDelete
         or ApiKey.OffsetCommit or ApiKey.AlterShareGroupOffsets or ApiKey.DeleteShareGroupOffsets or ApiKey.AddRaftVoter
         or ApiKey.RemoveRaftVoter or ApiKey.AlterReplicaLogDirs or ApiKey.IncrementalAlterConfigs or ApiKey.UpdateFeatures
-        or ApiKey.DescribeDeleted or ApiKey.AlterBalance;
+        or ApiKey.DescribeDeleted or ApiKey.DescribeStrays or ApiKey.AlterBalance;
 
     /// <summary>The changes that succeeded. Offsets count only when they are set from outside the group.</summary>
     public static IEnumerable<AuditedAction> Changes(IMessage request, IMessage? result, MetadataImage image) => (request, result) switch
@@ -55,6 +55,10 @@ internal static class RequestAudit
             from topic in discarded.Topics
             where topic.ErrorCode == ErrorCode.None
             select new AuditedAction("discard-deleted", $"topic:{topic.Name}", ("id", topic.TopicId.ToString())),
+        (DescribeStraysRequest { DiscardedPaths: not null }, DescribeStraysResponse discarded) =>
+            from log in discarded.Logs
+            where log.ErrorCode == ErrorCode.None
+            select new AuditedAction("discard-stray", $"topic:{log.Topic}", ("path", log.Path)),
         (UpdateFeaturesRequest { ValidateOnly: false } update, UpdateFeaturesResponse { ErrorCode: ErrorCode.None }) =>
             from feature in update.FeatureUpdates
                 // The quorum keeps its own version outside the metadata records.

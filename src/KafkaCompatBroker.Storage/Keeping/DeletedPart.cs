@@ -51,7 +51,7 @@ public sealed class DeletedPart
             if (offset < replica.LogStartOffset || offset > replica.EndOffset) return (ErrorCode.OffsetOutOfRange, default);
             try
             {
-                return new DeletedLogReader(_store, Path, replica).Read(offset, bytesMax, atLeastOneBatch) is { } batches
+                return new DeletedLogReader(new(_store, Path), replica).Read(offset, bytesMax, atLeastOneBatch) is { } batches
                     ? (ErrorCode.None, batches) : (ErrorCode.CorruptMessage, default);
             }
             catch (Exception cause) when (FileErrors.IsFileFailure(cause))

@@ -11,7 +11,8 @@ internal static partial class KeptLog
     public static partial void Kept(ILogger logger, LogLevel level, string reason, long bytes, string path, long retentionMs);
 
     [LoggerMessage(15, LogLevel.Warning,
-        "{Reason}. {Bytes} bytes stay in {Path} until you restore or delete them, because they may be the only copy of their records")]
+        "{Reason}. {Bytes} bytes stay in {Path} until you decide, because they may be the only copy of their records. "
+        + "kafka-broker restore --stray restores or discards them")]
     public static partial void KeptUntilDecided(ILogger logger, string reason, long bytes, string path);
 
     [LoggerMessage(76, LogLevel.Warning, "The stray log {Path} cannot be read: {Reason}")]

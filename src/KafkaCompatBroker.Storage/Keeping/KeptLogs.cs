@@ -64,6 +64,15 @@ public sealed class KeptLogs
         }
     }
 
+    /// <summary>A reader for each of <see cref="Strays"/>. It remembers what it has found out.</summary>
+    public StrayLogReader[] StrayReaders
+    {
+        get
+        {
+            lock (_lock) return [.. _oldestFirst.Select(static entry => entry.Reader).OfType<StrayLogReader>()];
+        }
+    }
+
     /// <summary>Whether records that were given up for a known reason are kept.</summary>
     internal bool IsEnabled => _retentionMs > 0;
 
@@ -91,7 +100,7 @@ public sealed class KeptLogs
             KeptLog.Kept(_environment.Logger, level, reason, bytes, path, _retentionMs);
         }
 
-        Insert(new Entry(path, stray.KeptMs, stray.DeadlineMs, bytes) { Stray = stray });
+        Insert(new Entry(path, stray.KeptMs, stray.DeadlineMs, bytes) { Reader = new(Store, stray) });
     }
 
     /// <summary>Takes over a stray log of an earlier run; false when the directory is not one.</summary>
@@ -191,21 +200,15 @@ public sealed class KeptLogs
     // No log that is served depends on these files, so one that cannot be opened does not take the log directory offline.
     private long SegmentBytesIn(string path)
     {
-        long bytes = 0;
         try
         {
-            foreach (string name in Store.FileNames(path).Where(static name => SegmentName.TryParse(name, SegmentName.LogSuffix, out _)))
-            {
-                using ISegmentFile file = Store.OpenSegment(Path.Combine(path, name));
-                bytes += file.FileLength;
-            }
+            return new KeptSegments(Store, path).SizeBytes();
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {
             KeptLog.Unreadable(_environment.Logger, path, cause.Message);
+            return 0;
         }
-
-        return bytes;
     }
 
     // The volume is not measured again in between, because some file systems free the space of a deleted file later.
@@ -227,7 +230,24 @@ public sealed class KeptLogs
     private void Delete(Entry entry)
     {
         if (entry.Part is { } part) part.Delete();
-        else Store.DeleteDirectory(entry.Path);
+        else if (Store.DirectoryExists(entry.Path)) Store.DeleteDirectory(RenameForDeletion(entry.Stray!));
+    }
+
+    // A crash must not leave a stray log that lacks some of its files, and a reader must not create a segment in it anew.
+    private string RenameForDeletion(StrayLog stray)
+    {
+        (string topic, int partition) = stray.Name;
+        string name = SegmentName.MarkedDirectory(topic, partition, Guid.NewGuid(), SegmentName.DeleteDirectorySuffix);
+        string path = Path.Combine(Store.Root, name);
+        try
+        {
+            Store.Rename(stray.Path, path);
+            return path;
+        }
+        catch (DiskFullException)
+        {
+            return stray.Path;
+        }
     }
 
     private Entry? TakeOldest(Predicate<Entry> isDue)
@@ -245,7 +265,9 @@ public sealed class KeptLogs
 
     private sealed record Entry(string Path, long KeptMs, long? DeadlineMs, long Bytes)
     {
-        public StrayLog? Stray { get; init; }
+        public StrayLogReader? Reader { get; init; }
+
+        public StrayLog? Stray => Reader?.Stray;
 
         public DeletedPart? Part { get; init; }
 

@@ -33,6 +33,9 @@ public sealed record StrayLog(string Path, TopicPartition Name, StrayKind Kind, 
     private const int TimeDigits = 12;
     private const int KindDigits = 8;
 
+    /// <summary>The ID in its name.</summary>
+    public string Id => Path[(Path.LastIndexOf('.') + 1)..^SegmentName.StrayDirectorySuffix.Length];
+
     /// <summary>The size of its segments.</summary>
     public long Bytes { get; init; }
 

@@ -99,7 +99,7 @@ public sealed class GoldenWireTests
         string[] withoutVectors =
         [
             "DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "AlterMirrors", "DescribeMirrors", "AppendMirrored",
-            "DescribeDeleted", "FetchDeleted", "DescribeFindings", "RemoteLogSegment", "RemotePartition",
+            "DescribeDeleted", "FetchDeleted", "DescribeFindings", "DescribeStrays", "FlushReplicas", "RemoteLogSegment", "RemotePartition",
         ];
         IEnumerable<string> missing =
             from codec in MessageCodec.All
