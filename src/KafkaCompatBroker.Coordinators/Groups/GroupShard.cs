@@ -59,7 +59,8 @@ public sealed class GroupShard : ICoordinatorShard
                 Apply(key.Group, new TopicPartition(key.Topic, key.Partition), record.Value as OffsetCommitValue, origin);
                 break;
             case LegacyOffsetCommitKey key:
-                Apply(key.Group, new TopicPartition(key.Topic, key.Partition), Modern(record.Value as LegacyOffsetCommitValue), origin);
+                OffsetCommitValue? modern = OffsetRecords.Modern(record.Value as LegacyOffsetCommitValue);
+                Apply(key.Group, new TopicPartition(key.Topic, key.Partition), modern, origin);
                 break;
             case GroupMetadataKey key:
                 _classic.Apply(key.Group, record.Value as GroupMetadataValue);
@@ -246,10 +247,6 @@ public sealed class GroupShard : ICoordinatorShard
     public void Progress(ShardStep step, Reply<IReadOnlyList<GroupProgress>> reply) =>
         step.Respond(reply, _table.Groups.ToArray(group => new GroupProgress(
             group.GroupId, group.Kind, group.StateName, group.MemberCount, _offsets.PositionsOf(group.GroupId))));
-
-    private static OffsetCommitValue? Modern(LegacyOffsetCommitValue? value) =>
-        value is null
-            ? null : new OffsetCommitValue { Offset = value.Offset, Metadata = value.Metadata, CommitTimestamp = value.CommitTimestamp };
 
     private void Apply(string groupId, TopicPartition partition, OffsetCommitValue? value, in RecordOrigin origin)
     {

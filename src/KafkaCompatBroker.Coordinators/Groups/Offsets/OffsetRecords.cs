@@ -17,6 +17,10 @@ internal static class OffsetRecords
     public static CoordinatorRecord Tombstone(string groupId, TopicPartition partition) =>
         CoordinatorRecord.Tombstone(Key(groupId, partition));
 
+    public static OffsetCommitValue? Modern(LegacyOffsetCommitValue? value) =>
+        value is null
+            ? null : new OffsetCommitValue { Offset = value.Offset, Metadata = value.Metadata, CommitTimestamp = value.CommitTimestamp };
+
     private static OffsetCommitKey Key(string groupId, TopicPartition partition) =>
         new() { Group = groupId, Topic = partition.Topic, Partition = partition.Partition };
 }
