@@ -62,6 +62,9 @@ public sealed class TestBroker : IAsyncDisposable
         await RunAsync();
     }
 
+    /// <summary>Formats the directories that a stopped node has lost.</summary>
+    public void FormatLostDirectories() => _node.Format();
+
     /// <summary>Creates a topic and returns its id.</summary>
     public async Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs)
     {

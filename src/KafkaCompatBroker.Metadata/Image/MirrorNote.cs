@@ -20,6 +20,7 @@ public enum MirrorSourceKind : sbyte
     Cluster = 0,
     Backup = 1,
     DeletedTopic = 2,
+    StrayLogs = 3,
 }
 
 /// <summary>The topic that is copied.</summary>
@@ -33,6 +34,7 @@ public sealed record MirrorSource(MirrorSourceKind Kind, string ClusterId, Uuid 
     {
         MirrorSourceKind.Cluster => $"topic {Topic} of cluster {ClusterId}",
         MirrorSourceKind.Backup => $"a backup of topic {Topic} of cluster {ClusterId}",
+        MirrorSourceKind.StrayLogs => $"the stray logs of topic {Topic}",
         _ => $"the deleted topic {Topic}",
     };
 

@@ -11,7 +11,7 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
-/// <param name="Kind">A backup or a deleted topic.</param>
+/// <param name="Kind">A backup, a deleted topic or stray logs.</param>
 /// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
 /// <param name="ReplicationFactor">Of the topics; -1 for that of the source.</param>
 internal sealed record RestoreOrigin(MirrorSourceKind Kind, string Options, short ReplicationFactor);
@@ -44,7 +44,7 @@ internal sealed class RestorePlan(
             bool isSamePoint = isOwn && note!.Detail == origin.Options;
             string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
             if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored, and stays as it is, like its groups.");
-            else if (isSamePoint) wanted[name] = Continue(name, topic);
+            else if (isSamePoint) wanted[name] = Continue(note!, topic);
             else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
             else if (existing.Contains(name) && IsWhole) present.Add(topic);
             else if (existing.Contains(name)) report.Problem($"{name} exists, and is never overwritten. Delete it, or use --as.");
@@ -74,11 +74,19 @@ internal sealed class RestorePlan(
         return creation;
     }
 
-    private PointTopic Continue(string name, PointTopic topic)
+    private PointTopic Continue(MirrorData note, PointTopic topic)
     {
+        // A broker that was missing may have come back with stray logs of further partitions.
+        if (topic.Partitions.Count > note.PartitionCount)
+        {
+            AlterMirrorsRequest.TopicData grown =
+                new() { Name = note.Name, TopicId = note.TopicId, PartitionCount = topic.Partitions.Count };
+            mirrors.Alter(MirrorOperation.AddPartitions, [grown]);
+        }
+
         Dictionary<string, string?> overrides = properties.ForCopy(topic.Properties).Where(each => properties.IsOverridden(each.Key))
             .ToDictionary(static each => each.Key, static each => (string?)each.Value);
-        if (overrides.Count > 0 && !report.IsDryRun) ConfigCalls.Alter(cluster, ConfigResourceType.Topic, name, overrides);
+        if (overrides.Count > 0 && !report.IsDryRun) ConfigCalls.Alter(cluster, ConfigResourceType.Topic, note.Name, overrides);
         return topic;
     }
 

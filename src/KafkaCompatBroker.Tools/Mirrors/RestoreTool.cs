@@ -8,59 +8,27 @@ using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using KafkaCompatBroker.Tools.Mirrors.Copying;
 using KafkaCompatBroker.Tools.Mirrors.Stores;
+using KafkaCompatBroker.Tools.Mirrors.Strays;
+using static KafkaCompatBroker.Tools.Mirrors.RestoreOptions;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
 /// <summary>
-/// kafka-broker restore: chooses a point of a backup, or deleted topics, and has a <see cref="RestoreRun"/> restore that.
+/// kafka-broker restore: chooses a point of a backup, or deleted topics, and has <see cref="RestoreTerms"/> restore that. Stray logs are
+/// left to <see cref="StrayRestore"/>.
 /// </summary>
-internal sealed class RestoreTool(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report)
+internal sealed class RestoreTool(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report, RestoreTerms terms)
 {
-    private static readonly Option Deleted = new("deleted", null, "From what delete.topic.keep.ms has kept. Without --topics, lists that.");
-    private static readonly Option As = new("as", "NAME", "Restores the one topic of --topics under this name.");
-    private static readonly Option Exact =
-        new("exact", null, "With --at: adds the records of the next point whose timestamps are not later.");
-    private static readonly Option Id = new("id", "TOPIC-ID", "With --deleted: which of several topics of one name.");
-    private static readonly Option Discard =
-        new("discard", null, "With --deleted: removes the topics of --topics, by exact name, for good.");
-    private static readonly Option Force = new("force", null, "With --deleted: goes on while a broker is down or short of room.");
-    private static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
-
-    private readonly MirrorTopics _mirrors = new(cluster, report);
-    private readonly TopicPattern? _pattern = CopyOptions.Pattern(given);
-    private readonly string? _newName = given.Value(As.Name);
-
-    // What a backup has was wanted when it was made, so nothing is left out by default.
-    private readonly CopyFilter _filter = new(PropertyArguments.Merge(
-        cluster.Properties, cluster.Properties.ContainsKey("topics.exclude") ? [] : ["topics.exclude="]));
-
     public static int Run(ToolContext context, string[] arguments)
     {
-        GivenOptions given = CopyOptions.Parse(
-            "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
-            CopyOptions.From, Deleted, As, Exact, Id, Discard, Force, SkipGroups, CopyOptions.At, CopyOptions.Topics,
-            CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun,
-            CopyOptions.Rate);
-        given.RequireOne(CopyOptions.From.Name, Deleted.Name);
-        given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
-        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, Force.Name);
-        given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name);
-        if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
-        if (!given.Has(CopyOptions.Topics.Name) && (given.Has(As.Name) || given.Has(Discard.Name) || given.Has(Id.Name)))
-        {
-            throw given.Missing(CopyOptions.Topics.Name);
-        }
-
-        if (given.Value(As.Name) is { } name && TopicName.FindProblem(name) is { } problem)
-        {
-            throw new ToolFailure($"--as {name}: {problem}");
-        }
-
+        GivenOptions given = RestoreOptions.Parse(arguments);
         return CopyOptions.Run(context, given, report =>
         {
             using ClusterAccess cluster = CopyOptions.Cluster(context, given);
-            RestoreTool tool = new(context, given, cluster, report);
-            if (given.Has(Deleted.Name)) tool.FromDeleted();
+            RestoreTerms terms = new(context, given, cluster, report);
+            RestoreTool tool = new(context, given, cluster, report, terms);
+            if (given.Has(Stray.Name)) new StrayRestore(context, given, cluster, report, terms).Run();
+            else if (given.Has(Deleted.Name)) tool.FromDeleted();
             else tool.FromBackup();
         });
     }
@@ -84,20 +52,24 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         }
 
         point = Wanted(point);
-        foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => IsWanted(former.Name)))
+        foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => terms.IsWanted(former.Name)))
         {
             string wayOut = $"--at {CopyReport.Time(former.LastPointMs)} has it.";
             if (former.IsLeftOut) report.Problem($"The backup of this point left out {former.Name}. {wayOut}");
             else report.Warn($"A topic {former.Name} was deleted before this point. {wayOut}");
         }
 
-        RequireTopics(point.Topics.ToArray(static topic => topic.Name));
+        terms.RequireTopics(point.Topics.ToArray(static topic => topic.Name));
         report.Say($"From the point {CopyReport.Time(point.TimeMs)} of the cluster {point.ClusterId}.");
-        if (_pattern is null && point.Selection is not null) report.Warn($"It was made with --topics {point.Selection}, and has no ACLs.");
+        if (terms.Pattern is null && point.Selection is not null)
+        {
+            report.Warn($"It was made with --topics {point.Selection}, and has no ACLs.");
+        }
+
         foreach (string problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem}");
         if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
-        Restore(point, new BackupSource(store), new(MirrorSourceKind.Backup, options, CopyOptions.ReplicationFactor(given) ?? -1));
-        if (_pattern is null) RestoreSettings(point.Settings);
+        terms.Restore(point, new BackupSource(store), new(MirrorSourceKind.Backup, options, CopyOptions.ReplicationFactor(given) ?? -1));
+        if (terms.Pattern is null) RestoreSettings(point.Settings);
     }
 
     /// <summary>The newest point up to a time, but not one of --topics that lacks what is wanted while an older one may have it.</summary>
@@ -106,22 +78,22 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         PointKey newest = store.Choose(points, atMs);
         return Array.FindLast(points, key => key.TimeMs <= newest.TimeMs && Covers(store.Read(key))) ?? newest;
 
-        bool Covers(Point point) => _pattern is null ? point.Selection is null
-            : !PointSuccession.MayLeaveOut(point, IsWanted) || (Wanted(point).Topics is { Count: > 0 } topics
-                && !_pattern.Unmatched(topics.ToArray(static topic => topic.Name)).Any());
+        bool Covers(Point point) => terms.Pattern is null ? point.Selection is null
+            : !PointSuccession.MayLeaveOut(point, terms.IsWanted) || (Wanted(point).Topics is { Count: > 0 } topics
+                && !terms.Pattern.Unmatched(topics.ToArray(static topic => topic.Name)).Any());
     }
 
     private bool Concerns(string problem) =>
-        problem.StartsWith(GroupCalls.OffsetsProblem, StringComparison.Ordinal) ? !given.Has(SkipGroups.Name) : _pattern is null;
+        problem.StartsWith(GroupCalls.OffsetsProblem, StringComparison.Ordinal) ? !given.Has(SkipGroups.Name) : terms.Pattern is null;
 
     /// <summary>A repeated command continues with the point that it began with, even if a backup has been made since.</summary>
     private PointKey? FindInterrupted(PointKey[] points)
     {
         HashSet<string> begun =
         [
-            .. from note in _mirrors.Describe().Topics
+            .. from note in terms.Mirrors.Describe().Topics
                where note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Backup }
-               where IsWanted(note.SourceTopic) && note.Name == (_newName ?? note.SourceTopic)
+               where terms.IsWanted(note.SourceTopic) && note.Name == (terms.NewName ?? note.SourceTopic)
                select note.Detail,
         ];
         return Array.FindLast(points, point => begun.Contains($"--at {CopyReport.Time(point.TimeMs)}"));
@@ -130,18 +102,9 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     private void FromDeleted()
     {
         string[] names = given.Items(CopyOptions.Topics.Name);
-        DeletedTopic[] kept = DeletedTopic.Describe(cluster, report, given.Has(Discard.Name) ? names.Contains : IsWanted);
-        string down =
-            string.Join(", ", from each in cluster.Admin.Describe(withFenced: true).Brokers where each.IsFenced select each.BrokerId);
-        if (down != "")
-        {
-            string text = $"These brokers are down, and may keep records and offsets: {down}.";
-            if (_pattern is null || given.Has(Force.Name)) report.Warn(text);
-            else if (given.Has(Discard.Name)) report.Problem($"{text} Repeat this when they are back.");
-            else throw new ToolFailure($"{text} Wait for them, or do without that with --force.");
-        }
-
-        if (_pattern is null)
+        DeletedTopic[] kept = DeletedTopic.Describe(cluster, report, given.Has(Discard.Name) ? names.Contains : terms.IsWanted);
+        terms.RequireAll(terms.FindBrokersDown(), isForcedComplete: true);
+        if (terms.Pattern is null)
         {
             List(kept);
             return;
@@ -172,7 +135,7 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
             throw new ToolFailure($"Several topics named {several.Key} are kept. Choose one with --id.");
         }
 
-        RequireTopics(kept.ToArray(static topic => topic.Name));
+        terms.RequireTopics(kept.ToArray(static topic => topic.Name));
         foreach (DeletedTopic topic in kept.Where(static topic => topic.HadRemotePart))
         {
             report.Problem($"{topic.Name} was tiered. Only its local part returns, because the remote part was deleted with it.");
@@ -180,13 +143,13 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
 
         if (!given.Has(Force.Name))
         {
-            HashSet<Uuid> begun = [.. _mirrors.Describe().Topics.Where(note => note.Name == (_newName ?? note.SourceTopic))
+            HashSet<Uuid> begun = [.. terms.Mirrors.Describe().Topics.Where(note => note.Name == (terms.NewName ?? note.SourceTopic))
                 .Select(static note => note.SourceTopicId)];
             RestoreRoom.Require(cluster, Array.FindAll(kept, topic => !begun.Contains(topic.Id)), CopyOptions.ReplicationFactor(given));
         }
 
         RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted", CopyOptions.ReplicationFactor(given) ?? -1);
-        Restore(DeletedTopic.ToPoint(cluster.Id, kept), new DeletedSource(cluster, kept), origin);
+        terms.Restore(DeletedTopic.ToPoint(cluster.Id, kept), new DeletedSource(cluster, kept), origin);
     }
 
     private void List(DeletedTopic[] kept)
@@ -204,19 +167,10 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         else report.Say("No broker that runs keeps a deleted topic. They keep those that are deleted while delete.topic.keep.ms is set.");
     }
 
-    private void Restore(Point point, ILogSource source, RestoreOrigin origin)
-    {
-        TopicProperties properties = new(_filter, CopyOptions.Overrides(given)) { IsSameCluster = point.ClusterId == cluster.Id };
-        PointGroup[] groups = given.Has(SkipGroups.Name) ? [] : [.. point.Groups.Where(group => _filter.HasGroup(group.Id))];
-        RestorePlan plan = new(cluster, _mirrors, report, properties, origin) { NewName = _newName, IsWhole = _pattern is null };
-        RestoredTopic[] topics = plan.Create(point);
-        if (!report.IsDryRun) new RestoreRun(context, cluster, _mirrors, report).Run(topics, groups, source, CopyOptions.Pace(given));
-    }
-
     private void RestoreSchemas(IReadOnlyList<Subject> subjects)
     {
         using RegistryCopy? registry = RegistryCopy.Of(context, cluster);
-        if (registry is null && _pattern is not null) return;
+        if (registry is null && terms.Pattern is not null) return;
         if (registry is null) throw new ToolFailure($"Set {RegistryCopy.UrlProperty} in the file of --command-config.");
         report.Say(
             $"{(report.IsDryRun ? "Would import" : "Imported")} {CopyReport.Count(registry.Import(subjects, report.IsDryRun), "schema")}.");
@@ -226,8 +180,8 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     private void RestoreSettings(ClusterSettings settings)
     {
         SettingsCopy copy = new(cluster, report);
-        Acl[] acls = AclChanges.Chosen(settings.Acls, _filter);
-        NamedProperties[] groups = [.. settings.GroupProperties.Where(group => _filter.HasGroup(group.Name))];
+        Acl[] acls = AclChanges.Chosen(settings.Acls, terms.Filter);
+        NamedProperties[] groups = [.. settings.GroupProperties.Where(group => terms.Filter.HasGroup(group.Name))];
         report.Try("Quotas were not restored.", () => copy.AddQuotas(settings.Quotas));
         report.Try("Properties of groups were not restored.", () => copy.AddGroupProperties(groups));
         if (acls.Length > 0) report.Try("ACLs were not restored.", () => copy.ChangeAcls(ours => AclChanges.ForRestore(acls, ours)));
@@ -243,17 +197,5 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
         }
     }
 
-    // A dot in a pattern stands for any character, but with --as the one name is meant.
-    private bool IsWanted(string name) => _filter.HasTopic(name)
-        && (_newName is null ? _pattern?.Matches(name) != false : name == given.Value(CopyOptions.Topics.Name));
-
-    private Point Wanted(Point point) => point with { Topics = [.. point.Topics.Where(topic => IsWanted(topic.Name))] };
-
-    private void RequireTopics(string[] found)
-    {
-        if (_pattern is null) return;
-        string listing = given.Has(Deleted.Name) ? "kafka-broker restore --deleted" : "kafka-broker restore --dry-run without --topics";
-        if (found.Length == 0) throw new ToolFailure($"There is no topic {_pattern} to restore. {listing} lists them.");
-        foreach (string name in _pattern.Unmatched(found)) report.Problem($"There is no topic {name} to restore. {listing} lists them.");
-    }
+    private Point Wanted(Point point) => point with { Topics = [.. point.Topics.Where(topic => terms.IsWanted(topic.Name))] };
 }

@@ -7,7 +7,8 @@ import { t } from './texts.js';
 export const copyNotice = copy => copy && notice('warn',
     copy.kind === 'Cluster' ? t('This topic is a mirror of {0} in the cluster {1}.', copy.topic, copy.cluster)
         : copy.kind === 'Backup' ? t('This topic is being restored from a backup of {0}.', copy.topic)
-            : t('This topic is being restored from the deleted topic {0}.', copy.topic),
+            : copy.kind === 'StrayLogs' ? t('This topic is being restored from stray logs of {0}.', copy.topic)
+                : t('This topic is being restored from the deleted topic {0}.', copy.topic),
     ' ',
     copy.completeAt === null ? t('It has not been complete yet.') : t('It was last complete {0}.', ago(copy.completeAt)),
     ' ',

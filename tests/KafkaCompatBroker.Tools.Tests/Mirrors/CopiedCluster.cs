@@ -4,7 +4,7 @@ using KafkaCompatBroker.Testing;
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 /// <summary>One node as a side of a copy, written and read with librdkafka.</summary>
-internal sealed class CopiedCluster(TestBroker node) : IAsyncDisposable
+internal sealed class CopiedCluster(TestBroker node, TestBroker? controller = null) : IAsyncDisposable
 {
     public static readonly string[] Authorizer =
         ["authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true"];
@@ -35,7 +35,7 @@ internal sealed class CopiedCluster(TestBroker node) : IAsyncDisposable
     public async Task<CommandResult> RunAsync(string line, TimeProvider? time = null)
     {
         CommandResult result = (await ToolRun.ToEndAsync(Line(line), time: time)).Succeeded();
-        await MetadataSpread.UntilEverywhereAsync([node.Server.Endpoints["CONTROLLER"].Port, node.Port]);
+        await MetadataSpread.UntilEverywhereAsync([(controller ?? node).Server.Endpoints["CONTROLLER"].Port, node.Port]);
         return result;
     }
 

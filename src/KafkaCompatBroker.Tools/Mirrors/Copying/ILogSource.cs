@@ -15,7 +15,7 @@ internal sealed record SourceLog(int Lane, LogRange Range, LedPartition? Leader 
 /// <param name="frame">The memory for the batches.</param>
 internal delegate Dictionary<PartitionCopy, Fetched> LaneReader(IReadOnlyList<PartitionCopy> copies, ReusedFrame frame);
 
-/// <summary>A cluster, a backup, or the kept logs of deleted topics.</summary>
+/// <summary>A cluster, a backup, the kept logs of deleted topics, or stray logs.</summary>
 internal interface ILogSource
 {
     /// <summary>How many lanes are to be expected. They share the memory.</summary>

@@ -1,0 +1,79 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Strays;
+
+/// <summary>What can be restored as one topic: all whole stray logs of one topic id, or the one directory that has an id.</summary>
+/// <param name="Copies">At least one.</param>
+/// <param name="IsOneDirectory">Whether it is a truncated end, or a log that the user has chosen by its id.</param>
+public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirectory)
+{
+    /// <summary>Bounds the memory for a directory with an absurd number. No controller creates a topic as large as this at once.</summary>
+    public const int PartitionsMax = 100_000;
+
+    /// <summary>The name of a directory may have cut the topic's name, and cuts less of it before a shorter partition number.</summary>
+    public string Name { get; } = Copies.MaxBy(static copy => copy.Name.Topic.Length)!.Name.Topic;
+
+    public Uuid TopicId => Copies[0].TopicId;
+
+    /// <summary>What chooses it among those of its name.</summary>
+    public string Id => IsOneDirectory ? Copies[0].Id : TopicId.ToString();
+
+    /// <summary>The topic may have had more.</summary>
+    public long PartitionCount => Copies.Max(static copy => copy.Name.Partition) + 1L;
+
+    /// <summary>The most brokers that have a copy of one partition.</summary>
+    public int ReplicationFactor =>
+        Copies.GroupBy(static copy => copy.Name.Partition).Max(static copies => copies.DistinctBy(static copy => copy.Broker).Count());
+
+    /// <summary>
+    /// No stray log tells the topic's properties, and no default may delete or compact what was restored. Only a registry's topic is
+    /// known: a registry refuses it unless it is compacted.
+    /// </summary>
+    public Dictionary<string, string> Properties => Name == PointTopic.Schemas
+        ? new() { ["cleanup.policy"] = "compact", ["flush.messages"] = "1" }
+        : new() { ["cleanup.policy"] = "delete", [TopicProperties.RetentionMs] = "-1", ["retention.bytes"] = "-1" };
+
+    /// <summary>Sorts stray logs into topics, by name. Logs of different topic ids, and truncated ends, are never put together.</summary>
+    public static StrayTopic[] Group(IEnumerable<StrayCopy> copies) =>
+    [
+        .. copies
+            .GroupBy(static copy => (copy.TopicId, copy.TopicId == Uuid.Zero ? copy.Name.Topic : "", copy.IsTruncatedEnd ? copy.Id : ""))
+            .Select(static same => new StrayTopic([.. same], same.First().IsTruncatedEnd))
+            .OrderBy(static topic => topic.Name, StringComparer.Ordinal).ThenBy(static topic => topic.IsOneDirectory)
+            .ThenBy(static topic => topic.Id, StringComparer.Ordinal),
+    ];
+
+    /// <summary>What an id chooses: it is that of a topic, or that of one directory.</summary>
+    public static StrayTopic[] WithId(IEnumerable<StrayTopic> topics, string id) =>
+    [
+        .. from topic in topics
+           let copies = topic.Copies.Where(copy => copy.Id == id).ToArray()
+           where topic.Id == id || copies.Length > 0
+           select topic.Id == id ? topic : new StrayTopic(copies, IsOneDirectory: true),
+    ];
+
+    /// <summary>Among those of one name: what is meant without an id. Null unless just one topic has whole logs.</summary>
+    public static StrayTopic? ChooseWithoutId(IEnumerable<StrayTopic> sameName) =>
+        sameName.Where(static topic => !topic.IsOneDirectory).ToArray() is [var whole] ? whole : null;
+
+    /// <summary>The log of each partition; null where no copy can be read.</summary>
+    /// <param name="commits">The decided commits of each partition. A single directory gets none: it may be of any time.</param>
+    public StrayPartition?[] Partitions(ILookup<TopicPartition, DecidedCommit> commits)
+    {
+        ILookup<int, StrayCopy> readable = Copies.Where(static copy => copy.Failure is null).ToLookup(static copy => copy.Name.Partition);
+        return Enumerable.Range(0, (int)Math.Min(PartitionCount, PartitionsMax)).ToArray(index => !readable.Contains(index) ? null
+            : new StrayPartition([.. readable[index]], IsOneDirectory ? [] : [.. commits[new(Name, index)]]));
+    }
+
+    /// <summary>The topic as the point of a backup would have it. Beside a single directory, the other partitions are empty.</summary>
+    public PointTopic ToPointTopic(IReadOnlyList<StrayPartition?> partitions) => new(Name, TopicId, partitions.ToArray((log, index) =>
+        log is not null ? new PointPartition(log.Range.Start, log.Range.End)
+        : IsOneDirectory && index != Copies[0].Name.Partition ? new PointPartition(0, 0)
+        : new PointPartition(0, 0) { Problem = $"No broker that runs has a readable stray log of {Name}-{index}." }))
+    {
+        Properties = Properties,
+        ReplicationFactor = ReplicationFactor,
+    };
+}

@@ -1,0 +1,49 @@
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Mirrors;
+
+/// <summary>The command line of kafka-broker restore.</summary>
+internal static class RestoreOptions
+{
+    public static readonly Option Deleted = new("deleted", null, "From what delete.topic.keep.ms has kept. Without --topics, lists that.");
+    public static readonly Option Stray = new("stray", null, "From logs that the metadata does not know. Without --topics, lists them.");
+    public static readonly Option As = new("as", "NAME", "Restores the one topic of --topics under this name.");
+    public static readonly Option Exact =
+        new("exact", null, "With --at: adds the records of the next point whose timestamps are not later.");
+    public static readonly Option Id = new("id", "ID", "With --deleted or --stray: which of several of one name.");
+    public static readonly Option Discard =
+        new("discard", null, "With --deleted or --stray: removes the topics of --topics, by exact name, for good.");
+    public static readonly Option DiscardRestored =
+        new("discard-restored", null, "With --stray: removes a topic's stray logs once they are restored, compared and synced.");
+    public static readonly Option Force =
+        new("force", null, "With --deleted or --stray: goes on while a broker is down or short of room. Skips damage in stray logs.");
+    public static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
+
+    /// <exception cref="UsageException">The options do not fit together.</exception>
+    public static GivenOptions Parse(string[] arguments)
+    {
+        GivenOptions given = CopyOptions.Parse(
+            "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
+            CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At,
+            CopyOptions.Topics, CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config,
+            CopyOptions.DryRun, CopyOptions.Rate);
+        if (((Option[])[CopyOptions.From, Deleted, Stray]).Count(source => given.Has(source.Name)) != 1)
+        {
+            throw given.Refuse("Exactly one of the following arguments is required: [from], [deleted], [stray]");
+        }
+
+        given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name, DiscardRestored.Name);
+        given.Exclude(Stray.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
+        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, Force.Name, DiscardRestored.Name);
+        given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name, DiscardRestored.Name);
+        if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
+        if (!given.Has(CopyOptions.Topics.Name) && Array.Exists([As, Discard, DiscardRestored, Id], option => given.Has(option.Name)))
+        {
+            throw given.Missing(CopyOptions.Topics.Name);
+        }
+
+        return given.Value(As.Name) is { } name && TopicName.FindProblem(name) is { } problem
+            ? throw new ToolFailure($"--as {name}: {problem}") : given;
+    }
+}

@@ -1,0 +1,46 @@
+using KafkaCompatBroker.Mirroring.Strays;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Balance;
+
+namespace KafkaCompatBroker.Tools.Mirrors.Strays;
+
+/// <summary>The table of stray logs. The copies of a partition that are alike share a row, and so do the empty partitions.</summary>
+internal static class StrayList
+{
+    public static void Write(ToolContext context, IEnumerable<StrayTopic> topics, IReadOnlySet<Uuid> liveIds)
+    {
+        TextTable table = new(
+            Column.Names("TOPIC"), new("ID", 22, Grows: true), new("KIND", 13), new("PARTITION", 9, Grows: true),
+            new("BROKERS", 7, Grows: true), new("OFFSETS", 9, Grows: true), new("EPOCH", 5), new("SIZE", 9), new("KEPT UNTIL", 0));
+        foreach (StrayTopic topic in topics)
+        {
+            string kind = topic.Copies[0].IsTruncatedEnd ? "truncated-end" : liveIds.Contains(topic.TopicId) ? "old-replica" : "lost-topic";
+            var rows = topic.Copies.OrderBy(static copy => (copy.Name.Partition, -copy.LastEpoch, -copy.Range.End))
+                .GroupBy(static copy =>
+                    (copy.Range.IsEmpty ? -1 : copy.Name.Partition, Offsets(copy), copy.LastEpoch, copy.DeadlineMs is null));
+            foreach (IGrouping<(int, string, int, bool), StrayCopy> alike in rows)
+            {
+                StrayCopy first = alike.First();
+                table.Add(
+                    topic.Name, topic.Id, kind, Runs(alike.Select(static copy => copy.Name.Partition)),
+                    string.Join(',', alike.Select(static copy => copy.Broker).Distinct().Order()), Offsets(first),
+                    TextTable.CellUnlessNegative(first.LastEpoch), BalanceClient.Size(alike.Max(static copy => copy.Bytes)),
+                    alike.Min(static copy => copy.DeadlineMs) is { } deadlineMs ? Time(deadlineMs) : "you decide");
+            }
+        }
+
+        table.Write(context);
+    }
+
+    public static string Offsets(StrayCopy copy) =>
+        copy.Failure is not null ? "unreadable" : copy.Range.IsEmpty ? "none" : $"{copy.Range.Start}-{copy.Range.End - 1}";
+
+    // log.kept.retention.ms may reach beyond the calendar.
+    private static string Time(long ms) => CopyReport.Time(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
+
+    /// <summary>Numbers as in 0-3,7.</summary>
+    private static string Runs(IEnumerable<int> numbers) => string.Join(
+        ',',
+        numbers.Distinct().Order().Index().GroupBy(static each => each.Item - each.Index, static each => each.Item)
+            .Select(static run => run.Count() == 1 ? $"{run.First()}" : $"{run.First()}-{run.Last()}"));
+}

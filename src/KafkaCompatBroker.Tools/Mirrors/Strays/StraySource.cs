@@ -1,0 +1,77 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Strays;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Mirrors.Copying;
+
+namespace KafkaCompatBroker.Tools.Mirrors.Strays;
+
+/// <summary>Reads stray logs for a restore. Each read names one partition, because any of its brokers may have to serve it.</summary>
+/// <param name="calls">Reads one copy.</param>
+/// <param name="report">Names the damage that is skipped.</param>
+/// <param name="skipsDamage">Whether to go on behind damaged batches of which no copy is intact.</param>
+internal sealed class StraySource(StrayCalls calls, CopyReport report, bool skipsDamage) : ILogSource
+{
+    private readonly Dictionary<TopicPartition, StrayPartition> _logs = [];
+
+    public int Lanes => _logs.Values.DistinctBy(static log => log.Newest.Broker).Count();
+
+    public void Add(StrayPlan plan)
+    {
+        foreach ((int index, StrayPartition? log) in plan.Partitions.Index())
+        {
+            if (log is not null) _logs[new(plan.Topic.Name, index)] = log;
+        }
+    }
+
+    /// <summary>The partitions beside a single directory have no log, and are empty.</summary>
+    public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies) => copies.ToDictionary(
+        static copy => copy,
+        copy => _logs.TryGetValue(copy.Key, out StrayPartition? log) ? new SourceLog(log.Newest.Broker, log.Range) : new(-1, default));
+
+    public LaneReader OpenLane(int lane, int bytesMax) => (copies, _) =>
+    {
+        const int PartitionsPerAppend = 100;
+        Dictionary<PartitionCopy, Fetched> fetched = [];
+        int bytes = 0;
+        foreach (PartitionCopy copy in copies.Take(PartitionsPerAppend).TakeWhile(_ => bytes < bytesMax / 2))
+        {
+            try
+            {
+                Memory<byte> batches = Read(_logs[copy.Key], copy.Cursor.FetchOffset, bytesMax - bytes);
+                fetched[copy] = new(batches, copy.Source.Range, IsGapToEnd: batches.IsEmpty);
+                bytes += batches.Length;
+            }
+            catch (CopyException damage)
+            {
+                copy.Fail(damage);
+            }
+            catch (IOException cause)
+            {
+                copy.Interrupt(cause.Message);
+            }
+        }
+
+        return fetched;
+    };
+
+    /// <summary>The next batches from an offset on; none at the end.</summary>
+    /// <exception cref="CopyException">They are damaged in every copy.</exception>
+    /// <exception cref="IOException">A copy that may have them cannot be read now.</exception>
+    public Memory<byte> Read(StrayPartition log, long offset, int bytesMax)
+    {
+        string damage = "";
+        StrayRead read = log.Read(offset, (copy, from) => calls.Fetch(copy, from, bytesMax), range =>
+        {
+            damage = $"The offsets {range.Start} to {range.End - 1} are damaged in {log.Newest.Location}, and no other copy has them.";
+            if (skipsDamage)
+            {
+                report.Problem($"{damage} They are skipped. A transaction that ended there now ends as its producer's next one does.");
+            }
+
+            return skipsDamage;
+        });
+        return read.Failure is { } failure ? throw new IOException(failure)
+            : read.DamageEnd is not null ? throw new CopyException($"{damage} --force skips them, and restores what follows.")
+            : read.Batches;
+    }
+}

@@ -1,0 +1,58 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Strays;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.Mirrors.Clusters;
+using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsRequest;
+
+namespace KafkaCompatBroker.Tools.Mirrors.Strays;
+
+/// <summary>Gathers what <see cref="StrayRoom"/> needs to know, anew for each decision.</summary>
+/// <param name="cluster">The cluster.</param>
+/// <param name="calls">Asks the brokers for their room.</param>
+/// <param name="replicationFactor">Of --replication-factor.</param>
+internal sealed class StraySpace(ClusterAccess cluster, StrayCalls calls, short? replicationFactor)
+{
+    private const string DefaultFactor = "default.replication.factor";
+
+    private int? _defaultFactor;
+
+    /// <summary>A sentence that says where the room for topics is lacking; null if it is not.</summary>
+    public string? FindShortage(IReadOnlyList<StrayPlan> plans)
+    {
+        DescribeLogDirsRequest begun = new()
+        {
+            Topics = plans.Where(static plan => plan.Note is not null).ToArray(static plan => new DescribableLogDirTopic
+            {
+                Topic = plan.Note!.Name,
+                Partitions = [.. Enumerable.Range(0, plan.Note.PartitionCount)],
+            }),
+        };
+        BrokerRoom[] brokers = calls.Survey(topics: []).Directories.ToArray(each => new BrokerRoom(
+            each.Key, [.. each.Value.Select(static directory => directory.SpareBytes).Where(static bytes => bytes >= 0)],
+            begun.Topics.Length == 0 ? 0 : SizeOn(each.Key, begun)));
+        TopicSize[] sizes = plans.ToArray(plan => new TopicSize(
+            plan.Partitions.ToArray(static log => log?.Bytes ?? 0),
+            replicationFactor ?? (plan.Topic.ReplicationFactor is > 1 and var copies ? copies : FindDefaultFactor(brokers))));
+        return StrayRoom.FindShortage(sizes, brokers) is not { } shortage ? null
+            : $"The copy needs about {BalanceClient.Size(shortage.NeededBytes)} on broker {shortage.Broker}, which has "
+                + $"{BalanceClient.Size(shortage.SpareBytes)} to spare.";
+    }
+
+    private long SizeOn(int broker, DescribeLogDirsRequest request) => cluster.Admin
+        .CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>("describeLogDirs", broker, request).Results
+        .SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
+        .Sum(static partition => partition.PartitionSize);
+
+    // A user who may not read the property is taken to have the usual three.
+    private int FindDefaultFactor(BrokerRoom[] brokers)
+    {
+        const int UsualFactor = 3;
+        return _defaultFactor ??= brokers.Length == 1 ? 1 : int.TryParse(
+            ConfigCalls
+                .Describe(cluster, ConfigResourceType.Broker, [$"{brokers[0].Broker}"], static (name, _) => name == DefaultFactor)
+                .Values.First().Properties.GetValueOrDefault(DefaultFactor),
+            out int factor) ? factor : UsualFactor;
+    }
+}
