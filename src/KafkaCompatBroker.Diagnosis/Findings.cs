@@ -63,6 +63,11 @@ public static class Findings
         "damage", IsCritical: false, "Damaged records wait for a repair.",
         "Start all brokers that have a replica of these partitions, and check the disk.");
 
+    public static readonly Finding StrayLog = new(
+        "strayLog", IsCritical: false, "Logs that the metadata does not know wait for your decision.",
+        "They may be the only copy of their records. List them, and then restore or discard them.")
+    { Command = "kafka-broker restore --stray" };
+
     public static readonly Finding FullDisk = new(
         "fullDisk", IsCritical: false, "A disk is nearly full.",
         "Shorten a retention, enlarge the volume, or move replicas to other brokers.");
@@ -140,8 +145,8 @@ public static class Findings
     public static readonly Finding[] All =
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
-        VoterDown, Silent, PeerFault, UnderReplicated, Damage, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault, FewVoters,
-        MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls, ExpiringCertificate,
-        MixedVersions, UnusedRule, OldBackup, MirrorBehind,
+        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault,
+        FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
+        ExpiringCertificate, MixedVersions, UnusedRule, OldBackup, MirrorBehind,
     ];
 }

@@ -23,6 +23,9 @@ public static class NodeChecks
                 Findings.FullDisk, static directory => directory is { RefusesRecords: false, HasFailed: false } && Fills(directory)),
             OfDamage(Findings.LostRecords, isLost: true),
             OfDamage(Findings.Damage, isLost: false),
+            Of(
+                Findings.StrayLog,
+                node.Strays.OrderByDescending(static log => log.Bytes).Select(static log => $"{log.Path}, {log.Bytes} bytes")),
             Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
             Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
             Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),

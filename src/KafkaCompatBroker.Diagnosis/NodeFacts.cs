@@ -19,6 +19,9 @@ public sealed record NodeFacts(int Id)
 
     public IReadOnlyList<DamageFacts> Damage { get; init; } = [];
 
+    /// <summary>The stray logs that do not expire.</summary>
+    public IReadOnlyList<StrayFacts> Strays { get; init; } = [];
+
     public IReadOnlyList<TopicPartition> HangingTransactions { get; init; } = [];
 
     public IReadOnlyList<string> PeerFaults { get; init; } = [];
@@ -50,6 +53,9 @@ public sealed record DirectoryFacts(string Path, long TotalBytes, long UsableByt
 /// <param name="IsController">Whether it is in controller.listener.names.</param>
 /// <param name="RequiresAuthentication">By SASL or by a certificate.</param>
 public sealed record ListenerFacts(string Address, bool IsLoopback, bool IsController, bool RequiresAuthentication);
+
+/// <summary>The directory of a stray log, and the size of its segments.</summary>
+public sealed record StrayFacts(string Path, long Bytes);
 
 /// <summary>Offsets of a replica that wait for a repair, or are lost; both ends are inclusive.</summary>
 public sealed record DamageFacts(TopicPartition Partition, long FirstOffset, long LastOffset, bool IsLost);

@@ -41,6 +41,15 @@ public sealed class NodeChecksTests
     }
 
     [Fact]
+    public void Stray_logs_are_named_with_their_sizes_and_the_command()
+    {
+        Finding found = Assert.Single(NodeChecks.FindAll(new(1) { Strays = [new("/data/a-0.1-stray", 5), new("/data/b-0.2-stray", 70)] }));
+
+        Assert.Equal(("strayLog", "kafka-broker restore --stray"), (found.Kind, found.Command));
+        Assert.Equal(["node 1: /data/b-0.2-stray, 70 bytes", "node 1: /data/a-0.1-stray, 5 bytes"], found.Details);
+    }
+
+    [Fact]
     public void The_factor_of_an_internal_topic_matters_until_the_topic_exists()
     {
         Assert.Empty(SingleDefaults.Find(1, static _ => "1", static _ => false));

@@ -105,7 +105,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }
       - alert: KafkaDoctorWarning
-        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="warning", finding!~"underReplicated|damage|oldBackup|mirrorBehind"}) > 0
+        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="warning", finding!~"underReplicated|damage|strayLog|oldBackup|mirrorBehind"}) > 0
         for: 30m
         labels: { severity: warning }
         annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }

@@ -34,6 +34,8 @@ internal static class LocalFacts
                 .. (host?.LostOffsets ?? []).Where(range => image.Topic(range.Partition.Topic) is not null)
                     .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
             ],
+            Strays = node.Directories.SelectMany(static directory => directory.Kept.Strays).Where(static log => log.DeadlineMs is null)
+                .ToArray(static log => new StrayFacts(log.Path, log.Bytes)),
 
             // A broker that is down has a finding of its own.
             PeerFaults = node.Observation.Peers.FindCurrent()
