@@ -48,12 +48,16 @@ internal sealed class PartitionTransition(ControllerContext context, TopicImage 
     /// <summary>The target ISR; the current one if not set.</summary>
     public int[] TargetIsr { get; set; } = partition.Isr;
 
+    /// <summary>The target replicas in order of preference, with those that a reassignment adds or removes.</summary>
     public int[] TargetReplicas { get; set; } = partition.Replicas;
 
+    /// <summary>The replicas that go when the reassignment completes.</summary>
     public int[] TargetRemoving { get; set; } = partition.RemovingReplicas;
 
+    /// <summary>The replicas that must be in the ISR before the reassignment completes.</summary>
     public int[] TargetAdding { get; set; } = partition.AddingReplicas;
 
+    /// <summary>How the leader may be chosen.</summary>
     public ElectionKind Election { get; set; }
 
     /// <summary>A broker that counts as down although the image says otherwise; -1 for none.</summary>
@@ -83,6 +87,11 @@ internal sealed class PartitionTransition(ControllerContext context, TopicImage 
         if (!keepsElr && isr.Length == 0) isr = [.. partition.Isr.Where(TargetReplicas.Contains)];
         if (!keepsElr && isr.Length == 0 && partition.Isr.Length > 0) isr = [TargetReplicas[0]];
         if (keepsElr) elr = isr.Length >= MinInSync ? [] : [.. elr.Where(id => !isr.Contains(id))];
+        if ((leader != PartitionImage.NoLeader && !isr.Contains(leader)) || elr.Any(isr.Contains))
+        {
+            throw new InvalidOperationException($"{topic.Name}-{index} would have its leader outside the ISR, or an ELR member inside.");
+        }
+
         int[] lastKnown = !keepsElr || leader != PartitionImage.NoLeader ? []
             : [.. (partition.Leader != PartitionImage.NoLeader ? [partition.Leader] : partition.LastKnownElr)
                 .Where(TargetReplicas.Contains)];

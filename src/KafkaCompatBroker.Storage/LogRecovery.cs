@@ -18,20 +18,40 @@ internal sealed class LogRecovery
     private readonly LogConfig _config;
     private readonly long _nowMs;
     private readonly int _partition;
+
+    // What the loaded log takes over. Each describes the log up to the segment that is being recovered.
     private readonly SegmentList _segments = new();
     private readonly ProducerLog _producers;
     private readonly EpochLog _epochs;
+
+    // The ends of full segments that were not flushed, which show whether a power loss has taken their last batches.
     private readonly UnflushedEnds _unflushed;
+
+    // Keeps the bytes and the segments that are cut off.
     private readonly SetAsideFiles _setAside;
+
+    // The segments from which producer state was made over damage, and must be made again.
     private readonly ReplayMarks _replayMarks;
+
+    // The epochs as their file had them, before recovery changes any. They tell the epochs of damaged batches.
     private readonly EpochHistory _checkpointedEpochs = new();
 
     // Full segments whose checksum files name records that are gone, each with the first offset that is missing.
     private readonly List<(Segment Segment, long Offset)> _missing = [];
+
+    // Where the log ended at a clean shutdown; 0 after a crash.
     private long _cleanEnd;
+
+    // The leader epoch of the last batch that was read; -1 before any.
     private int _lastBatchEpoch = -1;
+
+    // Whether offsets may rightly lack a batch, so that the place of a batch does not tell its offset.
     private bool _mayHaveGaps;
+
+    // The base offsets of the segments that have an offset index.
     private IReadOnlySet<long> _indexed = new HashSet<long>();
+
+    // Producer state at the end of the segment that was reindexed last, so that the next one need not replay it.
     private ProducerStates? _statesAfterReindexed;
 
     private LogRecovery(LogEnvironment environment, string directory, int partition, LogConfig config, long nowMs)
@@ -115,6 +135,11 @@ internal sealed class LogRecovery
         else if (trusted == files.BaseOffsets.Length)
         {
             RebuildProducers(_producers, _segments, logStartOffset, logEndOffset, _config, _nowMs);
+        }
+
+        if (_segments.Active.End.NextOffset != logEndOffset)
+        {
+            throw new InvalidOperationException($"Recovery ends {_directory} at offset {logEndOffset}, unlike its last segment.");
         }
 
         _producers.RemoveStray(_segments.All.ToArray().Select(segment => segment.BaseOffset).ToHashSet());
