@@ -56,9 +56,14 @@ internal sealed class Administrator(ClusterHistory history) : ClusterClient(hist
     {
         await RefreshAsync();
         TopicPartition name = Random.Pick(History.Partitions);
-        if (name.Topic != RemoteLogRecords.Topic && LeaderOf(name)?.Find(name) is { } partition)
+        if (name.Topic == RemoteLogRecords.Topic || LeaderOf(name)?.Find(name) is not { } partition) return;
+        try
         {
             partition.DeleteRecordsBefore(partition.HighWatermark - Random.Next(4), out _, out _);
+        }
+        catch (Logs.KilledException)
+        {
+            // The broker has ended while it wrote the new log start offset.
         }
     }
 
