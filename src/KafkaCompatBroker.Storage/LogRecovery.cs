@@ -42,7 +42,7 @@ internal sealed class LogRecovery
     // Where the log ended at a clean shutdown; 0 after a crash.
     private long _cleanEnd;
 
-    // The leader epoch of the last batch that was read; -1 before any.
+    // The leader epoch of the last batch of a log that needs no recovery; -1 without one.
     private int _lastBatchEpoch = -1;
 
     // Whether offsets may rightly lack a batch, so that the place of a batch does not tell its offset.
