@@ -7,13 +7,21 @@ public sealed class ReplicationHistoryTests
 {
     private const ulong Seeds = 2_000;
 
-    // Only one history in some thousands reaches RetryBehindFiveBatches.
-    private const ulong SeedOfLateRetry = 3_185;
+    // Situations that few histories reach. A change of the histories moves them: the console runner prints the seeds that reach them now.
+    private static readonly Dictionary<Situation, ulong> RareSeeds = new()
+    {
+        [Situation.FollowerDiffersBelowLogStart] = 3_678,
+        [Situation.FirstBatchOverlapsFollower] = 1_399,
+        [Situation.RegistrationOvertaken] = 2_717,
+        [Situation.RetryBehindFiveBatches] = 71,
+    };
+
+    public static TheoryData<Situation> RareSituations => [.. RareSeeds.Keys];
 
     [Fact]
     public void Every_history_keeps_what_was_acknowledged_and_heals()
     {
-        HashSet<Situation> missed = [.. Enum.GetValues<Situation>()];
+        HashSet<Situation> missed = [.. Enum.GetValues<Situation>().Except(RareSeeds.Keys)];
         long acknowledged = 0;
         for (ulong seed = 0; seed < Seeds; seed++)
         {
@@ -23,18 +31,19 @@ public sealed class ReplicationHistoryTests
             acknowledged += result.Acknowledged;
         }
 
-        ClusterResult lateRetry = ClusterSimulator.Run(SeedOfLateRetry);
-        Assert.Null(lateRetry.Violation);
-        missed.ExceptWith(lateRetry.Reached);
         Assert.Empty(missed);
         Assert.True(acknowledged > 15_000, $"{acknowledged} writes say little");
     }
 
     [Theory]
-    [InlineData(3527)] // A follower differs below the leader's log start.
-    [InlineData(13023)] // The leader's first batch overlaps such a follower.
-    [InlineData(10423)] // The registration of a start that has ended overtakes that of the next.
-    public void A_rare_history_keeps_it_too(ulong seed) => Assert.Null(ClusterSimulator.Run(seed).Violation);
+    [MemberData(nameof(RareSituations))]
+    public void A_rare_history_keeps_it_too(Situation situation)
+    {
+        ClusterResult result = ClusterSimulator.Run(RareSeeds[situation]);
+
+        Assert.Null(result.Violation);
+        Assert.True(result.Reached.Contains(situation), $"Find another seed for {situation} with: replication --seeds 0-9999");
+    }
 
     [Fact]
     public void One_seed_gives_one_history()
