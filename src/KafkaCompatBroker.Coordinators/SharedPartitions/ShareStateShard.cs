@@ -32,9 +32,12 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
         {
             case ShareSnapshotKey key when record.Value is ShareSnapshotValue value:
                 SharePartitionKey begun = new(key.GroupId, key.TopicId, key.Partition);
-                int known = _states.GetValueOrDefault(begun)?.ReaderEpoch ?? 0;
+                Kept? former = _states.GetValueOrDefault(begun);
                 LastSnapshot snapshot = new(value.SnapshotEpoch, origin.Offset, value.CreateTimestamp, value.WriteTimestamp);
-                _states[begun] = new(ShareState.Of(value), snapshot, 0, Math.Max(known, value.LeaderEpoch));
+                _states[begun] = new(ShareState.Of(value), snapshot, 0, Math.Max(former?.ReaderEpoch ?? 0, value.LeaderEpoch))
+                {
+                    InitialOffset = former?.State.StateEpoch == value.StateEpoch ? former.InitialOffset : value.StartOffset,
+                };
                 break;
             case ShareSnapshotKey key:
                 _states.Remove(new(key.GroupId, key.TopicId, key.Partition));
@@ -47,6 +50,7 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
                     _states[updated] = new(
                         kept.State.With(value), kept.Snapshot, kept.Updates + 1, Math.Max(kept.ReaderEpoch, value.LeaderEpoch))
                     {
+                        InitialOffset = kept.InitialOffset,
                         IsOnlyBegun = (kept.IsOnlyBegun || kept.State.StartOffset < 0)
                             && value is { StateBatches: [], DeliveryCompleteCount: < 0 },
                     };
@@ -108,15 +112,18 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
             ?? new ShareStateResult(ErrorCode.None, _states.GetValueOrDefault(key)?.Summary ?? ShareState.None));
 
     /// <summary>
-    /// Initializes a share-partition's state, or resets it to another offset. A retry after a lost response changes nothing. Returns
-    /// FENCED_STATE_EPOCH for an older state epoch.
+    /// Initializes a share-partition's state, or resets it to another offset. A repeat changes nothing. Returns FENCED_STATE_EPOCH for
+    /// an older state epoch.
     /// </summary>
     public void Initialize(ShardStep step, SharePartitionKey key, int stateEpoch, long startOffset, Reply<ShareStateResult> reply)
     {
         Kept? kept = _states.GetValueOrDefault(key);
         ShareStateResult? refusal = CheckNumbers(("state epoch", stateEpoch)) ?? CheckPartition(key)
             ?? (kept?.State.StateEpoch > stateEpoch ? ShareStateResult.Refused(ErrorCode.FencedStateEpoch) : null);
-        if (refusal is null && (startOffset >= 0 || kept?.State.StateEpoch != stateEpoch))
+
+        // A group coordinator of Apache Kafka 4.3 resets offsets without a new state epoch.
+        bool isRepeat = kept?.State.StateEpoch == stateEpoch && (startOffset < 0 || startOffset == kept.InitialOffset);
+        if (refusal is null && !isRepeat)
         {
             ShareState begun = ShareState.None with
             {
@@ -220,6 +227,9 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
     /// <param name="ReaderEpoch">The last epoch of the partition's leader that has read the state.</param>
     private sealed record Kept(ShareState State, LastSnapshot Snapshot, int Updates, int ReaderEpoch)
     {
+        /// <summary>The start offset with which the state epoch began.</summary>
+        public long InitialOffset { get; init; }
+
         /// <summary>True while leaders have written nothing but the initial start offset.</summary>
         public bool IsOnlyBegun { get; init; }
 

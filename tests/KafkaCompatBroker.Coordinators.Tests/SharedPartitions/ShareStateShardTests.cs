@@ -105,12 +105,17 @@ public sealed class ShareStateShardTests
             ? (batch.FirstOffset, batch.LastOffset, epoch) : default);
     }
 
-    [Fact]
-    public void A_repeated_initialization_does_not_lose_the_state()
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_repeated_initialization_does_not_lose_the_state(long startOffset)
     {
-        Run((step, reply) => _shard.Initialize(step, Key, 1, -1, reply));
-        Write(0, 4);
-        Run((step, reply) => _shard.Initialize(step, Key, 1, -1, reply));
+        Run((step, reply) => _shard.Initialize(step, Key, 1, startOffset, reply));
+        Write(0, 4, (6, 7, 2, 1));
+        _written.Clear();
+        Assert.Equal(ErrorCode.None, Run((step, reply) => _shard.Initialize(step, Key, 1, startOffset, reply)).Error);
+        Assert.Empty(_written);
         Assert.Equal(4, ReadAll(0).State.StartOffset);
         Assert.Equal(ErrorCode.FencedStateEpoch, Run((step, reply) => _shard.Initialize(step, Key, 0, 9, reply)).Error);
         Run((step, reply) => _shard.Initialize(step, Key, 1, 2, reply));
