@@ -154,7 +154,7 @@ public sealed class GroupShard : ICoordinatorShard
         ShardStep step, InitializeShareState request, IReadOnlyCollection<(Uuid Topic, int Partition)> partitions,
         Reply<InitializeShareState> reply)
     {
-        ShareInitialization.End(_shares, step, request.GroupId, partitions);
+        ShareInitialization.End(_shares, step, request.GroupId, request.Completed(partitions));
         step.Respond(reply, request);
     }
 

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Coordinators.Groups.Share;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -37,6 +38,42 @@ public sealed class ShareHeartbeatTests
         _run.Advance(_run.Settings.ShareInitializeRetryIntervalMs);
         Text(SendHeartbeat("a", 2));
         Assert.Equal("3 [0,1]", Text(SendHeartbeat("a", 2)));
+    }
+
+    [Fact]
+    public void An_added_partition_begins_at_its_first_record_also_in_a_retry()
+    {
+        SendHeartbeat("a", 0, "t");
+        _run.InitializesShares = false;
+        SetTopic(partitions: 4);
+        Assert.Equal("2 at 0, 3 at 0", Initialize(succeeding: 2));
+        _run.Reload();
+        _run.Advance(_run.Settings.ShareInitializeRetryIntervalMs);
+        Assert.Equal("3 at 0", Initialize());
+    }
+
+    [Theory]
+    [InlineData]
+    [InlineData(0)]
+    public void A_new_topic_begins_where_the_group_is_set_to_also_in_a_retry(params int[] succeeding)
+    {
+        _run.InitializesShares = false;
+        SendHeartbeat("a", 0, "t");
+        Assert.Equal("0 at -1, 1 at -1", Initialize(succeeding));
+        _run.Reload();
+        _run.Advance(_run.Settings.ShareInitializeRetryIntervalMs);
+        Assert.Equal("0 at -1, 1 at -1", Initialize());
+    }
+
+    [Fact]
+    public void A_partition_that_is_added_during_the_first_initialization_waits_for_it()
+    {
+        _run.InitializesShares = false;
+        SendHeartbeat("a", 0, "t");
+        SendHeartbeat("a", 2);
+        SetTopic(partitions: 3);
+        Assert.Equal("0 at -1, 1 at -1", Initialize(0, 1));
+        Assert.Equal("2 at 0", Initialize());
     }
 
     [Fact]
@@ -109,6 +146,17 @@ public sealed class ShareHeartbeatTests
     private static string Text(ShareGroupHeartbeatResponse response) => response.ErrorCode != ErrorCode.None ? $"{response.ErrorCode}"
         : $"{response.MemberEpoch} " + (response.Assignment is null
             ? "-" : $"[{string.Join(',', response.Assignment.TopicPartitions.SelectMany(static topic => topic.Partitions))}]");
+
+    /// <summary>Sends a heartbeat, responds to the last open initialization, and returns its partitions with their start offsets.</summary>
+    private string Initialize(params int[] succeeding)
+    {
+        SendHeartbeat("a", Epoch("a"));
+        InitializeShareState request = _run.OpenInitializations[^1];
+        _run.OpenInitializations.Clear();
+        _run.Call<InitializeShareState>((step, reply) =>
+            _run.Shard.ShareStateInitialized(step, request, [.. succeeding.Select(static partition => (Topic, partition))], reply));
+        return string.Join(", ", request.Partitions.Select(item => $"{item.Partition} at {request.StartOffsetOf(item.Topic)}"));
+    }
 
     private int Epoch(string memberId) => _run.Call<ShareGroupDescribeResponse.DescribedGroup>((step, reply) =>
         _run.Shard.ShareGroupDescribe(step, "g", reply)).RequiredResponse.Members.Single(member => member.MemberId == memberId).MemberEpoch;

@@ -36,6 +36,10 @@ internal sealed class GroupRun
 
     /// <summary>False while the share coordinator does not respond.</summary>
     public bool InitializesShares { get; set; } = true;
+
+    /// <summary>The requests to which it has not responded.</summary>
+    public List<InitializeShareState> OpenInitializations { get; } = [];
+
     public IReadOnlyList<Entry> Log => _log;
 
     /// <summary>Offset of the next record.</summary>
@@ -88,6 +92,10 @@ internal sealed class GroupRun
             else if (effect is InitializeShareState asked && InitializesShares)
             {
                 Step(later => Shard.ShareStateInitialized(later, asked, asked.Partitions, new GroupReply<InitializeShareState>()));
+            }
+            else if (effect is InitializeShareState open)
+            {
+                OpenInitializations.Add(open);
             }
         }
 

@@ -12,13 +12,12 @@ namespace KafkaCompatBroker.Broker.Coordinators.Shares;
 /// </summary>
 public sealed class ShareStateInitializer(ShareStates states, CoordinatorRuntime<GroupShard> groups)
 {
-    private const long NoOffset = -1;
-
     /// <summary>Handles one initialization request of a shard.</summary>
     public async Task RunAsync(int shardPartition, InitializeShareState request)
     {
         ErrorCode[] errors = await Task.WhenAll(request.Partitions.ToArray(partition => states.InitializeAsync(
-            new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, NoOffset))).WithoutHostPool();
+            new(request.GroupId, partition.Topic, partition.Partition), request.StateEpoch, request.StartOffsetOf(partition.Topic))))
+            .WithoutHostPool();
         (Uuid Topic, int Partition)[] done = [.. request.Partitions.Where((_, index) => errors[index] == ErrorCode.None)];
         await groups.ExecuteAsync<InitializeShareState>(
             shardPartition, (shard, step, reply) => shard.ShareStateInitialized(step, request, done, reply)).WithoutHostPool();

@@ -13,7 +13,27 @@ namespace KafkaCompatBroker.Coordinators.Groups.Share;
 /// <param name="StateEpoch">The group epoch, which distinguishes this use of the partitions from older ones.</param>
 /// <param name="Partitions">The partitions; they are not assigned until they have state.</param>
 public sealed record InitializeShareState(
-    string GroupId, int StateEpoch, IReadOnlyList<(Uuid Topic, int Partition)> Partitions) : ShardEffect;
+    string GroupId, int StateEpoch, IReadOnlyList<(Uuid Topic, int Partition)> Partitions) : ShardEffect
+{
+    /// <summary>The topics of which the group has initialized partitions already.</summary>
+    public IReadOnlyCollection<Uuid> KnownTopics { get; init; } = [];
+
+    /// <summary>
+    /// 0 for a partition that was added to a known topic, so that none of its records is skipped. For a new topic it is -1, which leaves
+    /// the choice to share.auto.offset.reset.
+    /// </summary>
+    public long StartOffsetOf(Uuid topic) => KnownTopics.Contains(topic) ? 0 : -1;
+
+    /// <summary>
+    /// The partitions that count as initialized after these have succeeded. A new topic counts only as a whole, or the retry would take its
+    /// other partitions for added ones.
+    /// </summary>
+    internal (Uuid Topic, int Partition)[] Completed(IReadOnlyCollection<(Uuid Topic, int Partition)> succeeded)
+    {
+        HashSet<Uuid> incomplete = [.. Partitions.Except(succeeded).Select(static failed => failed.Topic).Except(KnownTopics)];
+        return [.. succeeded.Where(partition => !incomplete.Contains(partition.Topic))];
+    }
+}
 
 /// <summary>Initializes the state of partitions that are new to a share group, so that they can be assigned.</summary>
 internal static class ShareInitialization
@@ -26,12 +46,16 @@ internal static class ShareInitialization
         Item[] missing = [.. topics.SelectMany(static topic => Enumerable.Range(0, topic.Partitions.Length)
             .Select(partition => new Item(topic.Id, topic.Name, partition))).Except(initialized)];
         bool isOverdue = step.NowMs >= group.InitializingUntilMs;
-        Item[] requested = isOverdue ? [.. missing.Union(initializing)] : [.. missing.Except(initializing)];
+        HashSet<Uuid> known = [.. initialized.Select(static item => item.TopicId)];
+        // A partition that is added meanwhile waits for these topics, because its own success would make its topic a known one.
+        HashSet<Uuid> becomingKnown = [.. initializing.Select(static item => item.TopicId).Except(known)];
+        Item[] requested = isOverdue ? [.. missing.Union(initializing)]
+            : [.. missing.Except(initializing).Where(item => !becomingKnown.Contains(item.TopicId))];
         if (requested.Length == 0) return;
 
         Expect(context, step, group, requested);
-        step.AddEffect(
-            new InitializeShareState(group.GroupId, epoch, [.. requested.Select(static item => (item.TopicId, item.Partition))]));
+        (Uuid, int)[] partitions = [.. requested.Select(static item => (item.TopicId, item.Partition))];
+        step.AddEffect(new InitializeShareState(group.GroupId, epoch, partitions) { KnownTopics = known });
     }
 
     /// <summary>Marks partitions as initializing when the caller initializes their state itself.</summary>
