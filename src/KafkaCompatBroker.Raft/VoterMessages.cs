@@ -58,7 +58,7 @@ public sealed record RemoveVoterResponse(
 public sealed record UpdateVoterRequest(long CorrelationId, int Source, int Destination, int Epoch, Voter Voter)
     : RaftMessage(CorrelationId, Source, Destination);
 
-/// <summary>The response to <see cref="UpdateVoterRequest"/>, sent as soon as the change is appended.</summary>
+/// <summary>The response to <see cref="UpdateVoterRequest"/>, sent without waiting for a commit.</summary>
 /// <param name="CorrelationId">That of the request.</param>
 /// <param name="Source">The responding node.</param>
 /// <param name="Destination">The voter.</param>

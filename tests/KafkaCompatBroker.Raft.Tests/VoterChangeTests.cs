@@ -3,6 +3,9 @@ namespace KafkaCompatBroker.Raft.Tests;
 /// <summary>A leader of three that changes its voters (KIP-853), message by message.</summary>
 public sealed class VoterChangeTests
 {
+    // By then the leader's announcements, to which no voter responds here, have timed out.
+    private const long LaterMs = 30_000;
+
     private static readonly VoterEndpoint[] Endpoints = [new("CONTROLLER", "localhost", 1)];
     private readonly List<RaftMessage> _sent = [];
     private readonly List<RaftEntry> _written = [];
@@ -30,6 +33,33 @@ public sealed class VoterChangeTests
         Fetch(node, 2, node.EndOffset);
         Assert.Equal((node.EndOffset, written), (node.HighWatermark, _written.Count));
         Assert.False(Lead(isRecorded: false, endpoints: moved).AreVotersRecorded);
+    }
+
+    [Theory]
+    [InlineData(RaftError.None, 2)]
+    [InlineData(RaftError.Disconnected, 1)]
+    public void A_new_address_of_a_voter_is_recorded_only_when_it_responds_there(RaftError error, int recordedPort)
+    {
+        var node = Lead(isRecorded: true);
+        var ask = Move(node, 3);
+        Assert.Equal((3, 2), (ask.Destination, Assert.Single(ask.Endpoints).Port));
+        Assert.Equal(1, PortOf(node, 3));
+        Step(node, Versions(ask, error), LaterMs);
+        Assert.Equal(recordedPort, PortOf(node, 3));
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void A_voter_whose_new_address_is_being_tried_neither_holds_up_nor_undoes_a_removal(int removed, bool isCommitted)
+    {
+        var node = Lead(isRecorded: true);
+        var ask = Move(node, 3);
+        Step(node, new RemoveVoterRequest(1, -1, 1, KeyOf(removed)), LaterMs);
+        if (isCommitted) Fetch(node, 2, node.EndOffset);
+        var endOffset = node.EndOffset;
+        Step(node, Versions(ask), LaterMs);
+        Assert.Equal((2, endOffset), (node.Voters.Count, node.EndOffset));
     }
 
     [Fact]
@@ -179,6 +209,16 @@ public sealed class VoterChangeTests
     private static ReplicaKey KeyOf(int id) => new(id, new DirectoryId(7, (ulong)id));
 
     private static Voter VoterOf(int id) => new(KeyOf(id), Endpoints, 0, 1);
+
+    private static int PortOf(RaftNode node, int id) => node.Voters.Voters.Single(voter => voter.Key.Id == id).Endpoints[0].Port;
+
+    private KRaftVersionRequest Move(RaftNode node, int id)
+    {
+        var moved = VoterOf(id) with { Endpoints = [Endpoints[0] with { Port = 2 }] };
+        Step(node, new UpdateVoterRequest(1, id, 1, node.Epoch, moved), LaterMs);
+        Assert.Equal(RaftError.RequestTimedOut, Sent<UpdateVoterResponse>().Error);
+        return Sent<KRaftVersionRequest>();
+    }
 
     private AddVoterResponse Add(RaftNode node, int id) =>
         Call<AddVoterResponse>(node, new AddVoterRequest(1, -1, 1, KeyOf(id), Endpoints, true));

@@ -11,6 +11,8 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
     // A replica that has not fetched for so long is not caught up, whatever it had then.
     private const long CaughtUpSessionMs = 3_600_000;
 
+    // Voters whose new endpoints are being tried, by id. They hold up no other change, because an unreachable voter asks again and again.
+    private readonly Dictionary<int, Voter> _moving = [];
     private Pending? _pending;
     // What the static voters have reported about themselves; the upgrade to kraft.version 1 records it.
     private VoterSet _reported = state.Log.Voters.WithChanged(state.Options.AsVoter) ?? state.Log.Voters;
@@ -50,6 +52,12 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
 
     public void OnKRaftVersionResponse(KRaftVersionResponse response, long nowMs)
     {
+        if (_moving.Remove(response.Source, out var moved) && response.Error == RaftError.None && Refusal(nowMs) is null
+            && state.Log.Voters.Contains(moved.Key))
+        {
+            leader.AppendVoters(state.Log.Voters.WithChanged(moved)!, kraftVersion: null, nowMs);
+        }
+
         if (_pending is not { Request: AddVoterRequest request, Offset: null } pending || response.Source != request.Replica.Id) return;
         var voter = new Voter(request.Replica, request.Endpoints, response.Min, response.Max);
         if (response.Error != RaftError.None)
@@ -93,7 +101,10 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         }
     }
 
-    /// <summary>Responds at once. The voter learns whether the change was committed when it next checks the voter set.</summary>
+    /// <summary>
+    /// Responds at once, because the voter does not fetch while it waits. New endpoints get REQUEST_TIMED_OUT, and are recorded when the
+    /// voter has responded there. It learns whether the change was committed when it next checks the voter set.
+    /// </summary>
     public void Handle(UpdateVoterRequest request, long nowMs)
     {
         var isRecorded = state.Log.VoterHistory.LatestOffset is not null;
@@ -110,15 +121,29 @@ internal sealed class VoterChanges(RaftState state, Leader leader)
         {
             _reported = reported;
         }
-        else if (isRecorded && state.Log.Voters.Contains(request.Voter.Key))
-        {
-            leader.AppendVoters(state.Log.Voters.WithChanged(request.Voter)!, kraftVersion: null, nowMs);
-        }
-        else
+        else if (!isRecorded || !state.Log.Voters.Contains(request.Voter.Key))
         {
             error = RaftError.VoterNotFound;
         }
+        else if (state.Log.Voters.TryGet(request.Voter.Key.Id, out var known) && request.Voter.Endpoints.Except(known.Endpoints).Any())
+        {
+            TryEndpoints(request.Voter, nowMs);
+            error = RaftError.RequestTimedOut;
+        }
+        else
+        {
+            leader.AppendVoters(state.Log.Voters.WithChanged(request.Voter)!, kraftVersion: null, nowMs);
+        }
         state.Send(Responses.UpdateVoter(state, request, error));
+    }
+
+    /// <summary>Elections use the recorded endpoints, so with unreachable ones the quorum could not replace this leader.</summary>
+    private void TryEndpoints(Voter voter, long nowMs)
+    {
+        var id = voter.Key.Id;
+        if (!state.Requests.CanSend(id, nowMs)) return;
+        _moving[id] = voter;
+        state.Send(new KRaftVersionRequest(state.Requests.Sent(id, nowMs), state.Options.Local.Id, id, voter.Endpoints));
     }
 
     /// <summary>Raises kraft.version from 0 to 1, which records the static voters in the log with what they have reported.</summary>

@@ -6,6 +6,8 @@ namespace KafkaCompatBroker.Simulation.Invariants;
 /// <summary>No invariant: notes which of the situations that matter the history gets into.</summary>
 internal sealed class SituationsReached(History history) : Invariant(history)
 {
+    private readonly HashSet<(int Voter, VoterEndpoint Endpoint)> _triedEndpoints = [];
+
     private Coverage Coverage => History.Coverage;
 
     public override void Sending(SimulatedNode node, RaftMessage message)
@@ -23,9 +25,18 @@ internal sealed class SituationsReached(History history) : Invariant(history)
                     Point.PreVoteRefused); break;
             case RaftVoteResponse { Error: RaftError.None, Granted: false }: Coverage.Reach(Point.VoteRefused); break;
             case AddVoterResponse { Error: RaftError.None, Destination: >= 0 }: Coverage.Reach(Point.JoinedByItself); break;
-            case UpdateVoterResponse { Error: RaftError.None } when node.Raft is { AreVotersRecorded: true }:
-                Coverage.Reach(
-                Point.VoterUpdated); break;
+            case KRaftVersionRequest ask when node.Raft?.Voters.TryGet(ask.Destination, out _) == true:
+                _triedEndpoints.Add((ask.Destination, ask.Endpoints[0]));
+                break;
+        }
+    }
+
+    public override void Appended(SimulatedNode node, RaftEntry entry)
+    {
+        if (entry.Control is VotersChange change
+            && change.Voters.Voters.Any(voter => voter.Endpoints is [var first, ..] && _triedEndpoints.Contains((voter.Key.Id, first))))
+        {
+            Coverage.Reach(Point.VoterUpdated);
         }
     }
 
