@@ -245,7 +245,7 @@ internal static class BrokerCommands
     }
 
     public static Decision<UnregisterControllerResponse> UnregisterController(
-        ControllerContext context, UnregisterControllerRequest request)
+        ControllerContext context, UnregisterControllerRequest request, IEnumerable<int> voterIds)
     {
         if (request.ControllerId == context.Settings.NodeId)
         {
@@ -255,6 +255,14 @@ internal static class BrokerCommands
         if (!RecordVersions.SupportsControllerUnregistration(context.Image.MetadataVersion))
         {
             return Refuse(ErrorCode.UnsupportedVersion, "The current MetadataVersion is too old to support controller unregistration.");
+        }
+
+        // Upgrades of features ask only registered controllers what they support.
+        if (voterIds.Contains(request.ControllerId))
+        {
+            return Refuse(
+                ErrorCode.InvalidRequest, $"Controller {request.ControllerId} cannot be unregistered, because it is a voter. Remove it "
+                + "first with kafka-metadata-quorum.sh remove-controller or, in a static quorum, from controller.quorum.voters.");
         }
 
         if (!context.Image.Controllers.ContainsKey(request.ControllerId))

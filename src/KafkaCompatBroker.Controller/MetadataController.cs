@@ -213,10 +213,11 @@ public sealed class MetadataController
         BrokerCommands.RegisterController(Context, request);
 
     /// <summary>
-    /// Unregisters a controller that will not come back (KIP-1312). Returns CONTROLLER_ID_NOT_REGISTERED for an unknown one.
+    /// Unregisters a controller that will not come back (KIP-1312). Returns CONTROLLER_ID_NOT_REGISTERED for an unknown one, and
+    /// INVALID_REQUEST for a voter.
     /// </summary>
-    public Decision<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request) =>
-        BrokerCommands.UnregisterController(Context, request);
+    public Decision<UnregisterControllerResponse> UnregisterController(UnregisterControllerRequest request, IEnumerable<int> voterIds) =>
+        BrokerCommands.UnregisterController(Context, request, voterIds);
 
     /// <summary>Records which log directories hold a broker's replicas. Returns STALE_BROKER_EPOCH to an earlier incarnation.</summary>
     public Decision<AssignReplicasToDirsResponse> AssignReplicasToDirs(AssignReplicasToDirsRequest request) =>

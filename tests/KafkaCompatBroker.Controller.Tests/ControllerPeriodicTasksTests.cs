@@ -141,20 +141,18 @@ public class ControllerPeriodicTasksTests
     }
 
     [Fact]
-    public void A_controller_can_be_unregistered_unless_it_is_active()
+    public void A_controller_can_be_unregistered_unless_it_is_active_or_a_voter()
     {
         var fixture = new ControllerFixture();
         fixture.Run(fixture.Controller.RegisterController(new ControllerRegistrationRequest { ControllerId = 9 }));
-        Assert.Equal(
-            ErrorCode.InvalidRequest,
-            fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = 1 })).ErrorCode);
-        Assert.Equal(
-            ErrorCode.ControllerIdNotRegistered,
-            fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = 8 })).ErrorCode);
-        Assert.Equal(
-            ErrorCode.None,
-            fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = 9 })).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRequest, Unregister(1, voterIds: [9]));
+        Assert.Equal(ErrorCode.InvalidRequest, Unregister(9, voterIds: [1, 9]));
+        Assert.Equal(ErrorCode.ControllerIdNotRegistered, Unregister(8, voterIds: [1, 9]));
+        Assert.Equal(ErrorCode.None, Unregister(9, voterIds: [1]));
         Assert.Empty(fixture.Image.Controllers);
+
+        ErrorCode Unregister(int id, int[] voterIds) =>
+            fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = id }, voterIds)).ErrorCode;
     }
 
     private static void Rejoin(ControllerFixture fixture, int broker)

@@ -119,7 +119,7 @@ public class EveryMetadataVersionTests
                     Name = feature.Key, MinSupportedVersion = feature.Value.Lowest, MaxSupportedVersion = feature.Value.Highest,
                 })],
         }));
-        fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = 9 }));
+        fixture.Run(fixture.Controller.UnregisterController(new UnregisterControllerRequest { ControllerId = 9 }, [1]));
         fixture.Run(fixture.Controller.AlterUserScramCredentials(new AlterUserScramCredentialsRequest
         {
             Upsertions =

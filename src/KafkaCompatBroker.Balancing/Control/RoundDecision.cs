@@ -169,7 +169,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         if (!_image.Brokers.TryGetValue(id, out BrokerImage? broker)) return IsDoneWithoutBroker(id, intent);
         if (intent != NodeIntent.Decommission || !broker.IsFenced) return false;
         Records.Add(new UnregisterBrokerRecord { BrokerId = id, BrokerEpoch = broker.Epoch });
-        Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }).Records);
+        Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }, round.Voters).Records);
         Lines.Add($"Broker {id} is decommissioned and no longer registered.");
         return true;
     }
@@ -178,7 +178,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
     {
         if (!_image.Controllers.ContainsKey(id) && !round.Voters.Contains(id)) return true;
         if (intent != NodeIntent.Decommission) return !_image.IsInMaintenance(id);
-        Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }).Records);
+        Records.AddRange(BrokerCommands.UnregisterController(view.Context, new() { ControllerId = id }, round.Voters).Records);
         Lines.Add($"Controller {id} is decommissioned and no longer registered.");
         return true;
     }

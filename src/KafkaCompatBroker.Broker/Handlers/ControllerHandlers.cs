@@ -25,7 +25,7 @@ public sealed class ControllerHandlers(ControllerShell controller, ClusterView c
         .AddActive(new ElectLeadersHandler(controller), WholeRequestErrors.To)
         .AddActive(new AlterPartitionReassignmentsHandler(controller), WholeRequestErrors.To)
         .AddActive(new UnregisterBrokerHandler(controller), WholeRequestErrors.To)
-        .AddActive(new UnregisterControllerHandler(controller), WholeRequestErrors.To)
+        .AddActive(new UnregisterControllerHandler(controller, quorum), WholeRequestErrors.To)
         .AddActive(new AlterClientQuotasHandler(controller), WholeRequestErrors.To)
         .AddActive(new AlterUserScramCredentialsHandler(controller), WholeRequestErrors.To)
         .AddActive(new CreateAclsHandler(controller), WholeRequestErrors.To)

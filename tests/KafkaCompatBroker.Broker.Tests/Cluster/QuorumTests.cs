@@ -50,6 +50,7 @@ public class QuorumTests
         Assert.Equal(
             ErrorCode.InconsistentClusterId, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
         await second.CreateTopicAsync("of-two");
+        Assert.Equal(ErrorCode.InvalidRequest, await UnregisterAsync(client, 2));
 
         DescribeQuorumResponse.ReplicaState first = (await DescribeAsync(second)).CurrentVoters[0];
         RemoveRaftVoterRequest remove = new() { ClusterId = quorum.ClusterId, VoterId = 1, VoterDirectoryId = first.ReplicaDirectoryId };
@@ -59,6 +60,7 @@ public class QuorumTests
         await second.CreateTopicAsync("of-one");
         DescribeQuorumResponse.PartitionData alone = await DescribeAsync(second);
         Assert.Equal((2, 2), (alone.LeaderId, Assert.Single(alone.CurrentVoters).ReplicaId));
+        Assert.Equal(ErrorCode.None, await UnregisterAsync(client, 1));
     }
 
     [Fact]
@@ -153,6 +155,9 @@ public class QuorumTests
         DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Nodes[0]);
         Assert.Equal((before.LeaderId, before.LeaderEpoch), (after.LeaderId, after.LeaderEpoch));
     }
+
+    private static async Task<ErrorCode> UnregisterAsync(TestClient client, int id) =>
+        (await client.CallAsync<UnregisterControllerRequest, UnregisterControllerResponse>(new() { ControllerId = id }, 0)).ErrorCode;
 
     private static async Task<DescribeQuorumResponse.ReplicaState> ObserverAsync(TestBroker node, int id) => (await UntilAsync(
         async () => (await DescribeAsync(node)).Observers.FirstOrDefault(observer => observer.ReplicaId == id),
