@@ -46,6 +46,9 @@ internal sealed class IssuerEndpoint
 
     public bool IsFile => _address.IsFile;
 
+    /// <summary>The value of the Accept header.</summary>
+    public string AcceptedTypes { private get; init; } = "application/json";
+
     /// <summary>The initial backoff after a retriable failure; it doubles with each retry.</summary>
     public required long BackoffMs { private get; init; }
 
@@ -74,7 +77,7 @@ internal sealed class IssuerEndpoint
         {
             try
             {
-                using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", "application/json" } } };
+                using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", AcceptedTypes } } };
                 fill?.Invoke(request);
                 using HttpResponseMessage response = await client.SendAsync(request).WithoutHostPool();
                 return System.Text.Encoding.UTF8.GetString(

@@ -26,6 +26,8 @@ internal sealed class IssuerKeys
         _failed = failed;
         _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.jwks.endpoint.url", module, failed)
         {
+            // Kubernetes serves only the type of RFC 7517.
+            AcceptedTypes = "application/json, application/jwk-set+json",
             BackoffMs = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Mechanism),
             BackoffMsMax = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Mechanism),
         };

@@ -35,6 +35,9 @@ internal sealed class TestIssuer : IDisposable
     /// <summary>The request forms for which it has issued tokens.</summary>
     public List<NameValueCollection> Granted { get; } = [];
 
+    /// <summary>Called for each request before it is served; the response waits for it.</summary>
+    public Func<HttpListenerContext, Task> Receiving { get; set; } = static _ => Task.CompletedTask;
+
     /// <summary>The number of upcoming requests that get 503.</summary>
     public int Outage { get; set; }
 
@@ -88,6 +91,7 @@ internal sealed class TestIssuer : IDisposable
         while (_listener.IsListening)
         {
             HttpListenerContext call = await _listener.GetContextAsync();
+            await Receiving(call);
             (call.Response.StatusCode, string body) = Outage-- > 0 ? (503, "") : call.Request.HasEntityBody ? Grant(call.Request) : Keys();
             call.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
         }
