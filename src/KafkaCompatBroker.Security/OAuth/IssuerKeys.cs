@@ -3,7 +3,7 @@ using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>The keys of an issuer, fetched at startup, when they are due for refresh, and when a token names an unknown key.</summary>
+/// <summary>The keys of an issuer, fetched at startup, in the background when due, and when a token names an unknown key.</summary>
 internal sealed class IssuerKeys
 {
     private const string Mechanism = SaslMechanisms.OAuth;
@@ -11,13 +11,18 @@ internal sealed class IssuerKeys
     // Limits refetches, because any client can send a token that names an unknown key.
     private static readonly TimeSpan RefetchBackoff = TimeSpan.FromSeconds(1);
 
+    // With the time that the attempt takes, a failed fetch is repeated within a minute.
+    private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(30);
+
     private readonly IssuerEndpoint _endpoint;
     private readonly TimeSpan _refreshTime;
     private readonly TimeProvider _time;
     private readonly Action<string> _failed;
+    private readonly ITimer _timer;
     private readonly Lock _gate = new();
     private volatile JwtKeys _keys = JwtKeys.None;
     private long _fetchedTicks;
+    private bool _isFetching;
 
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
     public IssuerKeys(ListenerProperties properties, JaasModule? module, TimeProvider time, Action<string> failed)
@@ -31,40 +36,66 @@ internal sealed class IssuerKeys
             BackoffMs = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Mechanism),
             BackoffMsMax = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Mechanism),
         };
-        _refreshTime = TimeSpan.FromMilliseconds(
-            Math.Min(int.MaxValue, properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism)));
-        Fetching = Workers.Run(FetchAsync);
+        _refreshTime = TimeSpan.FromMilliseconds(Math.Clamp(
+            properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism), RefetchBackoff.TotalMilliseconds, int.MaxValue));
+        // The reference is weak, so that refreshing ends when no listener uses these keys any more.
+        _timer = time.CreateTimer(OnDue, new WeakReference<IssuerKeys>(this), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        Fetch();
     }
 
     /// <summary>The latest fetch. It never faults: after a failure the old keys stay in use.</summary>
-    public Task Fetching { get; private set; }
+    public Task Fetching { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Completes when the keys are fresh enough to validate the token.</summary>
+    /// <summary>Completes when the token can be validated. Only one that names an unknown key waits for the issuer.</summary>
     public Task RefreshFor(JwtToken token)
     {
+        if (_keys.Has(token.KeyId)) return Task.CompletedTask;
         lock (_gate)
         {
-            bool isDue = _time.GetElapsedTime(_fetchedTicks) > (_keys.Has(token.KeyId) ? _refreshTime : RefetchBackoff);
-            if (isDue && Fetching.IsCompleted) Fetching = Workers.Run(FetchAsync);
-            return isDue ? Fetching : Task.CompletedTask;
+            if (_time.GetElapsedTime(_fetchedTicks) > RefetchBackoff) Fetch();
+            return Fetching;
         }
     }
 
     /// <inheritdoc cref="JwtKeys.FindSignatureProblem"/>
     public string? FindSignatureProblem(JwtToken token) => _keys.FindSignatureProblem(token);
 
+    private static void OnDue(object? state)
+    {
+        if (((WeakReference<IssuerKeys>)state!).TryGetTarget(out IssuerKeys? keys)) keys.Fetch();
+    }
+
+    private void Fetch()
+    {
+        lock (_gate)
+        {
+            if (_isFetching) return;
+            _isFetching = true;
+            Fetching = Workers.Run(FetchAsync);
+        }
+    }
+
     private async Task FetchAsync()
     {
+        bool hasSucceeded = false;
         try
         {
             _keys = JwtKeys.Parse(await _endpoint.SendAsync().WithoutHostPool());
-            if (!_keys.HasUsableKey) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
+            hasSucceeded = _keys.HasUsableKey;
+            if (!hasSucceeded) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {
             _failed($"{_endpoint.Name}: {cause.Message}");
         }
-
-        lock (_gate) _fetchedTicks = _time.GetTimestamp();
+        finally
+        {
+            lock (_gate)
+            {
+                _isFetching = false;
+                _fetchedTicks = _time.GetTimestamp();
+                _timer.Change(hasSucceeded || _refreshTime < RetryTime ? _refreshTime : RetryTime, Timeout.InfiniteTimeSpan);
+            }
+        }
     }
 }

@@ -37,7 +37,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
         {
             for (byte[]? message = client.First(); message is not null && message.Length <= sasl.MessageBytesMax;)
             {
-                // A first log-in has waited for the keys of the issuer. For a renewal this keeps them from growing old.
+                // A first log-in has waited for the keys of the issuer. A renewal fetches an unknown key for the next attempt.
                 _ = sasl.PrepareFor(client.Mechanism, message);
                 SaslStep step = exchange.Evaluate(message);
                 if (step.Identity is not null || step.ErrorMessage is not null) return step.Identity;
