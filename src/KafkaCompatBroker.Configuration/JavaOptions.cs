@@ -13,6 +13,11 @@ public static partial class JavaOptions
     public const string TrustStoreType = "javax.net.ssl.trustStoreType";
     public const string CheckRevocation = "com.sun.net.ssl.checkRevocation";
     public const string AllowedOAuthUrls = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
+    public const string HttpProxyHost = "http.proxyHost";
+    public const string HttpProxyPort = "http.proxyPort";
+    public const string HttpsProxyHost = "https.proxyHost";
+    public const string HttpsProxyPort = "https.proxyPort";
+    public const string NonProxyHosts = "http.nonProxyHosts";
 
     private const string ServerOnlyVariable = "EXTRA_ARGS";
 
@@ -27,7 +32,10 @@ public static partial class JavaOptions
     /// The system properties that control authentication and trust for a node or a tool. The host adds them to the other properties.
     /// </summary>
     public static IReadOnlyList<string> SecurityNames { get; } =
-        [JaasFile, TrustStore, TrustStorePassword, TrustStoreType, CheckRevocation, AllowedOAuthUrls];
+    [
+        JaasFile, TrustStore, TrustStorePassword, TrustStoreType, CheckRevocation, AllowedOAuthUrls,
+        HttpProxyHost, HttpProxyPort, HttpsProxyHost, HttpsProxyPort, NonProxyHosts,
+    ];
 
     /// <summary>The value of the last -DNAME= among some options, or null.</summary>
     public static string? Find(string? options, string name) => Split(options ?? "")

@@ -43,7 +43,10 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     }
 
     /// <summary>One of <see cref="JavaOptions.SecurityNames"/>; null when it is not set or empty.</summary>
-    public string? SystemProperty(string name) => resolver.StaticConfigs.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
+    public string? SystemProperty(string name) => SystemPropertyAsGiven(name) is { Length: > 0 } value ? value : null;
+
+    /// <summary>The same for a property whose empty value has a meaning.</summary>
+    internal string? SystemPropertyAsGiven(string name) => resolver.StaticConfigs.GetValueOrDefault(name);
 
     /// <summary>
     /// A fingerprint of this listener's dynamic configs whose names contain one of the given parts; it changes when they do.

@@ -15,6 +15,7 @@ internal sealed class IssuerEndpoint
 
     private readonly Uri _address;
     private readonly TlsClient? _tls;
+    private readonly IssuerProxy? _proxy;
     private readonly TimeSpan _connectTimeout;
     private readonly TimeSpan _readTimeout;
 
@@ -32,6 +33,8 @@ internal sealed class IssuerEndpoint
         _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
             ? address : throw new BrokerConfigException($"{property}: expected a URL that begins with https:, http: or file:.");
         Name = $"{property}={_address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped)}";
+        _proxy = IsFile ? null : new IssuerProxy(properties);
+        if (_proxy?.GetProxy(_address) is { } proxy) Name += $" through the proxy {proxy.Host}:{proxy.Port}";
         _tls = IsFile ? null : new TlsClient(properties.ForIssuer(module), warn);
         _connectTimeout = TimeOf("sasl.login.connect.timeout.ms");
         _readTimeout = TimeOf("sasl.login.read.timeout.ms");
@@ -66,9 +69,9 @@ internal sealed class IssuerEndpoint
         {
             SslOptions = _tls!.Options(_address.IdnHost, problem => distrust = problem),
             ConnectTimeout = _connectTimeout,
-            // Secrets are sent only to the configured address. Java does not read a proxy from the environment either.
+            // Secrets are sent only to the configured address.
             AllowAutoRedirect = fill is null,
-            UseProxy = false,
+            Proxy = _proxy,
         };
         using HttpClient client = new(
             handler)

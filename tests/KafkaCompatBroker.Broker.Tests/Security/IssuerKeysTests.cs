@@ -1,4 +1,7 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.OAuth;
@@ -61,6 +64,49 @@ public sealed class IssuerKeysTests : IDisposable
         await keys.Fetching;
         Assert.Null(keys.FindSignatureProblem(Token()));
     }
+
+    [Theory]
+    [InlineData("http", "GET http://127.0.0.1:{0}/ HTTP/1.1")]
+    [InlineData("https", "CONNECT 127.0.0.1:{0} HTTP/1.1")]
+    public async Task The_issuer_is_reached_through_the_proxy_of_its_scheme(string scheme, string expected)
+    {
+        using TcpListener proxy = new(IPAddress.Loopback, 0);
+        proxy.Start();
+        string port = $"{new Uri(_issuer.Address).Port}";
+        IssuerKeys keys = Open(
+            (Url, $"{scheme}://127.0.0.1:{port}/"), ($"{scheme}.proxyHost", "127.0.0.1"),
+            ($"{scheme}.proxyPort", $"{((IPEndPoint)proxy.LocalEndpoint).Port}"), ("http.nonProxyHosts", ""));
+        await UntilAsync(() => proxy.Pending() || keys.Fetching.IsCompleted);
+        Assert.True(proxy.Pending());
+        using TcpClient client = await proxy.AcceptTcpClientAsync();
+        using StreamReader request = new(client.GetStream());
+        Assert.Equal(expected.Replace("{0}", port, StringComparison.Ordinal), await request.ReadLineAsync());
+        await client.GetStream().WriteAsync("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+        await keys.Fetching;
+        Assert.Contains($"through the proxy {proxy.LocalEndpoint}", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("https://login.example", null, "proxy.example:443")]
+    [InlineData("http://login.example", null, null)]
+    [InlineData("https://login.example", "other|*.EXAMPLE", null)]
+    [InlineData("https://login.example.org", "*.example", "proxy.example:443")]
+    [InlineData("https://localhost", null, null)]
+    [InlineData("https://[::1]", "other", null)]
+    [InlineData("https://localhost", "", "proxy.example:443")]
+    public void Hosts_are_exempt_from_the_proxy_as_in_Java(string url, string? exempt, string? expected)
+    {
+        Dictionary<string, string> given = new() { ["https.proxyHost"] = "proxy.example" };
+        if (exempt is not null) given["http.nonProxyHosts"] = exempt;
+        Assert.Equal(expected, new IssuerProxy(ListenerProperties.OfClient(given)).GetProxy(new(url))?.Authority);
+    }
+
+    [Theory]
+    [InlineData("http.proxyHost", "http://127.0.0.1")]
+    [InlineData("http.proxyPort", "70000")]
+    public void A_malformed_proxy_is_refused_by_name(string name, string value) => Assert.StartsWith(
+        $"-D{name}: ", Assert.Throws<BrokerConfigException>(() => Open(("http.proxyHost", "127.0.0.1"), (name, value))).Message,
+        StringComparison.Ordinal);
 
     private JwtToken Token() => JwtToken.Parse(_issuer.Token("ann"))!;
 
