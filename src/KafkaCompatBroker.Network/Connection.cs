@@ -138,6 +138,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
             _isClosed = true;
             closedSource = _closedSource;
         }
+        if (Authentication?.Failure is { } failure) (reason, detail) = (CloseReason.AuthenticationFailed, failure);
         _transport.Dispose();
         _responses.Close();
         _reader.OnClosed();

@@ -12,6 +12,7 @@ public sealed class ConnectionAuthentication
     private readonly ConnectionServices _services;
     private readonly int _usualFrameBytesMax;
     private volatile bool _isPending;
+    private volatile string? _failure;
     private long _deadlineMs;
     private long _expiresMs = long.MaxValue;
     private (long FrameCount, bool IsHandling)? _phase;
@@ -31,6 +32,8 @@ public sealed class ConnectionAuthentication
     public AuthenticationQueue Queue => _unauthenticated.Queue;
 
     internal bool IsPending => _isPending;
+
+    internal string? Failure => _failure;
 
     private UnauthenticatedLimits Limits => _unauthenticated.Limits;
 
@@ -58,6 +61,9 @@ public sealed class ConnectionAuthentication
         _frames.FrameBytesMin = 1;
         End();
     }
+
+    /// <summary>The peer is refused. Whichever side closes the connection first, it counts and is logged as that failure.</summary>
+    public void Fail(string cause) => _failure = cause;
 
     /// <summary>Waits until the listener has room for another TLS handshake. Returns false when the connection closes first.</summary>
     internal Task<bool> WaitForHandshakeAsync()

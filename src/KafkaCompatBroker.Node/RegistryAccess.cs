@@ -17,11 +17,13 @@ internal sealed class RegistryAccess(IConsoleNode node, TlsListener? tls)
 {
     public bool IsRequired => node.Config.Registry.RequiresAuthentication ?? HttpAuthenticator.IsSecured(node);
 
+    private IEnumerable<string> Mechanisms =>
+        HttpAuthenticator.SaslListenersOf(node).SelectMany(static listener => listener.Sasl!.Mechanisms);
+
     /// <exception cref="BrokerConfigException">Authentication is required, and no client could authenticate.</exception>
     public void CheckUsable()
     {
-        bool takesCredentials = HttpAuthenticator.SaslListenersOf(node).SelectMany(static listener => listener.Sasl!.Mechanisms)
-            .Any(static name => name != SaslMechanisms.Kerberos);
+        bool takesCredentials = Mechanisms.Any(static name => name != SaslMechanisms.Kerberos);
         if (!IsRequired || takesCredentials || tls is { RequestsCertificates: true }) return;
         throw new BrokerConfigException(
             $"{RegistryConfig.ListenersProperty}: clients must authenticate, but none could. Add a listener with PLAIN, SCRAM or "
@@ -55,7 +57,11 @@ internal sealed class RegistryAccess(IConsoleNode node, TlsListener? tls)
             return Refuse(RegistryError.Unavailable, cause.Message);
         }
 
-        (Principal?, HttpResponse?) Refuse(RegistryError error, string message) =>
-            (null, SchemaRegistry.Refuse(request, new(error, message)));
+        (Principal?, HttpResponse?) Refuse(RegistryError error, string message)
+        {
+            HttpResponse refusal = SchemaRegistry.Refuse(request, new(error, message));
+            return (null, error == RegistryError.Unauthorized && Mechanisms.Contains(SaslMechanisms.OAuth)
+                ? refusal with { Headers = [.. refusal.Headers, "WWW-Authenticate: Bearer realm=\"Kafka\""] } : refusal);
+        }
     }
 }

@@ -12,8 +12,8 @@ internal static partial class ConsoleLog
     [LoggerMessage(651, LogLevel.Information, "{Principal} logged in to the console from {Host}")]
     public static partial void ConsoleLogIn(ILogger logger, string principal, IPAddress host);
 
-    [LoggerMessage(652, LogLevel.Warning, "Failed authentication with /{Host} {Place}")]
-    public static partial void AuthenticationFailed(ILogger logger, IPAddress host, string place);
+    [LoggerMessage(652, LogLevel.Warning, "Failed authentication with /{Host} {Place}: {Cause}")]
+    public static partial void AuthenticationFailed(ILogger logger, IPAddress host, string place, string cause);
 
     [LoggerMessage(653, LogLevel.Information, "{Principal} from {Host} made a change in the console: {Call} {Subject}")]
     public static partial void ChangedByConsole(ILogger logger, string principal, IPAddress host, string call, string subject);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
@@ -83,8 +84,10 @@ internal sealed class IssuerEndpoint
                 using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", AcceptedTypes } } };
                 fill?.Invoke(request);
                 using HttpResponseMessage response = await client.SendAsync(request).WithoutHostPool();
-                return System.Text.Encoding.UTF8.GetString(
-                    await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync().WithoutHostPool());
+                byte[] body = await response.Content.ReadAsByteArrayAsync().WithoutHostPool();
+                return response.IsSuccessStatusCode ? System.Text.Encoding.UTF8.GetString(body) : throw new HttpRequestException(
+                    $"the response has the status {(int)response.StatusCode} ({response.StatusCode}){ErrorIn(body)}", inner: null,
+                    response.StatusCode);
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
@@ -95,6 +98,21 @@ internal sealed class IssuerEndpoint
             }
 
             await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), Workers.Time).WithoutHostPool();
+        }
+    }
+
+    // Only the fields of RFC 6749, 5.2: an error page may repeat the request with its secret.
+    private static string ErrorIn(byte[] body)
+    {
+        try
+        {
+            JsonElement fields = JsonText.ObjectOf(body);
+            string?[] parts = [fields.Text("error"), fields.Text("error_description")];
+            return string.Concat(parts.OfType<string>().Select(static part => $": {JsonText.Printable(part)}"));
+        }
+        catch (FormatException)
+        {
+            return "";
         }
     }
 

@@ -26,6 +26,14 @@ public static class JsonText
         }
     }
 
+    /// <summary>A text from outside as part of a message: one line of bounded length.</summary>
+    internal static string Printable(string text)
+    {
+        const int LengthMax = 500;
+        string line = string.Concat(text.Take(LengthMax).Select(static letter => char.IsControl(letter) ? ' ' : letter));
+        return text.Length > LengthMax ? $"{line}..." : line;
+    }
+
     /// <summary>The value of a string field, or null.</summary>
     public static string? Text(this JsonElement fields, string name) =>
         fields.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;

@@ -36,15 +36,20 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
     {
         if (token.HasCriticalHeader) return "has a critical header (crit) that is not supported";
         if (FindTimeProblem(token, nowMs) is { } problem) return problem;
-        if (Issuer is not null && token.Claims.Text("iss") != Issuer) return "is of another issuer";
+        if (Issuer is not null && token.Claims.Text("iss") != Issuer) return $"is of another issuer: {Mismatch(token, "iss", [Issuer])}";
         bool isForThisCluster = Audiences.Count > 0
             ? HasOnlyTexts(token, "aud") && token.Texts("aud").Intersect(Audiences, StringComparer.Ordinal).Any()
             : TakesAnyAudience || !token.Items("aud").Any();
-        if (!isForThisCluster) return "is for another audience";
+        if (!isForThisCluster) return $"is for another audience: {Mismatch(token, "aud", Audiences)}";
         if (IsForSigned && !HasValidScopes(token)) return $"has a blank, repeated or malformed item in its claim {ScopeClaim}";
         if (IsForSigned && token.KindOf("sub") is not (JsonValueKind.String or JsonValueKind.Null)) return "has a malformed claim sub";
         return string.IsNullOrWhiteSpace(SubjectOf(token)) ? $"has no claim {SubjectClaim}" : null;
     }
+
+    // The signature is verified first, so these values are the issuer's and not a stranger's.
+    private static string Mismatch(JwtToken token, string claim, IReadOnlyList<string> expected) =>
+        $"expected {(expected.Count == 0 ? "none" : string.Join(" or ", expected.Select(static value => $"\"{value}\"")))}, but {claim} is "
+        + (token.KindOf(claim) == JsonValueKind.Null ? "missing" : JsonText.Printable(token.Claims.GetProperty(claim).GetRawText()));
 
     private static bool HasOnlyTexts(JwtToken token, string claim) =>
         token.Items(claim).All(static item => item.ValueKind == JsonValueKind.String);

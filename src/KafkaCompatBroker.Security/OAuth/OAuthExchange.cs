@@ -39,7 +39,7 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
     private SaslStep RejectToken(string error, string problem)
     {
         _refusal = SaslStep.Fail(error) with { Cause = $"the token {problem}" };
-        return SaslStep.Continue(Encoding.UTF8.GetBytes(error));
+        return SaslStep.Continue(Encoding.UTF8.GetBytes(error)) with { Cause = _refusal.Value.Cause };
     }
 
     private static (string AuthorizationId, string Token)? Read(ReadOnlySpan<byte> message) =>

@@ -58,7 +58,7 @@ internal sealed class TokenGrant
         string? Either(string property, string option) => (properties.Text(property, Mechanism) ?? module.Option(option))?.Trim();
     }
 
-    /// <exception cref="IOException">The issuer returned no token; the message quotes nothing from its response.</exception>
+    /// <exception cref="IOException">The issuer returned no token; the message quotes only its error and error_description.</exception>
     public async Task<string> FetchAsync()
     {
         try

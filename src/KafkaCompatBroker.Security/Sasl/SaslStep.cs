@@ -14,7 +14,7 @@ public sealed record SaslIdentity(string Name, bool IsByToken = false, long? End
 /// </param>
 public readonly record struct SaslStep(byte[] Response, SaslIdentity? Identity, string? ErrorMessage)
 {
-    /// <summary>The detailed cause of a failure, for the operator only.</summary>
+    /// <summary>The detailed cause of a failure, for the operator only. OAUTHBEARER knows it one step before it fails.</summary>
     public string? Cause { get; init; }
 
     /// <summary>A failure with one generic message for every cause.</summary>

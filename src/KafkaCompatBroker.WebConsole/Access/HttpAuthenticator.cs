@@ -96,12 +96,13 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
         {
             // Another request may have sent the same credentials while this one waited.
             if (key is not null && (login = Recall(key, listeners)) is not null) return null;
-            login = listeners.Where(listener => MeetsOtherDemands(queued, credentials, listener))
-                .SelectMany(listener => credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.NowMs)))
+            List<string> causes = [];
+            login = listeners
+                .Select(listener => TryListener(queued, credentials, listener, cause => causes.Add($"{cause} (listener {listener.Name})")))
                 .OfType<Login>().FirstOrDefault();
             if (login is null)
             {
-                await FailAsync(service, queued.RemoteAddress, credentials, listeners).WithoutHostPool();
+                await FailAsync(service, queued.RemoteAddress, credentials, listeners, causes).WithoutHostPool();
                 return null;
             }
 
@@ -111,24 +112,41 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
         }
     }
 
-    private bool MeetsOtherDemands(HttpRequest request, Credentials credentials, ListenerIdentity listener)
+    private Login? TryListener(HttpRequest request, Credentials credentials, ListenerIdentity listener, Action<string> refused)
+    {
+        if (FindUnmetDemand(request, credentials, listener) is { } demand)
+        {
+            refused(demand);
+            return null;
+        }
+
+        return credentials.Clients.Select(client => Login.Try(listener.Sasl!, client, node.NowMs, refused))
+            .OfType<Login>().FirstOrDefault();
+    }
+
+    private string? FindUnmetDemand(HttpRequest request, Credentials credentials, ListenerIdentity listener)
     {
         if (listener.Tls is { RequiresCertificates: true } tls && (request.ClientCertificate is not { } shown || !tls.Trusts(shown)))
         {
-            return false;
+            return "a trusted client certificate is required";
         }
 
+        if (credentials.IsToken && !listener.Sasl!.Mechanisms.Contains(SaslMechanisms.OAuth)) return "OAUTHBEARER is not enabled";
+
         // An unsigned token proves nothing, so the address of the listener is all that protects it.
-        return !credentials.IsToken || !listener.Sasl!.AcceptsUnsignedTokens || RequestOrigin.IsThisMachine(request)
+        bool isAllowed = !credentials.IsToken || !listener.Sasl!.AcceptsUnsignedTokens || RequestOrigin.IsThisMachine(request)
             || (node.Endpoints.TryGetValue(listener.Name, out IPEndPoint? bound) && !IPAddress.IsLoopback(bound.Address));
+        return isAllowed ? null : "unsigned tokens are accepted only from this machine";
     }
 
     // The delay holds the only turn and cannot be cancelled, or guessing could skip it.
-    private Task FailAsync(HttpService service, IPAddress host, Credentials credentials, List<ListenerIdentity> listeners)
+    private Task FailAsync(
+        HttpService service, IPAddress host, Credentials credentials, List<ListenerIdentity> listeners, List<string> causes)
     {
-        ConsoleLog.AuthenticationFailed(node.Logger, host, service.Place);
+        string cause = causes.Count == 0 ? "the credentials are not accepted" : string.Join("; ", causes.Distinct());
+        ConsoleLog.AuthenticationFailed(node.Logger, host, service.Place, cause);
         Principal? claimed = credentials.ClaimedUser is { } name ? new(Principal.UserType, name) : null;
-        node.AuditAuthentication(service, host, claimed, "the credentials are not accepted");
+        node.AuditAuthentication(service, host, claimed, cause);
         return Task.Delay(listeners.Select(static listener => listener.Sasl!.FailureDelay).DefaultIfEmpty().Max(), node.Time);
     }
 

@@ -12,11 +12,12 @@ namespace KafkaCompatBroker.WebConsole.Access;
 internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslClient> NewClient, (object, object) Users, long EndsAtMs)
 {
     /// <summary>Runs the whole exchange. Null when the listener refuses the client or lacks its mechanism.</summary>
-    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs)
+    /// <param name="refused">Gets the cause of a refusal, if the mechanism names one for the operator.</param>
+    public static Login? Try(SaslListener sasl, Func<ISaslClient> newClient, long nowMs, Action<string>? refused = null)
     {
         (object, object) users = sasl.Users;
         ISaslClient client = newClient();
-        if (Exchange(sasl, client) is not { } identity) return null;
+        if (Exchange(sasl, client, refused) is not { } identity) return null;
         long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
         long endsAtMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue;
         Principal user = new(Principal.UserType, identity.Name);
@@ -30,7 +31,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
     public Login? Renew(long nowMs) => IsCurrent(nowMs) ? this
         : Try(Sasl, NewClient, nowMs) is { } renewed && renewed.Principal.Text == Principal.Text ? renewed : null;
 
-    private static SaslIdentity? Exchange(SaslListener sasl, ISaslClient client)
+    private static SaslIdentity? Exchange(SaslListener sasl, ISaslClient client, Action<string>? refused)
     {
         if (sasl.Begin(client.Mechanism) is not { } exchange) return null;
         try
@@ -40,6 +41,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
                 // A first log-in has waited for the keys of the issuer. A renewal fetches an unknown key for the next attempt.
                 _ = sasl.PrepareFor(client.Mechanism, message);
                 SaslStep step = exchange.Evaluate(message);
+                if (step.Cause is { } cause) refused?.Invoke(cause);
                 if (step.Identity is not null || step.ErrorMessage is not null) return step.Identity;
                 message = client.Next(step.Response);
             }

@@ -1,4 +1,7 @@
+using System.Net;
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Testing;
@@ -9,7 +12,9 @@ public sealed class OAuthTests : IDisposable
 {
     private const string Package = "org.apache.kafka.common.security.oauthbearer.";
     private const string Module = Package + "OAuthBearerLoginModule required";
+    private const string OtherAudience = "the token is for another audience: expected \"kafka\", but aud is \"mail\"";
 
+    private readonly LineLog _log = new();
     private readonly TestIssuer _issuer = new();
     private readonly string _file = Path.GetTempFileName();
 
@@ -22,6 +27,7 @@ public sealed class OAuthTests : IDisposable
 
     public void Dispose()
     {
+        _log.Dispose();
         _issuer.Dispose();
         File.Delete(_file);
     }
@@ -69,6 +75,34 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Fact]
+    public async Task A_refusal_is_logged_with_its_cause_although_the_client_closes_first()
+    {
+        await using TestBroker broker = await StartAsync();
+        using (TestClient client = await broker.ConnectAsync("CLIENTS"))
+        {
+            await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "OAUTHBEARER" }, 1);
+            await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
+                new() { AuthBytes = new OAuthClient(_issuer.Token("ann", audience: "mail"), []).First() }, 2);
+        }
+
+        Assert.Contains(OtherAudience, await _log.FindAsync("Failed authentication with"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_refusal_over_http_is_logged_with_its_cause_and_offers_bearer()
+    {
+        string registry = $"http://127.0.0.1:{Ports.Next()}", token = _issuer.Token("ann", audience: "mail");
+        await using TestBroker broker = await StartAsync(("schema.registry.listeners", registry));
+        using HttpClient http = new() { DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
+        using HttpResponseMessage response = await http.GetAsync($"{registry}/subjects");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
+        Assert.Contains(OtherAudience, await _log.FindAsync("Failed authentication with"), StringComparison.Ordinal);
+        Assert.Equal(["Basic", "Bearer"], response.Headers.WwwAuthenticate.Select(static offer => offer.Scheme));
+        Assert.DoesNotContain(_log.Lines, line => line.Contains(token, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_client_requests_one_token_for_all_its_connections()
     {
         _issuer.Outage = 1;
@@ -113,6 +147,7 @@ public sealed class OAuthTests : IDisposable
     {
         IOException refusal = await Assert.ThrowsAsync<IOException>(User("clientId=ann clientSecret=guess"));
         Assert.Contains("401", refusal.Message, StringComparison.Ordinal);
+        Assert.EndsWith(": invalid_client: Not known", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("guess", refusal.ToString(), StringComparison.Ordinal);
     }
 
@@ -150,11 +185,11 @@ public sealed class OAuthTests : IDisposable
     public Task Nodes_authenticate_with_tokens_of_the_issuer() => SecuredNodes.ReplicateAsync(
         "OAUTHBEARER", $"{Module} clientId=node clientSecret=secret;", [.. OfIssuer, ("sasl.oauthbearer.expected.audience", "kafka")]);
 
-    private Task<TestBroker> StartAsync(params (string, string)[] more) => SecuredBroker.StartAsync(
+    private Task<TestBroker> StartAsync(params (string, string)[] more) => TestBroker.StartAsync(SecuredBroker.Properties(
     [
         .. OfIssuer, ("sasl.enabled.mechanisms", "OAUTHBEARER"), ("sasl.oauthbearer.scope.claim.name", "scp"),
         ("listener.name.clients.oauthbearer.sasl.oauthbearer.expected.audience", "kafka"), .. more,
-    ]);
+    ]), _log);
 
     private Func<Task<ISaslClient>> User(string options, params (string, string)[] properties) =>
         SecuredBroker.User("OAUTHBEARER", [.. OfIssuer, ("sasl.jaas.config", $"{Module} {options};"), .. properties]);

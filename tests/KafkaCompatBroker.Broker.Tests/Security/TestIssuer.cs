@@ -113,7 +113,7 @@ internal sealed class TestIssuer : IDisposable
         string? subject = basic.Split(':') is [var id, "secret"] ? id
             : assertion is not null && ClientKey.VerifyData(assertion.SignedBytes, assertion.Signature, HashAlgorithmName.SHA256)
                 ? assertion.Texts("sub").Single() : null;
-        if (subject is null) return (401, basic);
+        if (subject is null) return (401, $$"""{"error":"invalid_client","error_description":"Not\nknown","sent":"{{basic}}"}""");
         Granted.Add(form);
         return (200, $$"""{"access_token":"{{Token(subject)}}"}""");
     }

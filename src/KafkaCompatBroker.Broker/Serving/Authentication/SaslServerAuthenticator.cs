@@ -127,6 +127,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         if (_exchange is null)
         {
             _stage = Stage.Refused;
+            connection.Authentication!.Fail("an unknown mechanism");
             Audit(connection, principal: null, "an unknown mechanism");
             connection.OpenSlot().CompleteAndClose(Frame(response, head), CloseReason.AuthenticationFailed, "an unknown mechanism");
             return;
@@ -154,6 +155,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         }
 
         _stage = Stage.Refused;
+        connection.Authentication!.Fail($"{head.Key} during authentication");
         Audit(connection, principal: null, $"{head.Key} during authentication");
         IMessage? refusal = body.Length > RefusedBodyBytesMax ? null : SaslStateErrors.To(head.Key, head.Version, body);
         connection.OpenSlot().CompleteAndClose(
@@ -225,6 +227,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
                 + $"{other.Type}.{other.Name}");
         }
 
+        if ((step.Cause ?? step.ErrorMessage) is { } cause) connection.Authentication!.Fail(cause);
         if (step.ErrorMessage is { } reason)
         {
             _stage = Stage.Refused;
