@@ -27,9 +27,9 @@ internal sealed class Arguments(JsonObject given)
 
     public string Text(string name) => TextOrNull(name) is { Length: > 0 } text ? text : throw Missing(name);
 
-    public string? TextOrNull(string name) => Read(name, () => given[name]?.AsValue().ToString()) switch
+    public string? TextOrNull(string name, int lengthMax = TextLengthMax) => Read(name, () => given[name]?.AsValue().ToString()) switch
     {
-        { Length: > TextLengthMax } => throw RefusedCallException.Invalid($"{name} is longer than {TextLengthMax} characters."),
+        { } text when text.Length > lengthMax => throw RefusedCallException.Invalid($"{name} is longer than {lengthMax} characters."),
         var text => text,
     };
 

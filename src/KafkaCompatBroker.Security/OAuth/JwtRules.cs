@@ -71,9 +71,10 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
         return beginMs - SkewMs > nowMs || (!IsForSigned && issuedMs - SkewMs > nowMs) ? "is not valid yet" : null;
     }
 
-    // A scope that is neither a text nor a list counts as absent.
+    // A scope that is neither a text nor a list counts as absent. So does an empty text, which Keycloak writes for "no scopes".
     private bool HasValidScopes(JwtToken token)
     {
+        if (token.Claims.Text(ScopeClaim) == "") return true;
         HashSet<string> seen = [""];
         return (token.KindOf(ScopeClaim) != JsonValueKind.Array || HasOnlyTexts(token, ScopeClaim))
             && token.Texts(ScopeClaim).All(scope => seen.Add(scope.Trim(Blanks)));

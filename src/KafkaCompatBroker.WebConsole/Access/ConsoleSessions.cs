@@ -16,6 +16,9 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     private const int SessionsMax = 64;
     private const int KeyLength = 64;
 
+    // In characters. A token of Entra ID with 200 groups has about 11,000.
+    private const int TokenLengthMax = 16 * 1024;
+
     private readonly Lock _lock = new();
 
     // Changed under the lock; concurrent for the socket callback, which must not wait for it.
@@ -83,7 +86,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     public async Task<string> LogInAsync(Arguments given, Caller caller, CancellationToken cancellation)
     {
         ConsoleListener access = FindListener();
-        Credentials credentials = given.TextOrNull("token") is { Length: > 0 } token
+        Credentials credentials = given.TextOrNull("token", TokenLengthMax) is { Length: > 0 } token
             ? Credentials.OfToken(token) : Credentials.OfPassword(given.Text("user"), given.Text("password"));
         Login login = await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, cancellation)
             .WithoutHostPool()

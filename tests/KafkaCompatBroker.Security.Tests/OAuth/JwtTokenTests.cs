@@ -26,13 +26,14 @@ public sealed class JwtTokenTests
     [InlineData("""{"iss":"https://issuer","aud":"kafka","sub":"\ud800","exp":1800000100}""", null)]
     public void Claims_decide(string claims, string? name) => Assert.Equal(name, Exchange(Rules).Evaluate(Showing(claims)).Identity?.Name);
 
-    /// <summary>The expected names are those of the validator of Kafka 4.4.</summary>
+    /// <summary>The expected names are those of the validator of Kafka 4.4, except that it refuses an empty scope.</summary>
     [Theory]
     [InlineData(""" "sub":"ann","iat":1,"scope":"a a" """, "ann")]
     [InlineData(""" "sub":"ann","iat":1,"scope":["a","A","a\u00a0"] """, "ann")]
     [InlineData(""" "sub":"ann","iat":1,"scope":[] """, "ann")]
     [InlineData(""" "sub":"ann","iat":1,"scope":7 """, "ann")]
-    [InlineData(""" "sub":"ann","iat":1,"scope":"" """, null)]
+    [InlineData(""" "sub":"ann","iat":1,"scope":"" """, "ann")]
+    [InlineData(""" "sub":"ann","iat":1,"scope":[""] """, null)]
     [InlineData(""" "sub":"ann","iat":1,"scope":["a"," a"] """, null)]
     [InlineData(""" "sub":"ann","iat":1,"scope":["a",7] """, null)]
     [InlineData(""" "sub":"ann","iat":1800000090 """, "ann")]
