@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Tiering;
 using KafkaCompatBroker.Tools.Formatting;
 
@@ -11,5 +12,6 @@ public static class NodePropertyNames
 {
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || AddedProperties.Contains(name) || TieringOptions.Owns(name) || ConfigProviders.Owns(name)
-        || Authorizer.Owns(name) || JavaOptions.SecurityNames.Contains(name) || name is InitialQuorum.Property;
+        || Authorizer.Owns(name) || BearerTokenFile.Owns(name) || JavaOptions.SecurityNames.Contains(name)
+        || name is InitialQuorum.Property;
 }

@@ -50,6 +50,8 @@ internal sealed class IssuerEndpoint
 
     public bool IsFile => _address.IsFile;
 
+    public bool IsHttps => _address.Scheme == Uri.UriSchemeHttps;
+
     /// <summary>The value of the Accept header.</summary>
     public string AcceptedTypes { private get; init; } = "application/json";
 
@@ -60,7 +62,7 @@ internal sealed class IssuerEndpoint
     public required long BackoffMsMax { private get; init; }
 
     /// <summary>Sends a request to the issuer and returns the response body.</summary>
-    /// <param name="fill">Customizes the request, which is otherwise a plain GET.</param>
+    /// <param name="fill">Customizes the request, which is otherwise a plain GET. Such a request follows no redirect.</param>
     /// <exception cref="IOException">The issuer does not respond, or responds with an error.</exception>
     public async Task<string> SendAsync(Action<HttpRequestMessage>? fill = null)
     {

@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 internal sealed class IssuerKeys
 {
     private const string Mechanism = SaslMechanisms.OAuth;
+    private const string UrlProperty = "sasl.oauthbearer.jwks.endpoint.url";
 
     // Limits refetches, because any client can send a token that names an unknown key.
     private static readonly TimeSpan RefetchBackoff = TimeSpan.FromSeconds(1);
@@ -15,6 +16,7 @@ internal sealed class IssuerKeys
     private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(30);
 
     private readonly IssuerEndpoint _endpoint;
+    private readonly BearerTokenFile? _bearer;
     private readonly TimeSpan _refreshTime;
     private readonly TimeProvider _time;
     private readonly Action<string> _failed;
@@ -29,13 +31,14 @@ internal sealed class IssuerKeys
     {
         _time = time;
         _failed = failed;
-        _endpoint = new IssuerEndpoint(properties, "sasl.oauthbearer.jwks.endpoint.url", module, failed)
+        _endpoint = new IssuerEndpoint(properties, UrlProperty, module, failed)
         {
             // Kubernetes serves only the type of RFC 7517.
             AcceptedTypes = "application/json, application/jwk-set+json",
             BackoffMs = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", Mechanism),
             BackoffMsMax = properties.Number("sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", Mechanism),
         };
+        _bearer = BearerTokenFile.From(properties, UrlProperty, _endpoint);
         _refreshTime = TimeSpan.FromMilliseconds(Math.Clamp(
             properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism), RefetchBackoff.TotalMilliseconds, int.MaxValue));
         // The reference is weak, so that refreshing ends when no listener uses these keys any more.
@@ -80,7 +83,9 @@ internal sealed class IssuerKeys
         bool hasSucceeded = false;
         try
         {
-            _keys = JwtKeys.Parse(await _endpoint.SendAsync().WithoutHostPool());
+            Action<HttpRequestMessage>? authorize =
+                _bearer?.Read() is { } token ? request => request.Headers.Authorization = new("Bearer", token) : null;
+            _keys = JwtKeys.Parse(await _endpoint.SendAsync(authorize).WithoutHostPool());
             hasSucceeded = _keys.HasUsableKey;
             if (!hasSucceeded) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }

@@ -12,12 +12,18 @@ namespace KafkaCompatBroker.Broker.Tests.Security;
 public sealed class IssuerKeysTests : IDisposable
 {
     private const string Url = "sasl.oauthbearer.jwks.endpoint.url";
+    private const string BearerFile = "listener.name.clients.oauthbearer.sasl.oauthbearer.jwks.bearer.token.file";
 
     private readonly TestIssuer _issuer = new();
+    private readonly string _file = Path.GetTempFileName();
     private readonly OneTimer _time = new();
     private readonly ConcurrentQueue<string> _warnings = [];
 
-    public void Dispose() => _issuer.Dispose();
+    public void Dispose()
+    {
+        _issuer.Dispose();
+        File.Delete(_file);
+    }
 
     [Fact]
     public async Task Keys_are_accepted_in_the_media_type_of_their_standard()
@@ -107,6 +113,58 @@ public sealed class IssuerKeysTests : IDisposable
     public void A_malformed_proxy_is_refused_by_name(string name, string value) => Assert.StartsWith(
         $"-D{name}: ", Assert.Throws<BrokerConfigException>(() => Open(("http.proxyHost", "127.0.0.1"), (name, value))).Message,
         StringComparison.Ordinal);
+
+    [Fact]
+    public async Task The_bearer_token_is_read_for_each_fetch_and_never_logged()
+    {
+        using TestCertificates certificates = new();
+        ConcurrentQueue<string?> sent = Record("Authorization");
+        await File.WriteAllTextAsync(_file, "first\n");
+        IssuerKeys keys = OpenWithBearer(certificates);
+        await keys.Fetching;
+        foreach (string content in (string[])["second", "two\nsecrets"])
+        {
+            await File.WriteAllTextAsync(_file, content);
+            _time.Fire();
+            await keys.Fetching;
+        }
+
+        Assert.Equal(["Bearer first", "Bearer second"], sent);
+        Assert.Null(keys.FindSignatureProblem(Token()));
+        Assert.Contains($"bearer.token.file={_file}: expected one token", Assert.Single(_warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("secrets", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_request_with_the_bearer_token_follows_no_redirect()
+    {
+        using TestCertificates certificates = new();
+        await File.WriteAllTextAsync(_file, "first");
+        _issuer.Moved = "/elsewhere";
+        await OpenWithBearer(certificates).Fetching;
+        Assert.Contains("status 302", Assert.Single(_warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_bearer_token_needs_https() =>
+        Assert.Contains("only over HTTPS", Assert.Throws<BrokerConfigException>(() => Open((BearerFile, _file))).Message);
+
+    [Theory]
+    [InlineData(BearerFile)]
+    [InlineData("listener.name.clients." + Url)]
+    public void A_dynamic_change_decides_neither_which_file_is_sent_nor_where_to(string name)
+    {
+        string address = _issuer.Address.Replace("http:", "https:", StringComparison.Ordinal);
+        Dictionary<string, string> changed = new() { [name] = address + "other" };
+        ListenerProperties properties =
+            new("CLIENTS", ResolverOf((Url, address), (BearerFile, _file)), () => DynamicBrokerConfigs.None with { OfBroker = changed });
+        Assert.Contains(
+            "only in the node's properties file",
+            Assert.Throws<BrokerConfigException>(() => new IssuerKeys(properties, module: null, _time, _warnings.Enqueue)).Message);
+    }
+
+    private IssuerKeys OpenWithBearer(TestCertificates certificates) => Open(
+        (Url, _issuer.Secure(certificates.Issue("CN=issuer"))), (JavaOptions.TrustStore, certificates.Authority), (BearerFile, _file));
 
     private JwtToken Token() => JwtToken.Parse(_issuer.Token("ann"))!;
 

@@ -38,6 +38,9 @@ internal sealed class TestIssuer : IDisposable
     /// <summary>Called for each request before it is served; the response waits for it.</summary>
     public Func<HttpListenerContext, Task> Receiving { get; set; } = static _ => Task.CompletedTask;
 
+    /// <summary>The path to which requests for any other are redirected.</summary>
+    public string? Moved { get; set; }
+
     /// <summary>The number of upcoming requests that get 503.</summary>
     public int Outage { get; set; }
 
@@ -93,6 +96,7 @@ internal sealed class TestIssuer : IDisposable
             HttpListenerContext call = await _listener.GetContextAsync();
             await Receiving(call);
             (call.Response.StatusCode, string body) = Outage-- > 0 ? (503, "") : call.Request.HasEntityBody ? Grant(call.Request) : Keys();
+            if (Moved is { } path && call.Request.RawUrl != path) call.Response.Redirect(path);
             call.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: true);
         }
     }
