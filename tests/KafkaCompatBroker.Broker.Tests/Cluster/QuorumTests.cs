@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Testing;
 
@@ -61,6 +62,35 @@ public class QuorumTests
         DescribeQuorumResponse.PartitionData alone = await DescribeAsync(second);
         Assert.Equal((2, 2), (alone.LeaderId, Assert.Single(alone.CurrentVoters).ReplicaId));
         Assert.Equal(ErrorCode.None, await UnregisterAsync(client, 1));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_advertised_address_of_a_voter_is_recorded_and_described_only_if_it_is_reachable(bool isReachable)
+    {
+        using LineLog log = new();
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, LongTimeoutVoters.Properties(), log);
+        string closed = $"127.0.0.1:{Ports.Next()}";
+        TestBroker second = quorum.Prepare(isReachable ? null
+            : new Dictionary<string, string> { ["advertised.listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://{closed}" });
+        await second.RunAsync();
+        ushort port = (ushort)second.Server.Endpoints["CONTROLLER"].Port;
+        AddRaftVoterRequest add = new()
+        {
+            ClusterId = quorum.ClusterId,
+            TimeoutMs = 10_000,
+            VoterId = 2,
+            VoterDirectoryId = (await ObserverAsync(quorum.Nodes[0], 2)).ReplicaDirectoryId,
+            Listeners = [new() { Name = "CONTROLLER", Host = "localhost", Port = port }],
+        };
+        using TestClient client = await quorum.Nodes[0].ConnectAsync();
+        Assert.Equal(ErrorCode.None, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
+
+        if (!isReachable) await log.FindAsync($"controller 2 at {closed}");
+        await UntilAsync(
+            async () => (await DescribeWithNodesAsync(quorum.Nodes[0])).Nodes.Single(static node => node.NodeId == 2).Listeners[0],
+            listener => (listener.Host, listener.Port) == (isReachable ? "127.0.0.1" : "localhost", port));
     }
 
     [Fact]
@@ -163,11 +193,13 @@ public class QuorumTests
         async () => (await DescribeAsync(node)).Observers.FirstOrDefault(observer => observer.ReplicaId == id),
         static observer => observer is { LastCaughtUpTimestamp: > 0 }))!;
 
-    private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node)
+    private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node) =>
+        (await DescribeWithNodesAsync(node)).Topics[0].Partitions[0];
+
+    private static async Task<DescribeQuorumResponse> DescribeWithNodesAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        DescribeQuorumResponse response = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+        return await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
             new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
-        return response.Topics[0].Partitions[0];
     }
 }

@@ -85,12 +85,13 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
         LastCaughtUpTimestamp = replica.Key.Id == leaderId ? context.NowMs : replica.LastCaughtUpMs,
     };
 
+    // In a dynamic quorum the recorded endpoints count, and a voter may have registered others. controller.quorum.voters has only one.
     private Node[] Nodes(QuorumDescription described) =>
     [
         .. described.VoterSet.Voters.Select(voter => new Node
         {
             NodeId = voter.Key.Id,
-            Listeners = cluster.Image.Controllers.TryGetValue(voter.Key.Id, out var registered)
+            Listeners = quorum.KRaftVersion == 0 && cluster.Image.Controllers.TryGetValue(voter.Key.Id, out var registered)
                 ? [.. registered.Endpoints.Select(static endpoint =>
                     new Listener { Name = endpoint.Listener, Host = endpoint.Host, Port = endpoint.Port })]
                 : [.. voter.Endpoints.Select(static endpoint =>
