@@ -42,7 +42,7 @@ groups:
       - alert: KafkaRecordsKept
         expr: kafka_log_directory_kept_bytes > 0
         labels: { severity: warning }
-        annotations: { summary: A replica gave up committed records or a stray log. The log says where they are kept and for how long. }
+        annotations: { summary: A replica gave up committed records or a stray log. kafka-broker restore --stray lists what is kept and for how long. }
       - alert: KafkaDiskFilling
         expr: kafka_log_directory_usable_bytes / kafka_log_directory_size_bytes < 0.15
         for: 5m
