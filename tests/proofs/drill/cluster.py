@@ -25,7 +25,8 @@ PROPERTIES = """
     log.initial.task.delay.ms=100 log.retention.check.interval.ms=500 log.segment.delete.delay.ms=100 log.cleaner.backoff.ms=500
     log.cleaner.dedupe.buffer.size=2097152 log.index.size.max.bytes=65536 metadata.log.max.record.bytes.between.snapshots=8000
     transaction.state.log.num.partitions=1 transaction.abort.timed.out.transaction.cleanup.interval.ms=1000
-    num.network.threads=1 num.io.threads=2 background.threads=2""".split()
+    num.network.threads=1 num.io.threads=2 background.threads=2 http.listener=
+    """.split()
 TIERING = """
     remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=500 remote.log.metadata.manager.listener.name=PLAINTEXT
     remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage
@@ -194,6 +195,8 @@ class Cluster:
     def leader(self, topic: str, index: int) -> Client:
         if (placement := self.placements().get((topic, index))) is None:
             raise OSError("unknown topic")
+        if placement.leader < 0:
+            raise OSError("no leader")
         return self.client(placement.leader)
 
     def note(self, text: str) -> None:

@@ -7,7 +7,8 @@ from dataclasses import dataclass, replace
 
 # The voters and the brokers of each layout.
 LAYOUTS = {"single": ((1,), (1,)), "three voters": ((1, 2, 3), (1, 2, 3)), "one voter": ((1,), (1, 2, 3)), "own controller": ((1,), (2, 3))}
-TOPICS = ("plain", "late", "compacted", "transactional", "tiered", "trimmed", "expiring", "brief")
+# How likely a history is to have each topic; load.py describes them.
+TOPICS = {"plain": 1, "late": 0.7, "compacted": 0.5, "transactional": 0.4, "tiered": 0.25, "trimmed": 0.35, "expiring": 0.6, "brief": 0.25}
 INTERNAL_TOPICS = {"transactional": "__transaction_state", "tiered": "__remote_log_metadata"}
 SEGMENTS = ("oldest segment", "middle segment", "newest segment")
 # Patterns within a partition's directory, a log directory, and the metadata's directory.
@@ -66,8 +67,18 @@ class History:
     def nodes(self) -> tuple[int, ...]:
         return tuple(sorted({*self.voters, *self.brokers}))
 
+    @property
+    def gone(self) -> set[int]:
+        return {node for mishap in self.mishaps if mishap.over == "never" for node in mishap.down[-1:]}
+
     def has(self, kind: str) -> bool:
         return any(mishap.kind == kind for mishap in self.mishaps)
+
+    def harmed_by(self, mishap: Mishap) -> tuple[int, ...]:
+        """The nodes that may lose files, or their ends."""
+        if mishap.ending == "power cut" and not self.syncs_every_record:
+            return mishap.down
+        return mishap.nodes if mishap.kind in ("remove", "wipe", "roll back") else ()
 
     def __str__(self) -> str:
         return json.dumps({**_changed_fields(self), "mishaps": [_changed_fields(mishap) for mishap in self.mishaps]})
@@ -86,7 +97,7 @@ def parse(text: str) -> History:
         raise ValueError(f"this is no history: {error}") from error
     _require("layout", history.layout, tuple(LAYOUTS))
     for topic in history.topics:
-        _require("topic", topic, TOPICS)
+        _require("topic", topic, tuple(TOPICS))
     for mishap in history.mishaps:
         for name, choices in CHOICES.items():
             _require(name, getattr(mishap, name), choices)
@@ -103,19 +114,18 @@ def _require(name: str, value: object, choices: tuple[object, ...]) -> None:
 def draw(seed: int) -> History:
     dice = random.Random(seed)
     layout = dice.choices(list(LAYOUTS), (8, 8, 3, 2))[0]
-    topics = tuple(topic for topic in TOPICS if topic == "plain" or dice.random() < (0.25 if topic == "tiered" else 0.45))
-    history = History(layout, topics, (), has_metadata_volume=dice.random() < 0.4, syncs_every_record=dice.random() < 0.15)
-    count = dice.randint(2, 4)
+    topics = tuple(topic for topic, chance in TOPICS.items() if dice.random() < chance)
+    history = History(layout, topics, (), has_metadata_volume=dice.random() < 0.5, syncs_every_record=dice.random() < 0.15)
+    count = dice.choice((2, 3, 3, 4, 4))
     for place in range(count):
         # Days that pass matter most after everything else.
-        mishap = Mishap("days pass") if place == count - 1 and dice.random() < 0.3 else _draw_mishap(dice, history)
+        mishap = Mishap("days pass") if place == count - 1 and dice.random() < 0.4 else _draw_mishap(dice, history)
         history = replace(history, mishaps=(*history.mishaps, mishap))
     return history
 
 
 def _draw_mishap(dice: random.Random, history: History) -> Mishap:
-    gone = {mishap.down[-1] for mishap in history.mishaps if mishap.over == "never"}
-    present = [node for node in history.nodes if node not in gone]
+    present = [node for node in history.nodes if node not in history.gone]
     nodes = tuple(sorted(dice.sample(present, min(len(present), dice.choice((1, 1, 2, 3))))))
     kind = dice.choices(CHOICES["kind"], (7, 7, 3, 5, 2, 0.5))[0]
     if kind == "days pass":
@@ -127,12 +137,12 @@ def _draw_mishap(dice: random.Random, history: History) -> Mishap:
     mishap = Mishap(kind, nodes, tuple(down), dice.choice(("stop", "kill")), last_is_late=len(down) > 1 and dice.random() < 0.4)
     if kind == "outage":
         # Without a majority of its voters no cluster comes back.
-        is_dispensable = not gone and (len(history.voters) > 1 or down[-1] not in history.voters)
+        is_dispensable = not history.gone and (len(history.voters) > 1 or down[-1] not in history.voters)
         over = dice.choice(("at once", "later", "never")) if is_dispensable else "at once"
         return replace(mishap, nodes=(), ending=dice.choice(("stop", "kill", "kill", "power cut", "power cut", "power cut")), over=over)
     if kind == "remove":
         return _draw_removal(dice, history, mishap)
-    parts = ("everything", "metadata", "data") if history.has_metadata_volume else ("everything",)
+    parts = ("everything", "metadata", "metadata", "data") if history.has_metadata_volume else ("everything",)
     if kind == "wipe":
         return replace(mishap, what=dice.choice(parts))
     return replace(mishap, what=dice.choice((*parts, "metadata")), copy=dice.choice(CHOICES["copy"][1:]),
@@ -141,11 +151,11 @@ def _draw_mishap(dice: random.Random, history: History) -> Mishap:
 
 def _draw_removal(dice: random.Random, history: History, mishap: Mishap) -> Mishap:
     remote = ["remote segment"] if "tiered" in history.topics else []
-    what = dice.choice([*SEGMENTS * 4, "partition", *PARTITION_FILES, *DIRECTORY_FILES, *METADATA_FILES, *remote])
+    what = dice.choice([*SEGMENTS * 5, "partition", *PARTITION_FILES, *DIRECTORY_FILES, *METADATA_FILES, *remote])
     if what not in (*SEGMENTS, *PARTITION_FILES):
         return replace(mishap, what=what)
     internal = [INTERNAL_TOPICS[topic] for topic in history.topics if topic in INTERNAL_TOPICS]
-    return replace(mishap, what=what, topic="all" if dice.random() < 0.5 else dice.choice([*history.topics, *internal]))
+    return replace(mishap, what=what, topic="all" if dice.random() < 0.65 else dice.choice([*history.topics, *internal]))
 
 
 def without_volumes(history: History) -> History:

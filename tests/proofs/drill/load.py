@@ -55,6 +55,8 @@ class Producer(threading.Thread):
         self.sent: list[Sent] = []
         self.phase, self.age_ms = 0, 6 * REAL_DAY_MS if topic == "expiring" else 0
         self.last_error = ""
+        # The highest epoch that it has had with each producer id.
+        self.epochs: dict[int, int] = {}
         self.writes, self.idle, self.woken = threading.Event(), threading.Event(), threading.Event()
 
     def acknowledged(self, phase: int) -> list[Sent]:
@@ -91,7 +93,7 @@ class Producer(threading.Thread):
         with self.cluster.client() as client:
             id = client.coordinator(1, self.name)
         with self.cluster.client(id) as coordinator:
-            producer, sequence = coordinator.init_producer(self.name), 0
+            producer, sequence = self._init_producer(coordinator), 0
             while self.writes.is_set():
                 self._begin_transaction(coordinator, producer)
                 written = []
@@ -105,6 +107,13 @@ class Producer(threading.Thread):
                 for record, offset in written:
                     record.offset, record.is_aborted = offset if commits else None, not commits
                 self._pause()
+
+    def _init_producer(self, coordinator: Client) -> tuple[int, int]:
+        """A coordinator that lost the end of its log repeats epochs, as Kafka's does, and new records would then pass for retries."""
+        while (producer := coordinator.init_producer(self.name))[1] <= self.epochs.get(producer[0], -1):
+            pass
+        self.epochs[producer[0]] = producer[1]
+        return producer
 
     def _begin_transaction(self, coordinator: Client, producer: tuple[int, int]) -> None:
         while True:
@@ -168,7 +177,7 @@ class Consumer:
         self.cluster, self.topic, self.index = cluster, PREFIX + topic, index
         # The offset of each record's number.
         self.served: dict[int, int] = {}
-        self.position = -1
+        self.position, self.is_behind_transaction = -1, False
         self.last_error = ""
 
     def read(self) -> "Consumer":
@@ -187,6 +196,7 @@ class Consumer:
                 while True:
                     position, fetched = self.position, leader.fetch(self.topic, self.index, self.position)
                     self._accept(fetched.content, sorted(fetched.aborted, key=lambda transaction: transaction[1]))
+                    self.is_behind_transaction = fetched.last_stable_offset <= self.position < fetched.high_watermark
                     if self.position >= fetched.high_watermark:
                         return True
                     if self.position == position:

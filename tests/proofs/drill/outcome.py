@@ -58,6 +58,8 @@ class Losses:
     forced: dict[Mark, str] = field(default_factory=dict)
     # The records next to those, whose transaction may have lost its marker.
     unmarked: set[Mark] = field(default_factory=set)
+    # Every copy of a marker, or of the coordinator's state, may be gone. Whether a transaction was open just then is chance.
+    may_leave_transaction_open: bool = False
 
 
 def examine(partition: str, sent: Sequence[Sent], served: Mapping[int, int] | None, stored: set[Mark], losses: Losses) -> Iterator[Flaw]:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from . import disks, load
 from .client import Refused
 from .cluster import DAY_MS, Cluster, Site, until
-from .history import History, Mishap, parse
+from .history import SEGMENTS, History, Mishap, parse
 from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, TAKEN, Flaw, Losses, Outcome, examine
 
 # How long the next mishap waits for the cluster, and how long the cluster has to come back after the last one.
@@ -21,6 +21,8 @@ LATE_SECONDS, FULL_SECONDS, COPY_SECONDS = 6, 3, 2
 # A mishap strikes while the producers still write at their full rate.
 RECORDS_BEFORE_MISHAP = load.RECORDS_PER_PHASE - 4
 TOPIC_ALREADY_EXISTS = 36
+# A power cut has no `what`.
+MAY_TAKE_RECORDS = ("", *SEGMENTS, "partition", "everything", "data")
 
 
 class Play:
@@ -155,6 +157,8 @@ class Play:
         if mishap.kind in ("remove", "wipe", "roll back"):
             with self._noting_losses():
                 self._harm_files(place, mishap)
+        if {*cluster.present_brokers} <= {*self.history.harmed_by(mishap)} and mishap.what in MAY_TAKE_RECORDS:
+            self.losses.may_leave_transaction_open = True
         if mishap.down and mishap.over != "at once":
             self._leave_down(mishap.down[-1], mishap.over)
         self._next_phase()
@@ -314,6 +318,8 @@ class Play:
             stored = cluster.stored(cluster.nodes)
         for producer in self.producers:
             consumer = consumers.get(producer)
+            if consumer and consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
+                self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
             for flaw in examine(producer.name, producer.sent, consumer.served if consumer else None, stored, self.losses):
                 flaws.append(replace(flaw, detail=f"{flaw.detail}; {consumer.last_error}") if consumer and consumer.last_error else flaw)
         return flaws

@@ -40,8 +40,8 @@ def has_volumes() -> bool:
 
 
 class Stage:
-    def __init__(self, home: str, kafka_home: str, cache: pathlib.Path, kafka_jobs: int) -> None:
-        self.home, self.kafka_home, self.cache = home, kafka_home, cache
+    def __init__(self, home: str, kafka_home: str, cache: pathlib.Path, kafka_jobs: int, kafka_runs: int) -> None:
+        self.home, self.kafka_home, self.cache, self.kafka_runs = home, kafka_home, cache, kafka_runs
         self.storage_test_jar = os.path.abspath(jar) if (jar := os.environ.get("KAFKA_STORAGE_TEST_JAR")) else ""
         self._kafka_turns, self._archive_lock = threading.Semaphore(kafka_jobs), threading.Lock()
         self.is_closing = False
@@ -57,8 +57,8 @@ class Stage:
     def play(self, history: History, output: pathlib.Path) -> Outcome:
         return self._play(history, Site(self.home, "", has_volumes()), True, output)
 
-    def play_on_kafka(self, history: History, ends_with_kill: bool, output: pathlib.Path) -> Outcome:
-        files = [self.cache / f"{_digest(f'{self._version} {has_volumes()} {kills} {history}'.encode())}.json"
+    def play_on_kafka(self, history: History, ends_with_kill: bool, run: int, output: pathlib.Path) -> Outcome:
+        files = [self.cache / f"{_digest(f'{self._version} {has_volumes()} {kills} {run} {history}'.encode())}.json"
                  for kills in (True, ends_with_kill)]
         if known := next((file for file in files if file.exists()), None):
             return Outcome.from_json(known.read_text())
@@ -95,7 +95,9 @@ class Stage:
             command = [sys.executable, "-B", "-m", "drill.play", *arguments]
             if site.has_volumes:
                 command = [*NAMESPACES, "sh", "-c", 'ip link set lo up && exec "$@"', "sh", *command]
-            environment = dict(os.environ, PYTHONPATH=f"{HERE.parent}:{HERE.parents[2] / 'benchmarks'}")
+            # A node would take these variables for properties.
+            environment = {name: value for name, value in os.environ.items() if not name.startswith("KAFKA_")}
+            environment["PYTHONPATH"] = f"{HERE.parent}:{HERE.parents[2] / 'benchmarks'}"
             printed, errors = self._run(command, environment)
             output.mkdir(parents=True, exist_ok=True)
             for log in pathlib.Path(work).glob("node-*/output.log"):

@@ -40,9 +40,13 @@ def _judge(stage: Stage, history: History, outcome: Outcome, output: pathlib.Pat
     summary += "; " + "; ".join(sorted({flaw.kind for flaw in flaws}))
     if lacking := stage.lacks_for_kafka(history):
         return Result(history, UNDECIDED, f"{summary}; to compare, set {lacking}", flaws)
-    kafkas = stage.play_on_kafka(history, any(flaw.after_last_kill for flaw in flaws), output)
-    worse = {flaw: "Kafka ends better" for flaw in flaws if verdict.is_worse(flaw, outcome, kafkas)}
-    return Result(history, FAULT if worse else AS_KAFKA, summary, flaws, worse, kafkas)
+    # Chance decides some histories, such as which voter is elected, so Kafka has to end better in every run.
+    worse, kafkas = flaws, None
+    for run in range(stage.kafka_runs):
+        if worse:
+            kafkas = stage.play_on_kafka(history, any(flaw.after_last_kill for flaw in worse), run, output)
+            worse = [flaw for flaw in worse if verdict.is_worse(flaw, outcome, kafkas)]
+    return Result(history, FAULT if worse else AS_KAFKA, summary, flaws, dict.fromkeys(worse, "Kafka ends better"), kafkas)
 
 
 def shrink(stage: Stage, found: Result, seconds: float, output: pathlib.Path) -> Result | None:

@@ -5,13 +5,14 @@ from .outcome import ERASED, KEY_IS_BACK, NO_WRITES, NOT_IN_SYNC, NOT_SERVED, TA
 
 def open_flaws(history: History, outcome: Outcome) -> list[Flaw]:
     """Those that a broker might have avoided."""
-    forgets_log_start = any(_harms_log_start(mishap) and {*history.brokers} <= {*mishap.nodes} for mishap in history.mishaps)
+    brokers = {*history.brokers} - history.gone
+    forgets_log_start = any(_harms_log_start(mishap) and brokers <= {*mishap.nodes} for mishap in history.mishaps)
     return [flaw for flaw in outcome.flaws if not flaw.forced and not (flaw.kind == UNDELETED and forgets_log_start)]
 
 
 def broken_promise(history: History, outcome: Outcome, flaw: Flaw) -> str:
     """The promise that makes a flaw a fault whatever Kafka does; empty if there is none."""
-    harmful = [mishap for mishap in history.mishaps if _harms_files(history, mishap)]
+    harmful = [mishap for mishap in history.mishaps if history.harmed_by(mishap)]
     if flaw.kind == UNDELETED and not any(_harms_log_start(mishap) for mishap in history.mishaps):
         return "a new log start is on the disk before DeleteRecords is acknowledged"
     # A transaction whose marker was lost hides the later records from a consumer.
@@ -24,7 +25,7 @@ def broken_promise(history: History, outcome: Outcome, flaw: Flaw) -> str:
         return ""
     if not harmful:
         return "nothing is lost while no file is harmed"
-    harmed = {id for mishap in harmful for id in mishap.nodes or mishap.down}
+    harmed = {id for mishap in harmful for id in history.harmed_by(mishap)}
     is_replicated = len(history.brokers) == 3 and (len(history.voters) == 3 or harmed.isdisjoint(history.voters))
     if len(harmed) == 1 and is_replicated and outcome.was_always_in_sync and all(mishap.what != "remote segment" for mishap in harmful):
         return "what one of three replicas loses is repaired"
@@ -33,23 +34,20 @@ def broken_promise(history: History, outcome: Outcome, flaw: Flaw) -> str:
 
 def is_worse(flaw: Flaw, ours: Outcome, kafkas: Outcome) -> bool:
     """Whether Kafka ended better in this respect."""
-    same_topic = [other for other in kafkas.flaws if other.topic == flaw.topic]
+    others = [other for other in kafkas.flaws if flaw.after_last_kill or not other.after_last_kill]
+    same_topic = [other for other in others if other.topic == flaw.topic]
     if any(other.kind == flaw.kind and other.phase == flaw.phase for other in same_topic):
         return False
     if flaw.kind == ERASED:
         return True
-    if any(other.kind == NO_WRITES for other in (kafkas.flaws if flaw.kind == NOT_IN_SYNC else same_topic)):
+    if any(other.kind == NO_WRITES for other in (others if flaw.kind == NOT_IN_SYNC else same_topic)):
         return False
     if flaw.kind in (NO_WRITES, NOT_IN_SYNC):
         # A wait is allowed if it can bring back something acknowledged: Kafka, by going on, has given up records that were on a disk.
-        concerned = kafkas.flaws if ours.is_down or flaw.kind == NOT_IN_SYNC else same_topic
+        concerned = others if ours.is_down or flaw.kind == NOT_IN_SYNC else same_topic
         return not any(other.kind == NOT_SERVED and other.forced != TAKEN for other in concerned)
     # What Kafka does not serve at all, it cannot serve wrongly.
     return flaw.kind == NOT_SERVED or not any(other.kind == NOT_SERVED and other.phase == flaw.phase for other in same_topic)
-
-
-def _harms_files(history: History, mishap: Mishap) -> bool:
-    return mishap.kind in ("remove", "wipe", "roll back") or mishap.ending == "power cut" and not history.syncs_every_record
 
 
 def _harms_log_start(mishap: Mishap) -> bool:
