@@ -8,7 +8,7 @@ from harness import wire
 from harness.wire import string
 
 TIMEOUT_MS = 4000
-OFFSET_OUT_OF_RANGE, CONCURRENT_TRANSACTIONS = 1, 51
+CONCURRENT_TRANSACTIONS, TOPIC_ALREADY_EXISTS = 51, 36
 
 
 class Refused(OSError):

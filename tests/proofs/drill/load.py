@@ -5,7 +5,7 @@ import time
 from dataclasses import dataclass
 
 from . import records
-from .client import CONCURRENT_TRANSACTIONS, OFFSET_OUT_OF_RANGE, Client, Refused
+from .client import CONCURRENT_TRANSACTIONS, Client, Refused
 from .cluster import Cluster, until
 from .disks import PREFIX
 
@@ -29,7 +29,7 @@ CONFIGS: dict[str, dict[str, object]] = {
 # Producers slow down after so many records of a phase, so that logs are alike however long a product takes to start.
 RECORDS_PER_PHASE = 16
 PAUSE_SECONDS, SLOW_PAUSE_SECONDS, RETRY_SECONDS = 0.06, 2, 0.3
-READ_SECONDS = 10
+READ_SECONDS, READ_AGAIN_SECONDS = 10, 2
 
 
 @dataclass
@@ -178,16 +178,26 @@ class Consumer:
         # The offset of each record's number.
         self.served: dict[int, int] = {}
         self.position, self.is_behind_transaction = -1, False
-        self.last_error = ""
+        # Why it did not reach the end by itself.
+        self.obstacle = self._last_error = ""
 
-    def read(self) -> "Consumer":
-        position = None
-        while position != self.position:
-            position = self.position
-            if until(self._read_to_end, self.cluster.patience(READ_SECONDS)):
-                self.last_error = ""
+    def read(self, fallback_offsets: list[int]) -> "Consumer":
+        """Where it is stuck, it goes on at the next fallback offset, as other consumers would that had been further."""
+        while not self._read_while_advancing(READ_AGAIN_SECONDS if self.obstacle else READ_SECONDS):
+            self.obstacle = self.obstacle or self._last_error
+            further = [offset for offset in fallback_offsets if offset > self.position]
+            if not further or self.is_behind_transaction:
                 break
+            self.position = min(further)
         return self
+
+    def _read_while_advancing(self, seconds: float) -> bool:
+        while True:
+            position = max(0, self.position)
+            if until(self._read_to_end, self.cluster.patience(seconds)):
+                return True
+            if self.position <= position:
+                return False
 
     def _read_to_end(self) -> bool:
         try:
@@ -202,8 +212,7 @@ class Consumer:
                     if self.position == position:
                         raise OSError(f"no records; the last stable offset is {fetched.last_stable_offset} of {fetched.high_watermark}")
         except OSError as error:
-            is_out_of_range = isinstance(error, Refused) and error.code == OFFSET_OUT_OF_RANGE
-            self.last_error = f"the consumer stops at offset {self.position}: {'out of range' if is_out_of_range else error}"
+            self._last_error = f"at offset {self.position}: {error}"
             return False
 
     def _accept(self, content: bytes, aborted: list[tuple[int, int]]) -> None:

@@ -10,6 +10,7 @@ from .records import Mark
 NOT_SERVED, ERASED = "acknowledged records are not served", "acknowledged records are in no file"
 UNDELETED, KEY_IS_BACK, ABORTED = "deleted records are served", "erased keys are served", "aborted records are served"
 NO_WRITES, NO_RETENTION, NOT_IN_SYNC = "takes no writes", "retention deletes nothing", "a replica stays out of the ISR"
+STUCK = "a consumer is stuck"
 # Why no broker could have done better.
 TAKEN, FORGOTTEN, LEFT = "a mishap took every copy", "a mishap took the topic from every voter", "only a dead node has a copy"
 

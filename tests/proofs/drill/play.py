@@ -10,17 +10,16 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 
 from . import disks, load
-from .client import Refused
+from .client import TOPIC_ALREADY_EXISTS, Refused
 from .cluster import DAY_MS, Cluster, Site, until
 from .history import SEGMENTS, History, Mishap, parse
-from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, TAKEN, Flaw, Losses, Outcome, examine
+from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, STUCK, TAKEN, Flaw, Losses, Outcome, examine
 
 # How long the next mishap waits for the cluster, and how long the cluster has to come back after the last one.
 SETTLE_SECONDS, RECOVERY_SECONDS = 12, 30
 LATE_SECONDS, FULL_SECONDS, COPY_SECONDS = 6, 3, 2
 # A mishap strikes while the producers still write at their full rate.
 RECORDS_BEFORE_MISHAP = load.RECORDS_PER_PHASE - 4
-TOPIC_ALREADY_EXISTS = 36
 # A power cut has no `what`.
 MAY_TAKE_RECORDS = ("", *SEGMENTS, "partition", "everything", "data")
 
@@ -169,8 +168,7 @@ class Play:
         if mishap.last_is_late and len(mishap.down) > 1:
             cluster.start(mishap.down[:-1])
             self._wait_for_writes(1, LATE_SECONDS)
-        for id in mishap.down:
-            cluster.start([id] if not cluster.site.kafka_home else mishap.down)
+        cluster.start(mishap.down)
         if earlier and earlier.over == "later":
             self._wait_for_writes(1, LATE_SECONDS)
             self._end(earlier, mishap)
@@ -311,17 +309,23 @@ class Play:
         return FORGOTTEN if self.outcome.is_down and any(self.losses.forced.get(mark) == FORGOTTEN for mark in stored) else ""
 
     def _examine_records(self, writing: list[load.Producer]) -> list[Flaw]:
+        def read(producer: load.Producer) -> load.Consumer:
+            firsts = [record.offset or 0 for phase in range(self.phase + 1) for record in producer.acknowledged(phase)[:1]]
+            return load.Consumer(cluster, producer.topic, producer.index).read(firsts)
+
         cluster, flaws = self.cluster, []
         with concurrent.futures.ThreadPoolExecutor(len(self.producers)) as pool:
-            consumers = dict(zip(writing, pool.map(lambda each: load.Consumer(cluster, each.topic, each.index).read(), writing)))
+            consumers = dict(zip(writing, pool.map(read, writing)))
         with cluster.frozen(cluster.nodes):
             stored = cluster.stored(cluster.nodes)
-        for producer in self.producers:
-            consumer = consumers.get(producer)
-            if consumer and consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
+        for producer, consumer in consumers.items():
+            if consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
                 self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
-            for flaw in examine(producer.name, producer.sent, consumer.served if consumer else None, stored, self.losses):
-                flaws.append(replace(flaw, detail=f"{flaw.detail}; {consumer.last_error}") if consumer and consumer.last_error else flaw)
+            elif consumer.obstacle:
+                flaws.append(Flaw(STUCK, producer.topic, detail=f"{producer.name} {consumer.obstacle}"))
+        for producer in self.producers:
+            served = consumers[producer].served if producer in consumers else None
+            flaws += examine(producer.name, producer.sent, served, stored, self.losses)
         return flaws
 
     def _shorten_retention(self, producer: load.Producer) -> Iterator[Flaw]:
