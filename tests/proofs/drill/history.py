@@ -117,17 +117,25 @@ def draw(seed: int) -> History:
     topics = tuple(topic for topic, chance in TOPICS.items() if dice.random() < chance)
     history = History(layout, topics, (), has_metadata_volume=dice.random() < 0.5, syncs_every_record=dice.random() < 0.15)
     count = dice.choice((2, 3, 3, 4, 4))
-    for place in range(count):
+    # Often it is always the same machine that fails.
+    unlucky = dice.choice(history.nodes) if dice.random() < 0.35 else None
+    while len(history.mishaps) < count:
         # Days that pass matter most after everything else.
-        mishap = Mishap("days pass") if place == count - 1 and dice.random() < 0.4 else _draw_mishap(dice, history)
-        history = replace(history, mishaps=(*history.mishaps, mishap))
+        is_last = len(history.mishaps) == count - 1
+        mishap = Mishap("days pass") if is_last and dice.random() < 0.35 else _draw_mishap(dice, history, unlucky)
+        # Little is left to check when every copy of every record is gone, so that is rare.
+        takes_all = mishap.kind == "wipe" and mishap.what != "metadata" and {*history.brokers} - history.gone <= {*mishap.nodes}
+        if not takes_all or dice.random() < 0.25:
+            history = replace(history, mishaps=(*history.mishaps, mishap))
     return history
 
 
-def _draw_mishap(dice: random.Random, history: History) -> Mishap:
+def _draw_mishap(dice: random.Random, history: History, unlucky: int | None) -> Mishap:
     present = [node for node in history.nodes if node not in history.gone]
     nodes = tuple(sorted(dice.sample(present, min(len(present), dice.choice((1, 1, 2, 3))))))
-    kind = dice.choices(CHOICES["kind"], (7, 7, 3, 5, 2, 0.5))[0]
+    if unlucky in present:
+        nodes = (unlucky,)
+    kind = dice.choices(CHOICES["kind"], (7, 9, 3, 5, 2, 0.5))[0]
     if kind == "days pass":
         return Mishap(kind)
     if kind == "full disk":
@@ -146,12 +154,13 @@ def _draw_mishap(dice: random.Random, history: History) -> Mishap:
     if kind == "wipe":
         return replace(mishap, what=dice.choice(parts))
     return replace(mishap, what=dice.choice((*parts, "metadata")), copy=dice.choice(CHOICES["copy"][1:]),
-                   age=dice.randint(0, len(history.mishaps)))
+                   age=dice.choice((len(history.mishaps), dice.randint(0, len(history.mishaps)))))
 
 
 def _draw_removal(dice: random.Random, history: History, mishap: Mishap) -> Mishap:
     remote = ["remote segment"] if "tiered" in history.topics else []
-    what = dice.choice([*SEGMENTS * 5, "partition", *PARTITION_FILES, *DIRECTORY_FILES, *METADATA_FILES, *remote])
+    # Whoever needs space removes the oldest segments.
+    what = dice.choice([*SEGMENTS * 4, *["oldest segment"] * 8, "partition", *PARTITION_FILES, *DIRECTORY_FILES, *METADATA_FILES, *remote])
     if what not in (*SEGMENTS, *PARTITION_FILES):
         return replace(mishap, what=what)
     internal = [INTERNAL_TOPICS[topic] for topic in history.topics if topic in INTERNAL_TOPICS]
