@@ -9,6 +9,8 @@ from dataclasses import dataclass, replace
 LAYOUTS = {"single": ((1,), (1,)), "three voters": ((1, 2, 3), (1, 2, 3)), "one voter": ((1,), (1, 2, 3)), "own controller": ((1,), (2, 3))}
 # How likely a history is to have each topic; load.py describes them.
 TOPICS = {"plain": 1, "late": 0.7, "compacted": 0.5, "transactional": 0.4, "tiered": 0.25, "trimmed": 0.35, "expiring": 0.6, "brief": 0.25}
+# Every history has this one too. Only mishaps that hit all topics remove its files, because it has a single segment.
+LARGE_SEGMENT_TOPIC = "large"
 INTERNAL_TOPICS = {"transactional": "__transaction_state", "tiered": "__remote_log_metadata"}
 SEGMENTS = ("oldest segment", "middle segment", "newest segment")
 # Patterns within a partition's directory, a log directory, and the metadata's directory.
@@ -97,7 +99,7 @@ def parse(text: str) -> History:
         raise ValueError(f"this is no history: {error}") from error
     _require("layout", history.layout, tuple(LAYOUTS))
     for topic in history.topics:
-        _require("topic", topic, tuple(TOPICS))
+        _require("topic", topic, (*TOPICS, LARGE_SEGMENT_TOPIC))
     for mishap in history.mishaps:
         for name, choices in CHOICES.items():
             _require(name, getattr(mishap, name), choices)
@@ -127,7 +129,7 @@ def draw(seed: int) -> History:
         takes_all = mishap.kind == "wipe" and mishap.what != "metadata" and {*history.brokers} - history.gone <= {*mishap.nodes}
         if not takes_all or dice.random() < 0.25:
             history = replace(history, mishaps=(*history.mishaps, mishap))
-    return history
+    return replace(history, topics=(*topics, LARGE_SEGMENT_TOPIC))
 
 
 def _draw_mishap(dice: random.Random, history: History, unlucky: int | None) -> Mishap:

@@ -14,7 +14,7 @@ RECORDS_PER_SEGMENT = 7
 SMALL = {"internal.segment.bytes": 1500, "retention.ms": -1}
 CONFIGS: dict[str, dict[str, object]] = {
     "plain": SMALL,
-    # Created after the first copies were made. Its only segment is never full, and so never synced.
+    # As "large", but created after the first copies were made.
     "late": {"retention.ms": -1},
     "compacted": {**SMALL, "cleanup.policy": "compact", "min.cleanable.dirty.ratio": 0.01},
     "transactional": SMALL,
@@ -25,6 +25,8 @@ CONFIGS: dict[str, dict[str, object]] = {
     "expiring": {**SMALL, "retention.ms": 7 * REAL_DAY_MS},
     # Retention deletes its segments all the time, so none of its records is owed.
     "brief": {**SMALL, "retention.ms": 2000},
+    # Its only segment is never full, so it is never synced, and every start after a crash recovers all of it.
+    "large": {"retention.ms": -1},
 }
 # Producers slow down after so many records of a phase, so that logs are alike however long a product takes to start.
 RECORDS_PER_PHASE = 16

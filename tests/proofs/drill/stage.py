@@ -88,8 +88,8 @@ class Stage:
 
     def _play(self, history: History, site: Site, ends_with_kill: bool, output: pathlib.Path) -> Outcome:
         """Leaves the output of the nodes in a directory."""
-        # With volumes the files are images, whose syncs need not reach a real disk.
-        in_memory = site.has_volumes and shutil.disk_usage("/dev/shm").free > 4 << 30
+        # No sync needs to reach a real disk, which would slow everything down.
+        in_memory = os.path.isdir("/dev/shm") and shutil.disk_usage("/dev/shm").free > 4 << 30
         with tempfile.TemporaryDirectory(prefix="drill-", dir="/dev/shm" if in_memory else None) as work:
             arguments = [str(history), json.dumps(dataclasses.asdict(dataclasses.replace(site, work=work))), json.dumps(ends_with_kill)]
             command = [sys.executable, "-B", "-m", "drill.play", *arguments]
