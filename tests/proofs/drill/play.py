@@ -304,9 +304,8 @@ class Play:
         """A dead node has acknowledged records of the partition, or no voter knows a topic whose records a person can restore."""
         acknowledged = {(each.name, record.number) for each in self.producers for record in each.sent if record.offset is not None}
         stored = acknowledged & self.cluster.stored(self.cluster.nodes)
-        if any(mark[0] == producer.name and self.losses.forced.get(mark) == LEFT for mark in stored):
-            return LEFT
-        return FORGOTTEN if self.outcome.is_down and any(self.losses.forced.get(mark) == FORGOTTEN for mark in stored) else ""
+        causes = {self.losses.forced.get(mark) for mark in stored if self.outcome.is_down or mark[0] == producer.name}
+        return LEFT if LEFT in causes else FORGOTTEN if FORGOTTEN in causes and self.outcome.is_down else ""
 
     def _examine_records(self, writing: list[load.Producer]) -> list[Flaw]:
         def read(producer: load.Producer) -> load.Consumer:

@@ -1,6 +1,6 @@
 """Decides which flaws of an outcome are faults: by the product's own promises, and otherwise by Apache Kafka's outcome."""
 from .history import History, Mishap
-from .outcome import ERASED, KEY_IS_BACK, NO_WRITES, NOT_IN_SYNC, NOT_SERVED, STUCK, TAKEN, UNDELETED, Flaw, Outcome
+from .outcome import ERASED, FORGOTTEN, KEY_IS_BACK, NO_WRITES, NOT_IN_SYNC, NOT_SERVED, STUCK, UNDELETED, Flaw, Outcome
 
 
 def open_flaws(history: History, outcome: Outcome) -> list[Flaw]:
@@ -44,8 +44,9 @@ def is_worse(flaw: Flaw, ours: Outcome, kafkas: Outcome) -> bool:
         return False
     if flaw.kind in (NO_WRITES, NOT_IN_SYNC, STUCK):
         # A wait is allowed if it can bring back something acknowledged: Kafka, by going on, has given up records that were on a disk.
+        # Whether a dead node has such records was seen in our own run.
         concerned = others if ours.is_down or flaw.kind == NOT_IN_SYNC else same_topic
-        return not any(other.kind == NOT_SERVED and other.forced != TAKEN for other in concerned)
+        return not any(other.kind == NOT_SERVED and other.forced in ("", FORGOTTEN) for other in concerned)
     # What Kafka does not serve at all, it cannot serve wrongly.
     return flaw.kind == NOT_SERVED or not any(other.kind == NOT_SERVED and other.phase == flaw.phase for other in same_topic)
 
