@@ -20,6 +20,6 @@ public sealed record RaftLogState(
     /// </summary>
     public LogPosition SyncedEnd { get; init; }
 
-    /// <summary>Whether lost records that no voter has may be given up. Not if they are still here, damaged, for a person to mend.</summary>
+    /// <summary>Whether lost records that no voter has may be given up. Not if they are here, damaged, for a person to mend.</summary>
     public bool MayGiveUpLoss { get; init; }
 }

@@ -461,7 +461,8 @@ public sealed class PartitionHost(
         return null;
     }
 
-    private LeaderContext Context => _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead };
+    private LeaderContext Context =>
+        _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead };
 
     // Replicas are added and removed shortly before the image is updated.
     private ErrorCode LookupError(TopicImage? topic, HostedTopic? hosted, int index)

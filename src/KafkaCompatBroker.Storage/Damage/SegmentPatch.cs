@@ -30,7 +30,8 @@ internal sealed class SegmentPatch : IDisposable
         _markers = new LostMarkers(log, segment, nowMs);
 
         // A start of this broker or of Apache Kafka removes a file with this suffix.
-        _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, (ReplacesAll ? ".copy" : ".repair") + SegmentName.DeletedSuffix));
+        string suffix = (ReplacesAll ? ".copy" : ".repair") + SegmentName.DeletedSuffix;
+        _path = Path.Combine(log.Directory, SegmentName.Of(segment.BaseOffset, suffix));
     }
 
     public Segment Segment { get; }
