@@ -137,11 +137,7 @@ internal sealed class LogRecovery
             RebuildProducers(_producers, _segments, logStartOffset, logEndOffset, _config, _nowMs);
         }
 
-        if (_segments.Active.End.NextOffset != logEndOffset)
-        {
-            throw new InvalidOperationException($"Recovery ends {_directory} at offset {logEndOffset}, unlike its last segment.");
-        }
-
+        CheckEnd(logEndOffset);
         _producers.RemoveStray(_segments.All.ToArray().Select(segment => segment.BaseOffset).ToHashSet());
         _epochs.RebuildIfDamaged(_segments.All, isRequired: _config.Tiering is not null);
         _epochs.Changed(_epochs.History.TruncateFromEnd(logEndOffset));
@@ -173,6 +169,12 @@ internal sealed class LogRecovery
         checkpoint.IsStartExact && checkpoint.LogStartOffset < firstOffset
         && ((_checkpointedEpochs.Entries is [var oldest, ..] && oldest.StartOffset < firstOffset)
             || (checkpoint.CleanShutdown && checkpoint.RecoveryPoint >= firstOffset));
+
+    private void CheckEnd(long logEndOffset)
+    {
+        if (_segments.Active.End.NextOffset == logEndOffset) return;
+        throw new InvalidOperationException($"Recovery ends {_directory} at offset {logEndOffset}, unlike its last segment.");
+    }
 
     private Segment OpenSegment(long baseOffset)
         => new(_environment.Store, _directory, baseOffset, _config, _nowMs,
