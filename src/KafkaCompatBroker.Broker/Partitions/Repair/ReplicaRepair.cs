@@ -99,10 +99,8 @@ internal sealed class ReplicaRepair(
     private IEnumerable<RepairFetch> Fill(SegmentRepair segment, DamagedRange range, ReplicaReport replica, List<FilledRange> filled)
     {
         PartitionLog log = replica.Log;
-        DamagedReplica local = new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf)
-        {
-            MayHaveGaps = log.Damage.MayHaveGaps,
-        };
+        DamagedReplica local =
+            new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf) { MayHaveGaps = log.Damage.MayHaveGaps };
         int[] sources = Sources(replica.Assignment);
 
         // Records below the log start offset are deleted, and nothing older depends on the range then.
