@@ -37,7 +37,7 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
             count = isAhead ? count + 1 : 0;
         }
 
-        node.Services.Fail(log.AheadOfController());
+        node.Services.Fail(log.StopAheadOfController());
     }
 
     // This node knows no leader, so it asks every controller. Only a leader describes the quorum.

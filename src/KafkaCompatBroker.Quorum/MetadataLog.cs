@@ -62,9 +62,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         var files = new MetadataLogFiles(
-            new RaftLogAdapter(log, snapshots, check.Synced, check.LastRun, time), snapshots,
-            new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
-        check.LastRun.Begin(log.LogEndOffset);
+            new RaftLogAdapter(log, snapshots, check.Synced, check.LastRun, time) { IsReplacedByOlder = check.IsReplacedByOlder },
+            snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
+        check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 
@@ -128,8 +128,8 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <inheritdoc cref="RaftNode.EpochAheadOfVoter"/>
     public int? EpochAheadOfVoter => _driver?.EpochAheadOfVoter;
 
-    /// <summary>The failure of a node whose metadata is ahead of the active controller's.</summary>
-    public QuorumException AheadOfController() => _files.Log.AheadOfController();
+    /// <summary>Notes that the metadata is ahead of the active controller's, and returns the failure that must stop the node.</summary>
+    public QuorumException StopAheadOfController() => _files.Log.StopAheadOfController();
 
     /// <summary>Raises kraft.version as the leader; completes when that is appended. Any thread.</summary>
     public Task<KRaftVersionOutcome> UpgradeAsync(short kraftVersion, bool onlyCheck) =>

@@ -51,17 +51,17 @@ internal static partial class QuorumLog
     [LoggerMessage(184, LogLevel.Information, "Snapshot {Name} replaces the damaged part of the metadata log; no record is lost")]
     public static partial void DamageReplaced(ILogger logger, string name);
 
-    [LoggerMessage(186, LogLevel.Warning, "{Directory} was copied while its node ran. The metadata log in the copy ends at offset "
-        + "{EndOffset}, and had reached {SyncedOffset} when the copy was complete. The node goes on without the changes in between")]
+    [LoggerMessage(186, LogLevel.Warning, "{Directory} is an older copy. This metadata log ends at offset {EndOffset}, and the node had "
+        + "reached {SyncedOffset}. The node goes on without the changes in between")]
     public static partial void CopyAccepted(ILogger logger, string directory, long endOffset, long syncedOffset);
 
     [LoggerMessage(187, LogLevel.Error, "All voters are up, and none has the metadata log up to offset {SyncedOffset}, which this node had "
         + "reached. The newest log among them wins, and later changes of metadata are undone")]
     public static partial void LossGivenUp(ILogger logger, long syncedOffset);
 
-    [LoggerMessage(188, LogLevel.Error, "The quorum has lost the committed metadata from offset {Offset} on, and this node follows it. Its "
+    [LoggerMessage(188, LogLevel.Error, "The quorum has lost committed metadata, and this node follows it. Its "
         + "former metadata log is kept in {Path}. To get that metadata back, stop all nodes and make it the metadata log of each")]
-    public static partial void CommittedReplaced(ILogger logger, long offset, string path);
+    public static partial void CommittedReplaced(ILogger logger, string path);
 
     [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log; it tries again after log.scrub.period.ms")]
     public static partial void ScrubFailed(ILogger logger, Exception exception);

@@ -318,7 +318,7 @@ internal sealed class RaftDriver
 
     private void ProcessAllReady(RaftNode node)
     {
-        if (node.IsAheadOfLeader) throw _files.Log.AheadOfController();
+        if (node.IsAheadOfLeader) throw _files.Log.StopAheadOfController();
         while (node.HasReady)
         {
             (Ready Ready, long EndOffset) taken;
@@ -336,7 +336,7 @@ internal sealed class RaftDriver
     private bool GiveUpCommitted(long endOffset)
     {
         bool startsAnew = _feed.Applied == 0;
-        QuorumLog.CommittedReplaced(_logger, endOffset, _files.Log.KeepCopy(startsAnew ? 0 : endOffset));
+        QuorumLog.CommittedReplaced(_logger, _files.Log.KeepCopy(startsAnew ? 0 : endOffset));
         if (!startsAnew) return false;
 
         _files.Log.Discard(endOffset);

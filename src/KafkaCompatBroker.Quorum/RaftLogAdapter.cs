@@ -24,6 +24,9 @@ internal sealed class RaftLogAdapter(
 
     public long EndOffset => log.LogEndOffset;
 
+    /// <inheritdoc cref="StartupCheck.IsReplacedByOlder"/>
+    public bool IsReplacedByOlder { get; init; }
+
     /// <summary>The records below it were committed, in this run or an earlier one.</summary>
     public long CommittedOffset => lastRun.CommittedOffset;
 
@@ -54,6 +57,7 @@ internal sealed class RaftLogAdapter(
         {
             SyncedEnd = synced.End,
             MayGiveUpLoss = !Directory.EnumerateFiles(log.DirectoryPath, "*.cut").Any(),
+            IsOlderOnPurpose = IsReplacedByOlder,
         };
     }
 
@@ -94,11 +98,16 @@ internal sealed class RaftLogAdapter(
         log.TruncateTo(0, NowMs);
     }
 
-    public QuorumException AheadOfController() => new(
-        "The metadata of this node is ahead of the active controller's: the quorum has lost committed records, for example with its "
-        + "disks or by a restore. The node stops, because it would acknowledge records by metadata that the cluster no longer has. To get "
-        + $"that metadata back, stop all nodes and put a copy of {DirectoryPath} in place of the controllers'. To go on without it, start "
-        + $"the node again. If it stops again, first move that directory out of its log directory and delete {synced.Path}.");
+    public QuorumException StopAheadOfController()
+    {
+        lastRun.EndAheadOfQuorum();
+        return new(
+            "The metadata of this node is ahead of the active controller's: the quorum has lost committed records, for example with its "
+            + "disks or by a restore. The node stops, because it would acknowledge records by metadata that the cluster no longer has. To "
+            + $"get that metadata back, stop all nodes and put a copy of {DirectoryPath} in place of the controllers'. To go on without "
+            + "it, start the node again. If a controller stops again, first move that directory out of its log directory and delete "
+            + $"{synced.Path}.");
+    }
 
     public void Flush() => log.Flush();
 

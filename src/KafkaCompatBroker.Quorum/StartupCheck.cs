@@ -22,6 +22,9 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     public UndoneRecords Undone { get; } = new(directory.Store);
 
+    /// <summary>Whether a person has put an older log in place, and other voters may still have the later records.</summary>
+    public bool IsReplacedByOlder { get; private set; }
+
     public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
 
     /// <returns>Whether anything was damaged.</returns>
@@ -29,8 +32,10 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     public bool Run(long nowMs)
     {
         bool isAccepted = directory.Store.FileExists(AcceptPath);
+        if (LastRun.WasAheadOfQuorum && !options.IsController && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
         MetadataLogScan scan = MetadataLogScan.Run(_logPath, Synced.End);
-        if (scan.HasLostRecords && LastRun.IsCopyOfRunningNode) scan = AcceptCopy(scan);
+        if (scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || (LastRun.IsLogReplaced && IsOnlyVoter(scan)))) scan = AcceptCopy(scan);
+        IsReplacedByOlder = scan.HasLostRecords && LastRun.IsLogReplaced;
         bool isDamaged = Report(scan);
         if (scan.DamagedSnapshots.Contains(SnapshotName.Bootstrap) && scan.SyncedEnd.Offset == 0)
         {
@@ -55,7 +60,14 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         return isDamaged;
     }
 
-    // The log was copied before the file that says how long it is. Apache Kafka starts from such a copy, and nothing here has more.
+    // A snapshot or an epoch may keep this log from following the quorum's. A broker has no vote to lose.
+    private void StartOver(long nowMs)
+    {
+        QuorumLog.CommittedReplaced(logger, MetadataLogCopy.MoveAll(directory.Store, _logPath, nowMs));
+        Synced.Set(default, isOnlyVoter: false);
+    }
+
+    // The log is older than the file that says how long it is. Apache Kafka starts from such a copy, and nothing here has more.
     private MetadataLogScan AcceptCopy(MetadataLogScan scan)
     {
         MetadataLogScan alone = MetadataLogScan.Run(_logPath, default);

@@ -37,6 +37,7 @@ internal sealed class LogView
 
         LostEnd = disk.SyncedEnd;
         MayGiveUpLoss = disk.MayGiveUpLoss;
+        IsOlderOnPurpose = disk.IsOlderOnPurpose;
         ForgetRestoredLoss();
     }
 
@@ -57,6 +58,9 @@ internal sealed class LogView
 
     /// <inheritdoc cref="RaftLogState.MayGiveUpLoss"/>
     public bool MayGiveUpLoss { get; }
+
+    /// <inheritdoc cref="RaftLogState.IsOlderOnPurpose"/>
+    public bool IsOlderOnPurpose { get; }
 
     /// <inheritdoc cref="RaftNode.GivenUpEnd"/>
     public LogPosition? GivenUpEnd { get; private set; }

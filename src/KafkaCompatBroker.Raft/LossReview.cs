@@ -9,7 +9,8 @@ internal sealed class LossReview(RaftState state)
 {
     private readonly Dictionary<int, LogPosition> _ends = [];
 
-    // Only a voter with a whole log asks for votes. If all have lost records, a person may have a better copy than any of them.
+    // Only a voter with a whole log asks for votes. If all have lost records, a person may have a better copy than any of them,
+    // unless a person has chosen this one.
     private bool _hasWholeVoter;
 
     public void Note(ReplicaKey voter, LogPosition end, bool asksForVote)
@@ -17,7 +18,7 @@ internal sealed class LossReview(RaftState state)
         if (state.Log is not { LostEnd: not null, MayGiveUpLoss: true } log || !log.Voters.Contains(voter)) return;
 
         _ends[voter.Id] = end;
-        _hasWholeVoter |= asksForVote;
+        _hasWholeVoter |= asksForVote || log.IsOlderOnPurpose;
         if (_hasWholeVoter && state.OtherVoters.All(_ends.ContainsKey)) log.ExpectNoMoreThan(_ends.Values.Aggregate(LogPosition.Newest));
     }
 }

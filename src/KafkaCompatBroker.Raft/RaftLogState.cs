@@ -22,4 +22,7 @@ public sealed record RaftLogState(
 
     /// <summary>Whether lost records that no voter has may be given up. Not if they are here, damaged, for a person to mend.</summary>
     public bool MayGiveUpLoss { get; init; }
+
+    /// <summary>Whether the records are missing because a person has put an older log in place.</summary>
+    public bool IsOlderOnPurpose { get; init; }
 }

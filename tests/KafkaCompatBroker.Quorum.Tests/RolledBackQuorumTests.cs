@@ -34,6 +34,23 @@ public sealed class RolledBackQuorumTests : IDisposable
         foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task A_cluster_starts_when_every_voter_gets_an_older_log_back(int size)
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(size, isDynamic: false, Quick);
+        await CreateAsync(quorum.Nodes, "earlier");
+        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(FilesOf(node).Log, _copies[$"{at}"]);
+        await CreateAsync(quorum.Nodes, "later");
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+
+        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Replace(FilesOf(node).Log, _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+
+        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+    }
+
     [Fact]
     public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()
     {
@@ -52,7 +69,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(3)]
-    public async Task A_broker_stops_when_its_controller_is_rolled_back(int laterElections)
+    public async Task A_broker_stops_when_its_controller_is_rolled_back_and_follows_it_at_its_next_start(int laterElections)
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, Quick);
         TestBroker broker = cluster.Brokers[0];
@@ -66,6 +83,10 @@ public sealed class RolledBackQuorumTests : IDisposable
 
         await UntilAsync(() => broker.Server.Failure.IsCompleted);
         Assert.Contains("is ahead of the active controller's", (await broker.Server.Failure).Message, StringComparison.Ordinal);
+        await broker.RestartAsync();
+        await CreateAsync([broker], "afterwards");
+        string kept = Assert.Single(Directory.GetDirectories(FilesOf(broker).Log, "replaced-*"));
+        Assert.Contains("later", File.ReadAllText(Assert.Single(Directory.GetFiles(kept, "*.log"))), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public static class MetadataLogCopy
     public static string Keep(PartitionLog log, long nowMs)
     {
         IFileStore store = log.Environment.Store;
-        string copy = Path.Combine(log.DirectoryPath, FormattableString.Invariant($"replaced-{nowMs}"));
+        string copy = PathIn(log.DirectoryPath, nowMs);
         SetAsideFiles files = new(log.Environment, copy, nowMs);
         try
         {
@@ -34,4 +34,17 @@ public static class MetadataLogCopy
             throw;
         }
     }
+
+    /// <summary>Moves all files of a log that is not open to such a subdirectory, and returns its path.</summary>
+    public static string MoveAll(IFileStore store, string directory, long nowMs)
+    {
+        string copy = PathIn(directory, nowMs);
+        store.CreateDirectory(copy);
+        foreach (string name in store.FileNames(directory)) store.Rename(Path.Combine(directory, name), Path.Combine(copy, name));
+        store.SyncDirectory(copy);
+        store.SyncDirectory(directory);
+        return copy;
+    }
+
+    private static string PathIn(string directory, long nowMs) => Path.Combine(directory, FormattableString.Invariant($"replaced-{nowMs}"));
 }

@@ -5,33 +5,40 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>
-/// Tells the next start how far the metadata log was committed, and whether the directory was copied while the node ran. It is one line of
-/// constant length that is overwritten in place and never synced. If it is missing or stale, the next start only knows less.
+/// Tells the next start how far the metadata log was committed, how the run ended, and whether files have been replaced by copies. It is
+/// one line of constant length that is overwritten in place and never synced. If it is missing or stale, the next start only knows less.
 /// </summary>
 public sealed class MetadataRunFile
 {
     private const string FileName = "metadata-last-run";
-    private const long Stopped = 0;
+    private const string Running = "r", Stopped = "s", StoppedAhead = "a";
+    private const long Unknown = 0;
 
     private readonly IFileStore _store;
     private readonly string _path;
+    private readonly string _logPath;
+    private string _state = Stopped;
 
-    // When this very file was made, while the node runs. A copy of it has the same number, and was made later.
-    private long _birth = Stopped;
+    // When this very file and the log's directory were made. A copy was made later than the numbers in the file say.
+    private long _birth = Unknown;
+    private long _logBirth = Unknown;
 
     public MetadataRunFile(IFileStore store)
     {
         _store = store;
         _path = Path.Combine(store.Root, FileName);
-        if (Encoding.ASCII.GetString(store.ReadAll(_path) ?? []).TrimEnd().Split(' ') is not [var offsetText, var birthText]
-            || !long.TryParse(offsetText, NumberStyles.None, CultureInfo.InvariantCulture, out long offset)
-            || !long.TryParse(birthText, NumberStyles.None, CultureInfo.InvariantCulture, out long birth))
+        _logPath = Path.Combine(store.Root, LogStore.MetadataPartition.ToString());
+        if (Encoding.ASCII.GetString(store.ReadAll(_path) ?? []).TrimEnd().Split(' ') is not [var offset, var state, var own, var log]
+            || !TryParse(offset, out long committedOffset) || !TryParse(own, out long birth) || !TryParse(log, out _logBirth))
         {
             return;
         }
 
-        CommittedOffset = offset;
-        IsCopyOfRunningNode = birth != Stopped && FileIdentity.BirthOf(_path) is { } now && now != birth;
+        CommittedOffset = committedOffset;
+        bool isCopy = Differs(birth, _path);
+        IsCopyOfRunningNode = isCopy && state == Running;
+        IsLogReplaced = !isCopy && store.DirectoryExists(_logPath) && Differs(_logBirth, _logPath);
+        WasAheadOfQuorum = !isCopy && !IsLogReplaced && state == StoppedAhead;
     }
 
     /// <summary>The records below it were committed.</summary>
@@ -40,11 +47,21 @@ public sealed class MetadataRunFile
     /// <summary>Whether the files were copied one after the other while they changed, so that they need not agree.</summary>
     public bool IsCopyOfRunningNode { get; }
 
+    /// <summary>Whether a person has put another directory in the place of the log's.</summary>
+    public bool IsLogReplaced { get; }
+
+    /// <summary>Whether the node stopped because the quorum lacks committed records of this very log.</summary>
+    public bool WasAheadOfQuorum { get; }
+
     /// <summary>Notes that the node runs, with a log that ends at an offset.</summary>
-    public void Begin(long endOffset)
+    /// <param name="endOffset">The end of the log.</param>
+    /// <param name="staysReplaced">Whether the next start must still know that the log was replaced.</param>
+    public void Begin(long endOffset, bool staysReplaced)
     {
+        _state = Running;
         Set(Math.Min(CommittedOffset, endOffset));
-        _birth = Math.Max(Stopped, _store.FileExists(_path) ? FileIdentity.BirthOf(_path) ?? Stopped : Stopped);
+        _birth = _store.FileExists(_path) ? BirthOf(_path) : Unknown;
+        if (!staysReplaced) _logBirth = BirthOf(_logPath);
         Set(CommittedOffset);
     }
 
@@ -53,7 +70,8 @@ public sealed class MetadataRunFile
         CommittedOffset = committedOffset;
         try
         {
-            _store.WriteFrom(_path, 0, Encoding.ASCII.GetBytes(FormattableString.Invariant($"{committedOffset:d20} {_birth:d20}\n")));
+            string line = FormattableString.Invariant($"{committedOffset:d20} {_state} {_birth:d20} {_logBirth:d20}\n");
+            _store.WriteFrom(_path, 0, Encoding.ASCII.GetBytes(line));
         }
         catch (IOException)
         {
@@ -64,7 +82,21 @@ public sealed class MetadataRunFile
     /// <summary>Notes that the files no longer change.</summary>
     public void End()
     {
-        _birth = Stopped;
+        if (_state == Running) _state = Stopped;
         Set(CommittedOffset);
     }
+
+    /// <summary>Notes that the node stops because it is ahead of the quorum.</summary>
+    public void EndAheadOfQuorum()
+    {
+        _state = StoppedAhead;
+        Set(CommittedOffset);
+    }
+
+    private static bool TryParse(string text, out long number) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+
+    private static long BirthOf(string path) => Math.Max(Unknown, FileIdentity.BirthOf(path) ?? Unknown);
+
+    private static bool Differs(long birth, string path) => birth != Unknown && BirthOf(path) is not Unknown and var now && now != birth;
 }
