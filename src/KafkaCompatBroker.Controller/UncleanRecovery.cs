@@ -51,7 +51,7 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         bool needsAll = election != ElectionKind.Unclean && !IsComplete(first);
         foreach (int broker in needsAll ? down : [])
         {
-            if (!IsKnownToBeBehind(broker, live)) return true;
+            if (!IsKnownToBeBehind(broker, first)) return true;
         }
 
         foreach (int broker in live)
@@ -65,16 +65,8 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         return false;
     }
 
-    // A live replica still has everything that was acknowledged before this broker went down.
-    private bool IsKnownToBeBehind(int down, int[] live)
-    {
-        foreach (int broker in live)
-        {
-            if (LogOf(broker)?.AheadOf.Contains(down) == true) return true;
-        }
-
-        return false;
-    }
+    // Only the last leader is certain to have seen it, if that broker came back in between.
+    private bool IsKnownToBeBehind(int down, int lastLeader) => LogOf(lastLeader)?.AheadOf.Contains(down) == true;
 
     // A log whose records have all expired has no last epoch, but it is still ahead of one that ends before it.
     private static bool IsAhead(LogData log, LogData other) =>

@@ -43,16 +43,16 @@ public sealed class UncleanRecoveryTests
     }
 
     [Fact]
-    public void A_replica_that_is_down_is_not_waited_for_if_a_live_log_is_ahead_of_it()
+    public void A_replica_that_is_down_is_not_waited_for_if_the_last_leader_is_ahead_of_it()
     {
         ReportingCluster cluster = AllDown();
         cluster.Start(1);
         cluster.Start(2);
         cluster.ReportLog(1, lastEpoch: 0, end: 80, isIncomplete: true);
-        cluster.ReportLog(2, lastEpoch: 0, end: 90, isIncomplete: true);
+        cluster.ReportLog(2, lastEpoch: 0, end: 90, isIncomplete: true, aheadOf: 3);
         Assert.Equal(NoLeader, cluster.Partition.Leader);
 
-        cluster.ReportLog(2, lastEpoch: 0, end: 90, isIncomplete: true, aheadOf: 3);
+        cluster.ReportLog(1, lastEpoch: 0, end: 80, isIncomplete: true, aheadOf: 3);
 
         Assert.Equal(2, cluster.Partition.Leader);
     }

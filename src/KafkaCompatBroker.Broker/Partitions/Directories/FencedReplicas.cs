@@ -18,7 +18,7 @@ internal sealed class FencedReplicas(int brokerId, LogStore logs)
             : haveBrokersChanged ? image.TopicsById.Keys : changes.ChangedTopics;
         logs.Absent.Change(
             topics.Select(image.Topic).OfType<TopicImage>().SelectMany(topic => FindIn(image, topic)),
-            haveBrokersChanged || changes.DeletedTopics.Count > 0 ? logs.Absent.Ends.Keys.Where(absent => !IsCurrent(image, absent)) : []);
+            logs.Absent.Ends.Select(static each => each.Key).Where(absent => !IsCurrent(image, absent)));
     }
 
     /// <summary>The brokers that are down and have no acknowledged record of a partition beyond an offset.</summary>
@@ -26,9 +26,11 @@ internal sealed class FencedReplicas(int brokerId, LogStore logs)
         Array.FindAll(placement.Replicas, other => image.Brokers.GetValueOrDefault(other) is { IsFenced: true } broker
             && logs.Absent.Ends.TryGetValue(new(id, other, broker.Epoch), out long most) && most <= endOffset);
 
-    private static bool IsCurrent(MetadataImage image, AbsentReplica absent) =>
+    // A fenced broker can return in the same epoch, and a replica outside the ISR may have been down meanwhile.
+    private bool IsCurrent(MetadataImage image, AbsentReplica absent) =>
         image.Brokers.GetValueOrDefault(absent.BrokerId) is { IsFenced: true } broker && broker.Epoch == absent.BrokerEpoch
-        && image.Topic(absent.Partition.TopicId) is not null;
+        && image.Topic(absent.Partition.TopicId)?.Partition(absent.Partition.Partition) is { } placement
+        && (placement.Leader == PartitionImage.NoLeader || placement.Isr.Contains(brokerId));
 
     private IEnumerable<(AbsentReplica, long)> FindIn(MetadataImage image, TopicImage topic)
     {
