@@ -11,6 +11,9 @@ public sealed class MetadataChanges
     /// <summary>Topics as they were before they were deleted.</summary>
     public Dictionary<Uuid, TopicImage> DeletedTopics { get; } = [];
 
+    /// <summary>Each replica that a reassignment has removed, with the leader epoch of its partition after that.</summary>
+    public List<(TopicIdPartition Partition, int BrokerId, int LeaderEpoch)> RemovedReplicas { get; } = [];
+
     /// <summary>Resources whose dynamic properties changed.</summary>
     public HashSet<ConfigResource> ChangedConfigs { get; } = [];
 

@@ -57,7 +57,12 @@ internal sealed class TopicsDelta(MetadataImage image, MetadataChanges changes)
             throw new InvalidOperationException($"Topic {record.TopicId} has no partition {record.PartitionId} to change.");
         }
 
-        partitions[record.PartitionId] = PartitionChanges.Apply(partitions[record.PartitionId], record);
+        PartitionImage before = partitions[record.PartitionId];
+        PartitionImage after = partitions[record.PartitionId] = PartitionChanges.Apply(before, record);
+        foreach (int removed in record.Replicas is null ? [] : before.Replicas.Except(after.Replicas))
+        {
+            changes.RemovedReplicas.Add((new(record.TopicId, record.PartitionId), removed, after.LeaderEpoch));
+        }
     }
 
     public void Apply(ClearElrRecord record)

@@ -62,11 +62,19 @@ public sealed class StrayReplicasTests : IDisposable
     [InlineData(new[] { 2, 3 }, 3, StrayKind.Unexplained)]
     public void On_other_brokers_it_needs_a_full_ISR_and_a_later_epoch_to_expire(int[] isr, int leaderEpoch, StrayKind expected)
     {
-        PartitionRecord placement = Placement([2, 3], leaderEpoch);
-        placement.Isr = isr;
-        _images.Publish(Topic, placement);
+        _images.Publish(
+            Topic, Placement([1, 2, 3], leaderEpoch - 1),
+            new PartitionChangeRecord { TopicId = TopicId, PartitionId = 0, Replicas = [2, 3], Isr = isr, Leader = 2 });
 
         Assert.Equal(expected, SetAside());
+    }
+
+    [Fact]
+    public void It_stays_if_the_metadata_has_never_had_it_on_this_broker()
+    {
+        _images.Publish(Topic, Placement([2, 3], leaderEpoch: 9));
+
+        Assert.Equal(StrayKind.Unexplained, SetAside());
     }
 
     private static PartitionRecord Placement(int[] replicas, int leaderEpoch) =>

@@ -12,14 +12,25 @@ public sealed class StrayReplicas(int brokerId, LogStore logs)
 {
     private readonly Lock _lock = new();
 
+    // The partitions from which this node has read its removal, each with the leader epoch after it.
+    private readonly Dictionary<TopicIdPartition, int> _removed = [];
+
     // The topics whose deletion this node has read in the metadata log; null once the start is over.
     private HashSet<Uuid>? _deleted = [];
 
-    /// <summary>Notes the deletions of topics. It must see every image from the start of the node on.</summary>
+    /// <summary>Notes deletions and reassignments. It must see every image from the start of the node on.</summary>
     public void Observe(MetadataImage before, MetadataImage after, MetadataChanges changes)
     {
         if (changes.IsSnapshot) return;
-        lock (_lock) _deleted?.UnionWith(changes.DeletedTopics.Keys);
+        lock (_lock)
+        {
+            if (_deleted is null) return;
+            _deleted.UnionWith(changes.DeletedTopics.Keys);
+            foreach ((TopicIdPartition partition, int broker, int leaderEpoch) in changes.RemovedReplicas)
+            {
+                if (broker == brokerId) _removed[partition] = leaderEpoch;
+            }
+        }
     }
 
     /// <summary>Sets the stray logs aside. Call it once, with an image that has this broker's registration.</summary>
@@ -33,8 +44,10 @@ public sealed class StrayReplicas(int brokerId, LogStore logs)
             log => deleted.Contains(log.TopicId) || HasMoved(image, log));
     }
 
-    // A reassignment that removes a replica raises the leader epoch. Metadata without a higher one is older than the log.
-    private static bool HasMoved(MetadataImage image, PartitionLog log) =>
-        image.Topic(log.TopicId)?.Partition(log.TopicPartition.Partition) is { Leader: not PartitionImage.NoLeader } partition
-        && partition.Isr.Length == partition.Replicas.Length && partition.LeaderEpoch > log.LatestEpoch;
+    // A full ISR alone proves nothing: after a rollback of the metadata it may be one of empty logs. A reassignment that removes a
+    // replica raises the leader epoch, so one without a higher epoch is older than the log.
+    private bool HasMoved(MetadataImage image, PartitionLog log) =>
+        _removed.GetValueOrDefault(new(log.TopicId, log.TopicPartition.Partition), -1) > log.LatestEpoch
+        && image.Topic(log.TopicId)?.Partition(log.TopicPartition.Partition) is { Leader: not PartitionImage.NoLeader } partition
+        && partition.Isr.Length == partition.Replicas.Length;
 }
