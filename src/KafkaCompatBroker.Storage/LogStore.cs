@@ -257,6 +257,26 @@ public sealed class LogStore : IDisposable
         }
     }
 
+    /// <summary>
+    /// For a partition without a log of its topic id: gives a stray log of that id its name back, so that <see cref="GetOrCreate"/> loads
+    /// it. It was set aside while the metadata was lost or older. Returns its log directory; null if there is none.
+    /// </summary>
+    public LogDirectory? TakeBack(TopicPartition name, Uuid topicId)
+    {
+        foreach (LogDirectory directory in Directories.Where(static directory => !directory.IsOffline && !directory.Disk.IsStalled))
+        {
+            if (directory.Kept.FindWhole(name, topicId) is not { } stray) continue;
+            Keep(name);
+            string path = Path.Combine(directory.Path, name.ToString());
+            _deletions.Free(path);
+            _housekeeping.Forget(directory, name);
+            directory.Environment.CompleteOrFence("take a stray log back", () => directory.Kept.TakeBack(stray, path));
+            return directory;
+        }
+
+        return null;
+    }
+
     /// <summary>Takes a log out of service: its directory is renamed at once and removed after file.delete.delay.ms.</summary>
     /// <param name="topicPartition">The log.</param>
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>

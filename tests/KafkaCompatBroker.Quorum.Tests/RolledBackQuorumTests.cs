@@ -128,6 +128,30 @@ public sealed class RolledBackQuorumTests : IDisposable
         Assert.True((await ProduceAsync(node)).ProducerId > before.ProducerId);
     }
 
+    [Fact]
+    public async Task A_log_that_was_set_aside_under_older_metadata_is_taken_back_with_the_newer()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(Quick);
+        Copy(FilesOf(node).Log, _copies["older"]);
+        await CreateAsync([node], "t");
+        await ProduceAsync(node);
+        await node.Server.StopAsync();
+        string segment = Path.Combine(DataOf(node), "t-0", $"{0:d20}.log");
+        byte[] records = await File.ReadAllBytesAsync(segment);
+        Copy(FilesOf(node).Log, _copies["newer"]);
+        Replace(FilesOf(node).Log, _copies["older"]);
+        await node.RunAsync();
+        await node.Server.StopAsync();
+        Assert.False(File.Exists(segment));
+
+        Replace(FilesOf(node).Log, _copies["newer"]);
+        await node.RunAsync();
+
+        await ProduceAsync(node);
+        Assert.Equal(records, Storage.Files.SharedFile.ReadAllBytes(segment)[..records.Length]);
+        Assert.Empty(Directory.GetDirectories(DataOf(node), "*-stray"));
+    }
+
     private static async Task<(int Epoch, long ProducerId)> ProduceAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();

@@ -35,7 +35,7 @@ public sealed class PartitionHost(
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
     private readonly HashSet<Uuid> _copiedTopics = [];
     private readonly UnsupportedTopics _tieredTopics = new();
-    private readonly ReplicaLogs _replicaLogs = new(logs);
+    private readonly ReplicaLogs _replicaLogs = new(config.NodeId, logs);
     private readonly IncompleteReplicas _incomplete = new(config.NodeId, logs, logger);
     private readonly FencedReplicas _fenced = new(config.NodeId, logs);
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage.Keeping;
@@ -14,6 +15,10 @@ internal static partial class KeptLog
         "{Reason}. {Bytes} bytes stay in {Path} until you decide, because they may be the only copy of their records. "
         + "kafka-broker restore --stray restores or discards them")]
     public static partial void KeptUntilDecided(ILogger logger, string reason, long bytes, string path);
+
+    [LoggerMessage(77, LogLevel.Warning,
+        "The metadata assigns {Partition} to this broker again, so the stray log {Path} is its log again")]
+    public static partial void TakenBack(ILogger logger, TopicPartition partition, string path);
 
     [LoggerMessage(76, LogLevel.Warning, "The stray log {Path} cannot be read: {Reason}")]
     public static partial void Unreadable(ILogger logger, string path, string reason);

@@ -155,6 +155,22 @@ public sealed class KeptLogs
         Store.SyncDirectory(Store.Root);
     }
 
+    /// <summary>The most recent whole log of a partition among those that do not expire; null if there is none.</summary>
+    internal StrayLog? FindWhole(TopicPartition name, Uuid topicId) => StrayReaders
+        .Where(reader => reader.Stray is { Kind: StrayKind.Unexplained } stray && stray.Name == name)
+        .Select(static reader => (reader.Stray, Log: reader.Describe()))
+        .Where(each => each.Log is { ErrorCode: ErrorCode.None, IsTruncatedEnd: false } && each.Log.TopicId == topicId)
+        .OrderBy(static each => (each.Log!.LastEpoch, each.Log.EndOffset)).LastOrDefault().Stray;
+
+    /// <summary>Makes a stray log the directory of its partition again.</summary>
+    internal void TakeBack(StrayLog stray, string path)
+    {
+        Store.Rename(stray.Path, path);
+        TakeOldest(entry => entry.Path == stray.Path);
+        Store.SyncDirectory(Store.Root);
+        KeptLog.TakenBack(_environment.Logger, stray.Name, stray.Path);
+    }
+
     /// <summary>Deletes a stray log now, because a person has decided so.</summary>
     internal void DiscardStray(string path)
     {

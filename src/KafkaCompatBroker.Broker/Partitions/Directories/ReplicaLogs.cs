@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// Creates and deletes the logs of replicas for the thread that applies the metadata, which must not hang in one log directory: work on
 /// a directory that does not respond is left for later. One thread at a time.
 /// </summary>
-internal sealed class ReplicaLogs(LogStore logs)
+internal sealed class ReplicaLogs(int brokerId, LogStore logs)
 {
     private readonly Dictionary<TopicPartition, Action> _undeleted = [];
 
@@ -27,7 +27,10 @@ internal sealed class ReplicaLogs(LogStore logs)
         if (present is not null && present.TopicId != topic.Id && !logs.DirectoryOf(present).IsResponsive()) return null;
 
         bool isThere = present is not null && (present.TopicId == topic.Id || present.TopicId == Uuid.Zero);
-        LogDirectory? directory = isThere ? null : choice.For(image, name, topic.Partitions[index]);
+        // What is left of an earlier assignment may have keys that have been erased since.
+        bool isNew = topic.Partitions[index].AddingReplicas.Contains(brokerId);
+        LogDirectory? directory =
+            isThere ? null : (isNew ? null : logs.TakeBack(name, topic.Id)) ?? choice.For(image, name, topic.Partitions[index]);
         if (directory is not null && !directory.IsResponsive()) return null;
 
         PartitionLog log = logs.GetOrCreate(name, topic.Id, config, directory);

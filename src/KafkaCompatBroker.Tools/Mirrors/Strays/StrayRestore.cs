@@ -53,7 +53,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             throw new ToolFailure($"No topic of --topics has the id {_id}. {Listing} lists them.");
         }
 
-        if (terms.Pattern is null) List(all);
+        if (terms.Pattern is null) List(all, survey.Denied);
         else if (given.Has(Discard.Name)) DiscardNamed(wanted, names);
         else Restore(Choose(wanted, names), all, survey.Denied);
     }
@@ -76,11 +76,11 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         if (unseen.Length > 0) yield return $"These voters have not started, and may have stray logs: {string.Join(", ", unseen)}.";
     }
 
-    private void List(StrayTopic[] topics)
+    private void List(StrayTopic[] topics, IReadOnlySet<string> denied)
     {
         if (topics.Length == 0)
         {
-            report.Say("No broker that runs has a stray log.");
+            if (denied.Count == 0) report.Say("No broker that runs has a stray log.");
             return;
         }
 
@@ -205,7 +205,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         if (Array.Find(_live, live => live.Name == name) is not { } existing) return true;
         string beside = $"Restore the stray logs beside it with --topics {topic.Name} --as NAME";
         report.Problem(
-            existing.TopicId == topic.TopicId ? $"{name} exists, and the stray logs are former replicas. {beside}, or --discard them."
+            existing.TopicId == topic.TopicId ? $"{name} exists with the same topic id, but may lack records of the stray logs. {beside}."
             : notes.ContainsKey(name) ? $"{name} exists as a copy of something else, and is never overwritten. {beside}."
             : $"{name} exists, perhaps because a client has created it anew, and is never overwritten. {beside}. Or stop its clients, "
                 + "save its new records, delete it, and repeat this command.");
