@@ -93,10 +93,17 @@ internal sealed class Housekeeping(
     }
 
     /// <summary>Writes how far the logs of a directory are compacted.</summary>
-    public void WriteCleaned(LogDirectory directory)
+    public bool WriteCleaned(LogDirectory directory)
         => directory.WriteCheckpoint(
             OffsetCheckpoint.CleanerFile, Offsets(directory, static log => log.CleanedUpTo > 0, static log => log.CleanedUpTo),
             durable: true);
+
+    /// <summary>The same, because one of them went back.</summary>
+    /// <exception cref="IOException">There is no room for the file, or the directory has failed.</exception>
+    public void RequireCleaned(LogDirectory directory)
+    {
+        if (!WriteCleaned(directory)) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+    }
 
     /// <summary>Writes the recovery points of a directory because one of them went back.</summary>
     /// <exception cref="DiskFullException">There is no room for the file.</exception>

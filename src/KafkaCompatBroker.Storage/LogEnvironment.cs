@@ -86,6 +86,11 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// </summary>
     internal event Action? RecoveryPointLowered;
 
+    /// <summary>Raised when a log must be compacted again from an earlier offset. A handler makes that durable, or throws.</summary>
+    internal event Action? CleanedOffsetLowered;
+
+    internal void OnCleanedOffsetLowered() => CleanedOffsetLowered?.Invoke();
+
     internal void OnFlushed(TimeSpan duration) => Flushed?.Invoke(duration);
 
     internal void OnRecoveryPointLowered() => RecoveryPointLowered?.Invoke();

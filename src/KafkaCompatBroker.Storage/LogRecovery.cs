@@ -235,11 +235,19 @@ internal sealed class LogRecovery
     private IndexChecksums ReadChecksums(Segment full, long nextBaseOffset)
     {
         IndexChecksums checksums = IndexChecksums.Read(_environment.Store, full);
-        if (checksums.SuccessorOffset <= full.BaseOffset) return checksums;
+        bool namesSuccessor = checksums.SuccessorOffset > full.BaseOffset;
 
         // A segment that has had a timestamp has had a batch.
-        if (checksums.LastTime != 0 && full.File.FileLength == 0) _missing.Add((full, full.BaseOffset));
-        else if (checksums.SuccessorOffset < nextBaseOffset) _missing.Add((full, full.SuccessorOffset = checksums.SuccessorOffset));
+        if (full.File.FileLength == 0 && (namesSuccessor ? checksums.LastTime != 0 : checksums.SuccessorOffset == Segment.NoBatchesLeft))
+        {
+            full.SuccessorOffset = Segment.NoBatchesLeft;
+            _missing.Add((full, full.BaseOffset));
+        }
+        else if (namesSuccessor && checksums.SuccessorOffset < nextBaseOffset)
+        {
+            _missing.Add((full, full.SuccessorOffset = checksums.SuccessorOffset));
+        }
+
         return checksums;
     }
 

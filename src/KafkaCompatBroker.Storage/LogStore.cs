@@ -53,6 +53,7 @@ public sealed class LogStore : IDisposable
         foreach (LogDirectory directory in directories)
         {
             directory.Environment.Failed += _ => OnDirectoryFailed();
+            directory.Environment.CleanedOffsetLowered += () => _housekeeping.RequireCleaned(directory);
             directory.Environment.RecoveryPointLowered += () => _housekeeping.WriteLoweredRecoveryPoint(directory);
             directory.Environment.LogStartsRequired += () => _housekeeping.RequireLogStarts(directory);
         }

@@ -108,6 +108,46 @@ public sealed class MissingRecordsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void The_empty_file_of_a_lost_segment_stays_damage_in_a_compacted_log(int lost)
+    {
+        Write(step: 1);
+        string[] files = FilesOf(_home.Path, "*.log");
+        Array.ForEach(FilesOf(_home.Path, $"{BaseOffset(files[lost]):d20}.{(lost == 0 ? "*" : "index")}"), File.Delete);
+        if (lost > 0) File.WriteAllBytes(files[lost], []);
+
+        for (int start = 0; start < 3; start++)
+        {
+            using TestLog test = TestLog.Open(_home.Path, Config with { IsCompacted = true });
+            test.Log.Config = test.Log.Config;
+            Assert.Equal([(BaseOffset(files[lost]), BaseOffset(files[lost + 1]))], test.Log.Damage.Ranges.Select(ToOffsets));
+            test.Store.Close(clean: true);
+        }
+    }
+
+    [Fact]
+    public void A_segment_that_a_smaller_copy_replaces_is_kept_and_the_log_is_compacted_again_also_after_a_kill()
+    {
+        Write(step: 1);
+        File.WriteAllText(Path.Combine(_home.Path, "cleaner-offset-checkpoint"), "0\n1\ntopic 0 30\n");
+        string second = FilesOf(_home.Path, "*.log")[1];
+        byte[] replaced = File.ReadAllBytes(second);
+        using (TestLog killed = TestLog.Open(_home.Path, Config with { IsCompacted = true }))
+        {
+            killed.Log.UpdateHighWatermark(RecordCount);
+            using SegmentRepair copy = killed.Log.Damage.BeginCopy(killed.Log.Damage.ListStableSegments(TestLog.NowMs)[1], TestLog.NowMs)!;
+            Assert.True(copy.TryCommit());
+        }
+
+        using TestLog test = TestLog.Open(_home.Path, Config with { IsCompacted = true });
+
+        Assert.Equal(BaseOffset(second), test.Log.CleanedUpTo);
+        string kept = Assert.Single(test.Store.Directories[0].Kept.Strays).Path;
+        Assert.Equal(replaced, File.ReadAllBytes(Path.Combine(kept, Path.GetFileName(second))));
+    }
+
+    [Theory]
     [InlineData("retention")]
     [InlineData("DeleteRecords")]
     [InlineData("a later start of the leader")]

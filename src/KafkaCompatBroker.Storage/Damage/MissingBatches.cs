@@ -48,6 +48,10 @@ internal sealed class MissingBatches(LogState log)
 
         var segment = new Segment(log.Environment.Store, log.Directory, baseOffset, log.Config, next.CreatedMs, jitterMs: 0);
         segment.StartEmpty();
+
+        // In a compacted log an empty file alone would tell the next start nothing.
+        segment.SuccessorOffset = Segment.NoBatchesLeft;
+        new IndexChecksums { SuccessorOffset = Segment.NoBatchesLeft }.Write(log.Environment.Store, segment, durable: true);
         _ = segment.OpenFile();
         segment.ReachTo(next.BaseOffset);
         Note(segment, baseOffset, segment.End);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;
@@ -126,6 +127,14 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
         var files = new SetAsideFiles(log.Environment, log.Directory, nowMs);
         try
         {
+            // The other replica may have had records that compaction has removed here. A tombstone below this offset would expire
+            // without removing them.
+            log.CleanedUpTo = Math.Min(log.CleanedUpTo, old.BaseOffset);
+            if (log.Config.IsCompacted) log.Environment.OnCleanedOffsetLowered();
+
+            // The other replica may have compacted further, or may have lost a segment without knowing it.
+            long intactBytes = old.SizeBytes - old.Damage.Ranges.Sum(static range => (long)range.SizeBytes);
+            if (patch.ReplacesAll && repaired.SizeBytes < intactBytes) KeptTruncation.KeepReplaced(log, old, nowMs);
             foreach (LostRange lost in patch.Lost)
             {
                 DamagedRange range = patch.Damage.Ranges.First(damaged => damaged.NextOffset > lost.FirstOffset);
@@ -139,15 +148,9 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, LogComp
             throw;
         }
 
-        if (!compactor.TryExchange([old], repaired, truncations, nowMs))
-        {
-            DeleteLostFiles(patch);
-            return false;
-        }
-
-        // The other replica may have had records that compaction has removed here.
-        log.CleanedUpTo = Math.Min(log.CleanedUpTo, old.BaseOffset);
-        return true;
+        if (compactor.TryExchange([old], repaired, truncations, nowMs)) return true;
+        DeleteLostFiles(patch);
+        return false;
     }
 
     private void DeleteLostFiles(SegmentPatch patch)

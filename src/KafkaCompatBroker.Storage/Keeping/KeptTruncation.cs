@@ -15,6 +15,7 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
     private readonly List<(Segment Segment, string Path)> _taken = [];
     private long _bytes;
     private bool _hasDirectory;
+    private string? _reason;
 
     private IFileStore Store => log.Environment.Store;
 
@@ -27,6 +28,17 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
         return log.IsReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
             ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, nowMs)) : null;
+    }
+
+    /// <summary>Keeps a copy of a segment that a smaller one from another replica is about to replace.</summary>
+    public static void KeepReplaced(LogState log, Segment segment, long nowMs)
+    {
+        if (log.Environment.Kept is not { IsEnabled: true } kept) return;
+        using KeptTruncation copy = new(log, kept, segment.BaseOffset, kept.NewPath(log.TopicPartition, StrayKind.Truncated, nowMs))
+        {
+            _reason = $"Segment {segment.BaseOffset} of {log.TopicPartition} is replaced by another replica's, which has fewer records",
+        };
+        copy.CopyEndOfSegment();
     }
 
     /// <summary>Copies the batches from the offset to the end of its segment. The caller keeps other writers out.</summary>
@@ -89,7 +101,7 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
         if (_bytes > 0)
         {
             string cause = offset < _highWatermark ? $"below its high watermark {_highWatermark}" : "after an unclean shutdown";
-            kept.Add(directory, _bytes, $"{log.TopicPartition} is truncated to offset {offset}, {cause}");
+            kept.Add(directory, _bytes, _reason ?? $"{log.TopicPartition} is truncated to offset {offset}, {cause}");
         }
         else if (_hasDirectory)
         {

@@ -16,6 +16,9 @@ internal readonly record struct SegmentEnd(long NextOffset, int SizeBytes);
 /// </summary>
 internal sealed class Segment : IDisposable
 {
+    /// <summary>The <see cref="SuccessorOffset"/> of an empty file that stands for a segment that was lost.</summary>
+    public const long NoBatchesLeft = -1;
+
     private readonly IFileStore _store;
     private SegmentFileSet _files;
     private readonly Lock _gate = new();
@@ -47,7 +50,7 @@ internal sealed class Segment : IDisposable
 
     /// <summary>
     /// The base offset of the next segment; 0 if there is none, or it is not known. Compaction keeps the offset at which a group of
-    /// segments begins, so this shows a missing segment also where offsets have gaps.
+    /// segments begins, so this shows a missing segment also where offsets have gaps. <see cref="NoBatchesLeft"/> until a repair.
     /// </summary>
     public long SuccessorOffset { get; set; }
 
