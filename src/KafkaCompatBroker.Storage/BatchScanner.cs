@@ -45,6 +45,9 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <summary>The leader epoch of an offset by the history of the log, or -1.</summary>
     public Func<long, int>? EpochOf { get; init; }
 
+    /// <summary>Whether a last batch with a lower epoch counts as intact. Nothing can confirm it, and it may be acknowledged.</summary>
+    public bool MayEndInLowerEpoch { get; init; }
+
     /// <summary>
     /// Visits batches from <paramref name="position"/> on until the end of the file or the first that is incomplete, damaged, or out of
     /// order. Returns the position after the last good one.
@@ -215,7 +218,7 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
 
         bool hasNext = _bytes.TryPeek(end, out BatchHeader next, out int nextEpoch) && AreOffsetsPossible(next, header.LastOffset + 1);
         if (known >= 0 && !_isHistoryContradicted && !(hasNext && ContradictsHistory(next.BaseOffset, nextEpoch))) return false;
-        if (epoch < _epoch) return hasNext && nextEpoch < _epoch;
+        if (epoch < _epoch) return hasNext ? nextEpoch < _epoch : MayEndInLowerEpoch;
 
         bool isAboveNext = hasNext && nextEpoch >= Math.Max(_epoch, 0) && nextEpoch < epoch;
         return !isAboveNext || (_bytes.TryPeek(end + next.SizeInBytes, out _, out int thirdEpoch) && thirdEpoch >= epoch);

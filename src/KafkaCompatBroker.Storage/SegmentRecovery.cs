@@ -65,6 +65,7 @@ internal sealed class SegmentRecovery(
         {
             CleanEnd = cleanEnd,
             ExpectsNoGap = ExpectsNoGap,
+            MayEndInLowerEpoch = true,
             EpochOf = offset => offset < flushedEnd ? checkpointed.EpochOf(offset) : -1,
         };
         using var bytes = new ScanBuffer(file.ReadInto, length);
