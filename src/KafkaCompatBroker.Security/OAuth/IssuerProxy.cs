@@ -6,13 +6,9 @@ using KafkaCompatBroker.Configuration;
 namespace KafkaCompatBroker.Security.OAuth;
 
 /// <summary>Chooses the proxy for an issuer by Java's system properties. Like Java, it ignores variables such as HTTPS_PROXY.</summary>
-/// <exception cref="BrokerConfigException">A host or a port cannot be read.</exception>
 internal sealed class IssuerProxy(ListenerProperties properties) : IWebProxy
 {
     private const string Loopback = "localhost|127.*|[::1]|0.0.0.0|[::]";
-
-    private readonly Uri? _forHttp = Read(properties, JavaOptions.HttpProxyHost, JavaOptions.HttpProxyPort, defaultPort: "80");
-    private readonly Uri? _forHttps = Read(properties, JavaOptions.HttpsProxyHost, JavaOptions.HttpsProxyPort, defaultPort: "443");
 
     // Java adds loopback to every list but an empty one.
     private readonly string[] _directHosts = properties.SystemPropertyAsGiven(JavaOptions.NonProxyHosts) is var given and not ""
@@ -20,13 +16,15 @@ internal sealed class IssuerProxy(ListenerProperties properties) : IWebProxy
 
     public ICredentials? Credentials { get; set; }
 
+    /// <exception cref="BrokerConfigException">The host or the port of the proxy that is needed cannot be read.</exception>
     public Uri? GetProxy(Uri destination) =>
         Array.Exists(_directHosts, pattern => FileSystemName.MatchesSimpleExpression(pattern, destination.Host)) ? null
-        : destination.Scheme == Uri.UriSchemeHttps ? _forHttps : _forHttp;
+        : destination.Scheme == Uri.UriSchemeHttps ? Read(JavaOptions.HttpsProxyHost, JavaOptions.HttpsProxyPort, defaultPort: "443")
+        : Read(JavaOptions.HttpProxyHost, JavaOptions.HttpProxyPort, defaultPort: "80");
 
     public bool IsBypassed(Uri host) => GetProxy(host) is null;
 
-    private static Uri? Read(ListenerProperties properties, string hostProperty, string portProperty, string defaultPort)
+    private Uri? Read(string hostProperty, string portProperty, string defaultPort)
     {
         if (properties.SystemProperty(hostProperty) is not { } host) return null;
         if (Uri.CheckHostName(host) == UriHostNameType.Unknown)

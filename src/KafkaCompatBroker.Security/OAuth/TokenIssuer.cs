@@ -27,7 +27,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     {
         Validator => true,
         UnsecuredValidator => false,
-        _ => IsSet(properties, KeysProperty) || IsSet(properties, IssuerProperty),
+        _ => IsSet(properties, KeysProperty) || IsSet(properties, IssuerProperty) || IsSet(properties, AudienceProperty),
     };
 
     /// <summary>Null when neither a validator nor a login module is configured: unsigned tokens are never accepted implicitly.</summary>
@@ -38,8 +38,8 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
         if (!RequiresSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
         if (HandlerOf(properties) != Validator && !IsSet(properties, KeysProperty))
         {
-            failed($"Listener {properties.Listener} refuses every token, because it has {IssuerProperty} but no keys: set {KeysProperty}.");
-            return new TokenIssuer(new JwtRules(null, [], 0, "sub") { IsForSigned = true }, null, time);
+            string named = IsSet(properties, IssuerProperty) ? IssuerProperty : AudienceProperty;
+            return RefuseAll($"it has {named} but no keys: set {KeysProperty}.");
         }
 
         JwtRules rules = new(
@@ -61,7 +61,21 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
             failed($"Listener {properties.Listener} refuses tokens that name an audience: set {AudienceProperty}, or {AnyAudience}=true.");
         }
 
-        return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
+        try
+        {
+            return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
+        }
+        catch (BrokerConfigException cause) when (HandlerOf(properties) != Validator)
+        {
+            // Without the class, Apache Kafka and earlier releases start with any key URL.
+            return RefuseAll($"its keys cannot be fetched: {cause.Message}");
+        }
+
+        TokenIssuer RefuseAll(string reason)
+        {
+            failed($"Listener {properties.Listener} refuses every token, because {reason}");
+            return new TokenIssuer(new JwtRules(null, [], 0, "sub") { IsForSigned = true }, null, time);
+        }
     }
 
     /// <summary>Begins an authentication.</summary>
@@ -78,7 +92,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     private static bool IsSet(ListenerProperties properties, string name) => !string.IsNullOrWhiteSpace(properties.Text(name, Mechanism));
 
     private string? FindProblemWithoutKeys(JwtToken token) =>
-        rules.IsForSigned ? $"cannot be verified, because this listener lacks {KeysProperty}"
+        rules.IsForSigned ? $"cannot be verified, because this listener lacks a usable {KeysProperty}"
         : token is { Algorithm: JwtToken.Unsigned, Signature: [] } ? null : "is signed, and this listener has no keys of an issuer";
 
     private static JwtRules UnsecuredRules(JaasModule module)

@@ -111,8 +111,20 @@ public sealed class IssuerKeysTests : IDisposable
     [InlineData("http.proxyHost", "http://127.0.0.1")]
     [InlineData("http.proxyPort", "70000")]
     public void A_malformed_proxy_is_refused_by_name(string name, string value) => Assert.StartsWith(
-        $"-D{name}: ", Assert.Throws<BrokerConfigException>(() => Open(("http.proxyHost", "127.0.0.1"), (name, value))).Message,
+        $"-D{name}: ",
+        Assert.Throws<BrokerConfigException>(() => Open(("http.nonProxyHosts", ""), ("http.proxyHost", "127.0.0.1"), (name, value)))
+            .Message,
         StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_malformed_proxy_that_is_not_needed_is_not_read()
+    {
+        IssuerKeys keys = Open(("https.proxyHost", "http://127.0.0.1"));
+
+        await keys.Fetching;
+
+        Assert.Null(keys.FindSignatureProblem(Token()));
+    }
 
     [Fact]
     public async Task The_bearer_token_is_read_for_each_fetch_and_never_logged()

@@ -57,6 +57,7 @@ public sealed class OAuthTests : IDisposable
     [Theory]
     [InlineData("jwks.endpoint.url", null, null, "ann")]
     [InlineData("expected.issuer", null, null, null)]
+    [InlineData("sub.claim.name", null, null, null)] // Only the audience is named.
     [InlineData("jwks.endpoint.url", "internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler", "admin", null)]
     public async Task A_listener_that_names_an_issuer_takes_unsigned_tokens_only_by_the_class_for_them(
         string property, string? handler, string? ofUnsigned, string? ofSigned)
