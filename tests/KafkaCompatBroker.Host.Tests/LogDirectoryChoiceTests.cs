@@ -27,13 +27,29 @@ public sealed class LogDirectoryChoiceTests : IDisposable
         Assert.Equal(withData == "default", _findings.Warnings.Count == 1);
     }
 
-    [Fact]
-    public void The_unit_keeps_no_data_in_the_directory_of_the_shipped_file()
+    [Theory]
+    [InlineData("server")]
+    [InlineData("broker")]
+    [InlineData("controller")]
+    public void The_unit_keeps_no_data_in_the_directory_of_a_shipped_file(string name)
     {
         Fill("default");
+        string file = Path.Combine(Folders.Repository, "src", "KafkaCompatBroker.Host", "packaging", "config", $"{name}.properties");
 
-        Assert.Equal(_scratch["default"], StartByUnit("log.dirs=/tmp/kafka-logs"));
+        string used = StartByUnit(File.ReadLines(file).Single(static line => line.StartsWith("log.dirs=", StringComparison.Ordinal)));
+
+        Assert.Equal(_scratch["default"], used);
         Assert.Empty(_findings.Errors.Concat(_findings.Warnings));
+    }
+
+    [Fact]
+    public void A_link_to_log_dirs_is_no_second_directory_with_data()
+    {
+        Fill("named");
+        Directory.CreateSymbolicLink(_scratch["default"], _scratch["named"]);
+
+        Assert.Equal(_scratch["named"], StartByUnit($"log.dirs={Escaped("named")}"));
+        Assert.Empty(_findings.Errors);
     }
 
     [Fact]
@@ -82,7 +98,9 @@ public sealed class LogDirectoryChoiceTests : IDisposable
     private void Format(string name)
     {
         Directory.CreateDirectory(_scratch[name]);
-        File.WriteAllText(Path.Combine(_scratch[name], "meta.properties"), "version=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\nnode.id=1\n");
+        File.WriteAllText(
+            Path.Combine(_scratch[name], "meta.properties"),
+            $"version=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\nnode.id=1\ndirectory.id={name.PadRight(22, 'A')}\n");
     }
 
     private void Fill(string name)

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host.Configuration;
@@ -7,8 +8,9 @@ internal static class LogDirectoryChoice
 {
     private const string Property = "log.dirs";
 
-    // The value in config/server.properties, which nobody has chosen.
-    private const string Shipped = "/tmp/kafka-logs";
+    // The values in the properties files that come with this product and with Apache Kafka, which nobody has chosen.
+    private static readonly string[] Shipped =
+        ["/tmp/kafka-logs", "/tmp/kraft-broker-logs", "/tmp/kraft-controller-logs", "/tmp/kraft-combined-logs"];
 
     /// <summary>The directories of log.dirs, or else of log.dir.</summary>
     public static string[] NamedIn(IReadOnlyDictionary<string, string> properties) =>
@@ -23,7 +25,7 @@ internal static class LogDirectoryChoice
         string[] named = NamedIn(properties);
         if (named.Contains(directory, SamePath)) return;
         string list = string.Join(',', named);
-        if (named is [] or [Shipped])
+        if (named.All(static path => Shipped.Contains(path.TrimEnd('/'))))
         {
             properties[Property] = directory;
             if (HasLogs(directory) || !named.Any(HasLogs)) return;
@@ -66,8 +68,12 @@ internal static class LogDirectoryChoice
     }
 
     private static EqualityComparer<string> SamePath => EqualityComparer<string>.Create(
-        static (one, other) => Normalized(one!) == Normalized(other!),
-        static path => Normalized(path).GetHashCode(StringComparison.Ordinal));
+        static (one, other) => Normalized(one!) == Normalized(other!) || HaveOneMetaFile(one!, other!), static _ => 0);
+
+    // A link or a bind mount gives one directory two names. A copy has the same content, but was created later.
+    private static bool HaveOneMetaFile(string one, string other) =>
+        DirectoryState.Read(one).Meta is { } meta && meta == DirectoryState.Read(other).Meta
+        && MetaProperties.BirthIn(one) == MetaProperties.BirthIn(other);
 
     private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 

@@ -13,6 +13,9 @@ public sealed record MetaProperties(string ClusterId, int NodeId, Uuid? Director
 {
     public const string FileName = "meta.properties";
 
+    /// <summary>A number that the file in a directory has under every name, and that a copy lacks; null where there is none.</summary>
+    public static long? BirthIn(string directory) => FileIdentity.BirthOf(Path.Combine(directory, FileName));
+
     private const string VersionKey = "version";
     private const string ClusterIdKey = "cluster.id";
     private const string NodeIdKey = "node.id";
