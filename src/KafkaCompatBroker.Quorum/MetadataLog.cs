@@ -61,9 +61,14 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         bool wasDamaged = check.Run(time.GetUtcNow().ToUnixTimeMilliseconds());
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
+        bool isWiped = log.LogEndOffset == 0 && store.Directories.Any(static each => each.HasPartitions());
+        RaftLogAdapter adapter = new(log, snapshots, check.Synced, check.LastRun, time)
+        {
+            IsReplacedByOlder = check.IsReplacedByOlder,
+            DoubtfulEndOffset = isWiped || check.LastRun.IsRestored ? log.LogEndOffset : -1,
+        };
         var files = new MetadataLogFiles(
-            new RaftLogAdapter(log, snapshots, check.Synced, check.LastRun, time) { IsReplacedByOlder = check.IsReplacedByOlder },
-            snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
+            adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
         check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }

@@ -15,6 +15,8 @@ internal sealed class RaftLogAdapter(
     private const int NoOpBatchBytesMax = 80;
     private const long CommitNoteIntervalMs = 1_000;
 
+    private static readonly DateTimeOffset ClockEpochsBegin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     private long _highWatermark;
     private long _commitNotedMs;
 
@@ -26,6 +28,12 @@ internal sealed class RaftLogAdapter(
 
     /// <inheritdoc cref="StartupCheck.IsReplacedByOlder"/>
     public bool IsReplacedByOlder { get; init; }
+
+    /// <summary>Where the log ended at the start, if it may have gone on elsewhere; otherwise -1.</summary>
+    public long DoubtfulEndOffset { get; init; } = -1;
+
+    // Above every epoch that elections can have reached, also after an earlier restore.
+    private int EpochByClock => (int)Math.Clamp((time.GetUtcNow() - ClockEpochsBegin).TotalSeconds, 0, int.MaxValue / 2);
 
     /// <summary>The records below it were committed, in this run or an earlier one.</summary>
     public long CommittedOffset => lastRun.CommittedOffset;
@@ -58,6 +66,7 @@ internal sealed class RaftLogAdapter(
             SyncedEnd = synced.End,
             MayGiveUpLoss = !Directory.EnumerateFiles(log.DirectoryPath, "*.cut").Any(),
             IsOlderOnPurpose = IsReplacedByOlder,
+            CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? EpochByClock : 0,
         };
     }
 
@@ -105,8 +114,7 @@ internal sealed class RaftLogAdapter(
             "The metadata of this node is ahead of the active controller's: the quorum has lost committed records, for example with its "
             + "disks or by a restore. The node stops, because it would acknowledge records by metadata that the cluster no longer has. To "
             + $"get that metadata back, stop all nodes and put a copy of {DirectoryPath} in place of the controllers'. To go on without "
-            + "it, start the node again. If a controller stops again, first move that directory out of its log directory and delete "
-            + $"{synced.Path}.");
+            + "it, start the node again: it keeps its metadata log in a subdirectory, and follows the quorum.");
     }
 
     public void Flush() => log.Flush();

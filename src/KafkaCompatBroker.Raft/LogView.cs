@@ -6,6 +6,7 @@ namespace KafkaCompatBroker.Raft;
 /// </summary>
 internal sealed class LogView
 {
+    private readonly (long EndOffset, int CandidateEpochMin) _loaded;
     private readonly EpochHistory _epochs;
     private readonly VoterHistory _voters;
     private List<RaftEntry> _entries = [];
@@ -38,6 +39,7 @@ internal sealed class LogView
         LostEnd = disk.SyncedEnd;
         MayGiveUpLoss = disk.MayGiveUpLoss;
         IsOlderOnPurpose = disk.IsOlderOnPurpose;
+        _loaded = (disk.EndOffset, disk.CandidateEpochMin);
         ForgetRestoredLoss();
     }
 
@@ -58,6 +60,9 @@ internal sealed class LogView
 
     /// <inheritdoc cref="RaftLogState.MayGiveUpLoss"/>
     public bool MayGiveUpLoss { get; }
+
+    /// <inheritdoc cref="RaftLogState.CandidateEpochMin"/>
+    public int CandidateEpochMin => End.Offset == _loaded.EndOffset ? _loaded.CandidateEpochMin : 0;
 
     /// <inheritdoc cref="RaftLogState.IsOlderOnPurpose"/>
     public bool IsOlderOnPurpose { get; }

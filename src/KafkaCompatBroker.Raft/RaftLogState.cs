@@ -25,4 +25,10 @@ public sealed record RaftLogState(
 
     /// <summary>Whether the records are missing because a person has put an older log in place.</summary>
     public bool IsOlderOnPurpose { get; init; }
+
+    /// <summary>
+    /// The lowest epoch in which the node may stand with this very log. Above 0 if the log may have gone on elsewhere in epochs that it
+    /// does not know: with one of those again, two different logs would pass for one.
+    /// </summary>
+    public int CandidateEpochMin { get; init; }
 }

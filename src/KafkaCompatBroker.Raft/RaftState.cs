@@ -132,7 +132,7 @@ internal sealed class RaftState
     public void BecomeCandidate(long nowMs)
     {
         if (!CanBeCandidate) throw new InvalidOperationException("Only a voter stands for election.");
-        EnterEpoch(Epoch + 1);
+        EnterEpoch(Math.Max(Epoch + 1, Log.CandidateEpochMin));
         Voted = Options.Local;
         var candidate = new Candidate(this, nowMs);
         Become(candidate);

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Storage;
@@ -111,6 +112,15 @@ public sealed class LogDirectory : IDisposable
 
     /// <summary>Makes one of its logs durable; false if the directory has failed or is full. It waits for the disk.</summary>
     public bool Flush(PartitionLog log) => Attempt("flush", log.Flush);
+
+    /// <summary>Whether it has the directory of a partition, loaded or not. It waits for the disk.</summary>
+    public bool HasPartitions()
+    {
+        string[] names = [];
+        if (!IsOffline) Attempt("list", () => names = Store.DirectoryNames(Path));
+        return Array.Exists(names, static name => SegmentName.TryParseDirectory(name, out string topic, out int partition)
+            && new TopicPartition(topic, partition) != LogStore.MetadataPartition);
+    }
 
     /// <summary>Gives the directory its identity (format, or the first start without one).</summary>
     public void WriteMeta(MetaProperties meta, DateTimeOffset writtenAt)

@@ -111,6 +111,22 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Fact]
+    public async Task A_controller_that_starts_from_a_copy_uses_no_epoch_of_the_original_again()
+    {
+        await using TestBroker node = await TestBroker.StartAsync(Quick);
+        await node.Server.StopAsync();
+        Copy(DataOf(node), _copies["cold"]);
+        await node.RunAsync();
+        int used = await EpochAsync(node);
+        await node.Server.StopAsync();
+
+        Replace(DataOf(node), _copies["cold"]);
+        await node.RunAsync();
+
+        Assert.True(await EpochAsync(node) > used);
+    }
+
+    [Fact]
     public async Task After_older_metadata_the_leader_epoch_and_the_producer_ids_pass_those_in_the_log()
     {
         await using TestBroker node = await TestBroker.StartAsync(Quick);
@@ -168,6 +184,13 @@ public sealed class RolledBackQuorumTests : IDisposable
             () => client.CallAsync<ProduceRequest, ProduceResponse>(request, 9),
             static response => response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None);
         return (node.Server.Metadata.Image.Topic("t")!.Partitions[0].LeaderEpoch, producer.ProducerId);
+    }
+
+    private static async Task<int> EpochAsync(TestBroker node)
+    {
+        using TestClient client = await node.ConnectAsync();
+        DescribeQuorumRequest request = new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] };
+        return (await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, 1)).Topics[0].Partitions[0].LeaderEpoch;
     }
 
     private static string DataOf(TestBroker node) => Path.Combine(node.Directory, "data");

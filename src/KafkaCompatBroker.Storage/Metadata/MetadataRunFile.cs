@@ -38,7 +38,8 @@ public sealed class MetadataRunFile
         bool isCopy = Differs(birth, _path);
         IsCopyOfRunningNode = isCopy && state == Running;
         IsLogReplaced = !isCopy && store.DirectoryExists(_logPath) && Differs(_logBirth, _logPath);
-        WasAheadOfQuorum = !isCopy && !IsLogReplaced && state == StoppedAhead;
+        IsRestored = isCopy || IsLogReplaced;
+        WasAheadOfQuorum = !IsRestored && state == StoppedAhead;
     }
 
     /// <summary>The records below it were committed.</summary>
@@ -49,6 +50,9 @@ public sealed class MetadataRunFile
 
     /// <summary>Whether a person has put another directory in the place of the log's.</summary>
     public bool IsLogReplaced { get; }
+
+    /// <summary>Whether the log is a copy of any kind. The original may have gone on since.</summary>
+    public bool IsRestored { get; }
 
     /// <summary>Whether the node stopped because the quorum lacks committed records of this very log.</summary>
     public bool WasAheadOfQuorum { get; }
