@@ -68,6 +68,14 @@ public sealed class StrayLogReaderTests : IDisposable
     }
 
     [Fact]
+    public void A_missing_segment_is_damage()
+    {
+        File.Delete(Path.Combine(Reader.Stray.Path, $"{4:D20}.log"));
+
+        Assert.Equal("0 1 2 3|damaged until 8|8 9", $"{Read(0)}|{Read(4)}|{Read(8)}");
+    }
+
+    [Fact]
     public void A_log_that_is_discarded_or_removed_is_no_longer_read_and_fails_no_directory()
     {
         Directory.Delete(Reader.Stray.Path, recursive: true);

@@ -31,6 +31,11 @@ internal sealed class KeptSegments(IFileStore store, string directory)
         && HeaderAt(file, entry.Position) is { } batch && batch.BaseOffset >= baseOffset && batch.LastOffset <= entry.LastOffset
             ? entry.Position : 0;
 
+    /// <summary>Whether the checksum file of a segment shows that batches are missing between its own and the next segment.</summary>
+    public bool LacksBatchesBefore(long baseOffset, long nextBaseOffset) =>
+        IndexChecksums.Read(store, PathOf(baseOffset, SegmentName.ChecksumSuffix)).SuccessorOffset is var successor
+        && (successor == Segment.NoBatchesLeft || (successor > baseOffset && successor < nextBaseOffset));
+
     /// <summary>Null if no batch that ends within the file begins there.</summary>
     public static BatchHeader? HeaderAt(ISegmentFile file, int position)
     {

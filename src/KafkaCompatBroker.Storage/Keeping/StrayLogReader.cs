@@ -84,6 +84,10 @@ public sealed class StrayLogReader
                 {
                     long segmentEnd = at + 1 < baseOffsets.Length ? baseOffsets[at + 1] : endOffset;
                     if (ReadSegment(baseOffsets[at], segmentEnd, offset, bytesMax) is { } result) return result;
+                    if (at + 1 < baseOffsets.Length && _segments.LacksBatchesBefore(baseOffsets[at], segmentEnd))
+                    {
+                        return new() { ErrorCode = ErrorCode.CorruptMessage, DamageEndOffset = segmentEnd };
+                    }
                 }
 
                 return new() { Records = ReadOnlyMemory<byte>.Empty };

@@ -24,9 +24,11 @@ internal readonly record struct IndexChecksums(uint Offsets, uint Times, uint La
     public static bool Matches(uint checksum, ReadOnlySpan<byte> content) => checksum == 0 || checksum == Crc32C.Compute(content);
 
     /// <summary>The checksums; none when the file is missing or torn.</summary>
-    public static IndexChecksums Read(IFileStore store, Segment segment)
+    public static IndexChecksums Read(IFileStore store, Segment segment) => Read(store, segment.PathOf(SegmentName.ChecksumSuffix));
+
+    public static IndexChecksums Read(IFileStore store, string path)
     {
-        if (store.ReadAll(segment.PathOf(SegmentName.ChecksumSuffix)) is not { Length: ChecksumBytes or FileBytes } bytes) return default;
+        if (store.ReadAll(path) is not { Length: ChecksumBytes or FileBytes } bytes) return default;
         ReadOnlySpan<byte> successor = bytes.Length == FileBytes ? bytes.AsSpan(ChecksumBytes, sizeof(long)) : [];
         bool isIntact = !successor.IsEmpty && Crc32C.Compute(successor) == At(ChecksumBytes + sizeof(long));
         return new(At(0), At(4), At(8), At(12)) { SuccessorOffset = isIntact ? BinaryPrimitives.ReadInt64BigEndian(successor) : 0 };
