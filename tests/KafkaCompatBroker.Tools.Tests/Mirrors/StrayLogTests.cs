@@ -111,6 +111,7 @@ public sealed class StrayLogTests
         await cluster.RunAsync("restore --stray --topics torn");
         await cluster.FailsAsync("restore --stray --topics damaged --discard-restored", "The offsets 1 to 1 are damaged");
 
+        await cluster.FailsAsync("restore --stray --topics damaged --discard", "restored only in part");
         Assert.Equal(("5=a 6=b", "0=a"), (cluster.Read("torn"), cluster.Read("damaged")));
         Assert.Equal(before, Directory.GetFiles(torn).Order().Select(File.ReadAllBytes));
         await cluster.FailsAsync("restore --stray --topics damaged --discard-restored --force", "lacks what it has at offset 1");

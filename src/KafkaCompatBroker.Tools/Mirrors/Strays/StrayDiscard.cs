@@ -19,12 +19,20 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
     {
         StrayCopy[] restored = Compare(plan.Topic.Copies, note, static copy => copy.Range.Start);
         if (restored.Length == 0) return;
-        AwaitFlush(note);
+        AwaitFlush(note.Name, note.TopicId);
         string size = BalanceClient.Size(restored.Sum(static copy => copy.Bytes));
         report.Change(
             $"{CopyReport.Count(restored.Length, "stray log")} of {plan.Topic.Name} with {size}, now compared and synced.", "discard",
             () => calls.Discard(restored));
     });
+
+    /// <summary>Makes a topic that a restore has written durable. False if that has failed, which is reported.</summary>
+    public bool TrySync(string name, Uuid topicId) =>
+        report.IsDryRun || report.Try($"{name} is not on the disks of all its replicas yet.", () => AwaitFlush(name, topicId));
+
+    /// <summary>The same for the offsets of groups, if the cluster has any.</summary>
+    public bool TrySyncOffsets() => Array.Find(cluster.ListTopics(), static topic => topic.Name == TopicName.GroupMetadata) is not { } live
+        || TrySync(TopicName.GroupMetadata, live.TopicId);
 
     /// <summary>An earlier restore may have done without a broker that is back now, so the last batches are compared.</summary>
     public void CheckEnds(StrayPlan plan, MirrorData note) => report.Try($"{note.Name} was not compared with its stray logs.", () =>
@@ -72,25 +80,25 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
     }
 
     /// <summary>An acknowledged record is only in the memory of the ISR, so every replica has to sync, also one that is behind.</summary>
-    private void AwaitFlush(MirrorData note)
+    private void AwaitFlush(string name, Uuid topicId)
     {
-        MetadataResponse.MetadataResponseTopic topic = cluster.Admin.Metadata("metadata", [note.Name]).Topics[0];
-        if (topic.TopicId != note.TopicId) throw new ToolFailure($"{note.Name} no longer exists.");
+        MetadataResponse.MetadataResponseTopic topic = cluster.Admin.Metadata("metadata", [name]).Topics[0];
+        if (topic.TopicId != topicId) throw new ToolFailure($"{name} no longer exists.");
         HashSet<(int Broker, int Partition)> waiting =
             [.. from partition in topic.Partitions from broker in partition.ReplicaNodes select (broker, partition.PartitionIndex)];
         for (long deadlineMs = report.NowMs + cluster.Admin.Settings.ApiTimeoutMs; ; report.Pause(PauseMs))
         {
-            Dictionary<TopicPartition, LedPartition> leaders = cluster.Admin.Retry("metadata", () => cluster.FindLeaders([note.Name]));
+            Dictionary<TopicPartition, LedPartition> leaders = cluster.Admin.Retry("metadata", () => cluster.FindLeaders([name]));
             Dictionary<TopicPartition, ListedOffset> ends = cluster.ListOffsets(leaders.Values, OffsetListing.Latest);
             foreach (int broker in waiting.Select(static each => each.Broker).Distinct().ToArray())
             {
                 var response = cluster.Needing(
                     "ALTER on the cluster",
                     () => cluster.Admin.CallBroker<FlushReplicasRequest, FlushReplicasResponse>(
-                        "flushReplicas", broker, new() { TopicId = note.TopicId }, static each => (each.ErrorCode, each.ErrorMessage)));
+                        "flushReplicas", broker, new() { TopicId = topicId }, static each => (each.ErrorCode, each.ErrorMessage)));
                 waiting.ExceptWith(
                     from flushed in response.Partitions
-                    where ends.GetValueOrDefault(new(note.Name, flushed.PartitionIndex)) is { Offset: >= 0 } end
+                    where ends.GetValueOrDefault(new(name, flushed.PartitionIndex)) is { Offset: >= 0 } end
                         && flushed.FlushedEndOffset >= end.Offset
                     select (broker, flushed.PartitionIndex));
             }
@@ -98,7 +106,7 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
             if (waiting.Count == 0) return;
             if (report.NowMs < deadlineMs) continue;
             (int behind, int index) = waiting.Min();
-            throw new ToolFailure($"Broker {behind} does not have all of {note.Name}-{index} on its disk. Repeat this when it is in sync.");
+            throw new ToolFailure($"Broker {behind} does not have all of {name}-{index} on its disk. Repeat this when it is in sync.");
         }
     }
 }

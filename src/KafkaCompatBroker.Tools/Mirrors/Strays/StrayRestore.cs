@@ -103,11 +103,30 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
                 continue;
             }
 
+            if (!given.Has(Force.Name) && !AreCopiesSafe(topic)) continue;
             string size = BalanceClient.Size(topic.Copies.Sum(static copy => copy.Bytes));
             report.Change(
                 $"{topic.Name} ({topic.Id}): {CopyReport.Count(topic.Copies.Count, "stray log")} with {size}", "discard",
                 () => _calls.Discard(topic.Copies));
         }
+    }
+
+    /// <summary>Whether what has been restored from stray logs is complete, and would survive a power cut without them.</summary>
+    private bool AreCopiesSafe(StrayTopic topic)
+    {
+        StrayDiscard discard = new(cluster, report, _calls);
+        MirrorData[] notes = Array.FindAll(
+            terms.Mirrors.Describe().Topics,
+            note => note.SourceKind == (sbyte)MirrorSourceKind.StrayLogs && note.SourceTopicId == topic.TopicId
+                && note.SourceTopic == topic.Name);
+        if (Array.Find(notes, static note => !note.IsStopped) is { } begun)
+        {
+            report.Problem($"{begun.Name} is restored only in part, so its stray logs stay. Repeat the restore, or use --force.");
+            return false;
+        }
+
+        return notes.All(note => discard.TrySync(note.Name, note.TopicId))
+            && (topic.Name != TopicName.GroupMetadata || discard.TrySyncOffsets());
     }
 
     private void AskForId(IGrouping<string, StrayTopic> same)
@@ -192,6 +211,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             Finish(step);
         }
 
+        if (hasCopied && groups.Length > 0 && !given.Has(Force.Name)) new StrayDiscard(cluster, report, _calls).TrySyncOffsets();
         if (hasCopied) SayWhatIsUnknown();
     }
 
@@ -278,6 +298,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             if (NoteOf(plan.Topic, notes) is not { IsStopped: true } note) continue;
             if (discards && !report.IsDryRun) discard.DiscardRestored(plan, note);
             else if (plan.Note is { IsStopped: true }) discard.CheckEnds(plan, note);
+            else discard.TrySync(note.Name, note.TopicId);
         }
     }
 
