@@ -186,6 +186,7 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
         TopicName.IsInternal(wanted.Name) || wanted.Name == RemoteLogRecords.Topic
             ? new(ErrorCode.InvalidTopicException, $"The internal topic {wanted.Name} cannot be a copy.")
         : wanted.PartitionCount < 1 ? new(ErrorCode.InvalidPartitions, "A copy needs the number of partitions of its source.")
+        : wanted.Placement is not [] && wanted.Placement.Length != wanted.PartitionCount ? Invalid("The placement lacks partitions.")
         : !Enum.IsDefined(source.Kind) ? Invalid($"The kind of source {wanted.SourceKind} is not known.")
         : source.ClusterId.Length > MirrorSource.ClusterIdLengthMax
             ? Invalid($"The cluster id of the source is longer than {MirrorSource.ClusterIdLengthMax}.")
@@ -195,8 +196,10 @@ internal sealed class MirrorsCommand(ControllerContext context, AlterMirrorsRequ
     private static CreateTopicsRequest.CreatableTopic Creatable(TopicData wanted) => new()
     {
         Name = wanted.Name,
-        NumPartitions = wanted.PartitionCount,
-        ReplicationFactor = wanted.ReplicationFactor,
+        NumPartitions = wanted.Placement is [] ? wanted.PartitionCount : -1,
+        ReplicationFactor = wanted.Placement is [] ? wanted.ReplicationFactor : (short)-1,
+        Assignments = wanted.Placement.ToArray(static (placed, index) =>
+            new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = placed.BrokerIds }),
         Configs = wanted.Configs.ToArray(static config =>
             new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value }),
     };

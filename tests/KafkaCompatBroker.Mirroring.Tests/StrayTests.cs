@@ -119,6 +119,17 @@ public sealed class StrayTests
     }
 
     [Fact]
+    public void A_topic_that_is_placed_beside_its_stray_logs_needs_room_only_there()
+    {
+        StrayTopic topic = new([Copy(1, 0, 30), Copy(2, 0, 30)], IsOneDirectory: false);
+        TopicSize[] sizes = [new([30], 2) { Placement = topic.FindPlacement(2) }];
+
+        Assert.Null(topic.FindPlacement(3));
+        Assert.Null(StrayRoom.FindShortage(sizes, [new(1, [30]), new(2, [30]), new(3, [0])]));
+        Assert.Equal(new(2, 30, 29), StrayRoom.FindShortage(sizes, [new(1, [30]), new(2, [29]), new(3, [99])]));
+    }
+
+    [Fact]
     public void A_copy_counts_as_restored_only_if_every_record_is_there_unchanged()
     {
         byte[] compacted = Batch(new() { BaseOffset = 2, LastOffset = 4 }, [2, 4]);

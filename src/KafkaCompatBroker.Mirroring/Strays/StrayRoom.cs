@@ -1,7 +1,11 @@
 namespace KafkaCompatBroker.Mirroring.Strays;
 
 /// <summary>The size of each partition of a topic that is to be restored, and its number of replicas.</summary>
-public sealed record TopicSize(IReadOnlyList<long> PartitionBytes, int ReplicationFactor);
+public sealed record TopicSize(IReadOnlyList<long> PartitionBytes, int ReplicationFactor)
+{
+    /// <summary>The brokers of each partition; null if the controller chooses them.</summary>
+    public int[][]? Placement { get; init; }
+}
 
 /// <summary>What a broker can take.</summary>
 /// <param name="Broker">The broker.</param>
@@ -11,25 +15,29 @@ public sealed record BrokerRoom(int Broker, IReadOnlyList<long> SpareBytes, long
 
 public sealed record RoomShortage(int Broker, long NeededBytes, long SpareBytes);
 
-/// <summary>Decides whether topics fit beside their stray logs, before it is known where the controller places their replicas.</summary>
+/// <summary>Decides whether topics fit beside their stray logs.</summary>
 public static class StrayRoom
 {
     /// <summary>
-    /// All topics together are taken to spread evenly, and each by itself to give a broker its largest partitions. Log directories may
-    /// share a volume, so everything must fit into the largest, and its share into the smallest. Null if there is room.
+    /// Topics without a placement are taken together to spread evenly, and each by itself to give a broker its largest partitions. Log
+    /// directories may share a volume, so everything must fit into the largest, and its share into the smallest. Null if there is
+    /// room.
     /// </summary>
     public static RoomShortage? FindShortage(IReadOnlyList<TopicSize> topics, IReadOnlyList<BrokerRoom> brokers)
     {
-        foreach (BrokerRoom broker in brokers.Where(broker => broker.SpareBytes.Count > 0 && topics.Count > 0))
+        TopicSize[] unplaced = [.. topics.Where(static topic => topic.Placement is null)];
+        foreach (BrokerRoom broker in brokers.Where(static broker => broker.SpareBytes.Count > 0))
         {
+            long placedBytes = topics.SelectMany(static topic => (topic.Placement ?? []).Zip(topic.PartitionBytes))
+                .Sum(partition => partition.First.Contains(broker.Broker) ? partition.Second : 0);
             foreach ((int directories, long spareBytes) in
                 ((int, long)[])[(1, broker.SpareBytes.Max()), (broker.SpareBytes.Count, broker.SpareBytes.Min())])
             {
                 long places = (long)brokers.Count * directories;
-                long evenBytes = topics.Sum(topic => topic.PartitionBytes.Sum() * Replicas(topic)) / places;
-                long unevenBytes = topics.Max(topic => topic.PartitionBytes.OrderDescending()
+                long evenBytes = unplaced.Sum(topic => topic.PartitionBytes.Sum() * Replicas(topic)) / places;
+                long unevenBytes = unplaced.Length == 0 ? 0 : unplaced.Max(topic => topic.PartitionBytes.OrderDescending()
                     .Take((int)(((topic.PartitionBytes.Count * Replicas(topic)) + places - 1) / places)).Sum());
-                long neededBytes = Math.Max(evenBytes, unevenBytes) - (broker.RestoredBytes / directories);
+                long neededBytes = Math.Max(evenBytes, unevenBytes) + ((placedBytes - broker.RestoredBytes) / directories);
                 if (neededBytes > spareBytes) return new(broker.Broker, neededBytes, spareBytes);
             }
         }

@@ -58,6 +58,18 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
     public static StrayTopic? ChooseWithoutId(IEnumerable<StrayTopic> sameName) =>
         sameName.Where(static topic => !topic.IsOneDirectory).ToArray() is [var whole] ? whole : null;
 
+    /// <summary>The brokers that have each partition, with the leaders spread. Null unless every partition has that many.</summary>
+    public int[][]? FindPlacement(int replicationFactor)
+    {
+        ILookup<int, int> brokers = Copies.ToLookup(static copy => copy.Name.Partition, static copy => copy.Broker);
+        if (brokers.Count != PartitionCount || brokers.Any(each => each.Distinct().Count() != replicationFactor)) return null;
+        return Enumerable.Range(0, brokers.Count).ToArray(index =>
+        {
+            int[] ids = [.. brokers[index].Distinct().Order()];
+            return (int[])[.. ids[(index % ids.Length)..], .. ids[..(index % ids.Length)]];
+        });
+    }
+
     /// <summary>The log of each partition; null where no copy can be read.</summary>
     /// <param name="commits">The decided commits of each partition. A single directory gets none: it may be of any time.</param>
     public StrayPartition?[] Partitions(ILookup<TopicPartition, DecidedCommit> commits)

@@ -14,7 +14,11 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <param name="Kind">A backup, a deleted topic or stray logs.</param>
 /// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
 /// <param name="ReplicationFactor">Of the topics; -1 for that of the source.</param>
-internal sealed record RestoreOrigin(MirrorSourceKind Kind, string Options, short ReplicationFactor);
+internal sealed record RestoreOrigin(MirrorSourceKind Kind, string Options, short ReplicationFactor)
+{
+    /// <summary>The brokers of each partition, for the topics of the source that the controller is not to place.</summary>
+    public Func<PointTopic, int[][]?> PlacementOf { get; init; } = static _ => null;
+}
 
 /// <summary>A topic of a point, and the topic that it is being restored into.</summary>
 internal sealed record RestoredTopic(PointTopic Source, MirrorData Note);
@@ -71,6 +75,8 @@ internal sealed class RestorePlan(
             MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
         creation.Detail = origin.Options;
         creation.ReplicationFactor = mirrors.ReplicationFactor(topic, origin.ReplicationFactor);
+        creation.Placement =
+            (origin.PlacementOf(topic) ?? []).ToArray(static brokers => new AlterMirrorsRequest.PlacementData { BrokerIds = brokers });
         return creation;
     }
 

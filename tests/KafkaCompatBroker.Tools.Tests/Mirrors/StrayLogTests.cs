@@ -93,6 +93,7 @@ public sealed class StrayLogTests
 
         Assert.Equal(("0=first 4=second 6=late", 4), (cluster.Read("orders"), cluster.Committed("shop", "orders")));
         Assert.Contains("ReplicationFactor: 3", await OutputAsync(cluster, "topics --describe --topic orders"));
+        Assert.Matches("(?s)Replicas: 1,2,3.*Replicas: 2,3,1", await OutputAsync(cluster, "topics --describe --topic orders"));
         Assert.Empty(nodes.Brokers.SelectMany(static broker => Strays(broker, "orders").Concat(Strays(broker, "single"))));
     }
 

@@ -207,7 +207,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             StrayPlan[] open = Array.FindAll(step, static plan => plan.Note?.IsStopped != true);
             if (open.Length > 0 && !HasRoom(open, space)) continue;
             hasCopied |= open.Length > 0;
-            Copy(open, groups, source);
+            Copy(open, groups, source, space);
             Finish(step);
         }
 
@@ -246,7 +246,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         return false;
     }
 
-    private void Copy(StrayPlan[] plans, PointGroup[] groups, StraySource source)
+    private void Copy(StrayPlan[] plans, PointGroup[] groups, StraySource source, StraySpace space)
     {
         foreach (StrayPlan plan in plans) SayWhatIsLeftOut(plan);
         foreach (IGrouping<string, StrayPlan> alike in plans.GroupBy(static plan => OptionsOf(plan.Topic)))
@@ -257,7 +257,10 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
                 report.Problems(topic.Name, topic.Partitions.Select(static partition => partition.Problem));
             }
 
-            RestoreOrigin origin = new(MirrorSourceKind.StrayLogs, alike.Key, CopyOptions.ReplicationFactor(given) ?? -1);
+            RestoreOrigin origin = new(MirrorSourceKind.StrayLogs, alike.Key, CopyOptions.ReplicationFactor(given) ?? -1)
+            {
+                PlacementOf = topic => space.PlacementOf(alike.First(plan => plan.Topic.Name == topic.Name)),
+            };
             terms.Restore(new(cluster.Id, report.NowMs, topics) { Groups = groups }, source, origin);
         }
     }

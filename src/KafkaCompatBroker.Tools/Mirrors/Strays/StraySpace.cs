@@ -32,13 +32,18 @@ internal sealed class StraySpace(ClusterAccess cluster, StrayCalls calls, short?
         BrokerRoom[] brokers = calls.Survey(topics: []).Directories.ToArray(each => new BrokerRoom(
             each.Key, [.. each.Value.Select(static directory => directory.SpareBytes).Where(static bytes => bytes >= 0)],
             begun.Topics.Length == 0 ? 0 : SizeOn(each.Key, begun)));
-        TopicSize[] sizes = plans.ToArray(plan => new TopicSize(
-            plan.Partitions.ToArray(static log => log?.Bytes ?? 0),
-            replicationFactor ?? (plan.Topic.ReplicationFactor is > 1 and var copies ? copies : FindDefaultFactor(brokers))));
+        TopicSize[] sizes = plans.ToArray(plan =>
+            new TopicSize(plan.Partitions.ToArray(static log => log?.Bytes ?? 0), FactorOf(plan)) { Placement = PlacementOf(plan) });
         return StrayRoom.FindShortage(sizes, brokers) is not { } shortage ? null
             : $"The copy needs about {BalanceClient.Size(shortage.NeededBytes)} on broker {shortage.Broker}, which has "
                 + $"{BalanceClient.Size(shortage.SpareBytes)} to spare.";
     }
+
+    /// <summary>Beside its stray logs, a topic takes the room that discarding them gives back. Null if the controller places it.</summary>
+    public int[][]? PlacementOf(StrayPlan plan) => replicationFactor is null ? plan.Topic.FindPlacement(FactorOf(plan)) : null;
+
+    private int FactorOf(StrayPlan plan) =>
+        replicationFactor ?? (plan.Topic.ReplicationFactor is > 1 and var copies ? copies : _defaultFactor ??= FindDefaultFactor());
 
     private long SizeOn(int broker, DescribeLogDirsRequest request) => cluster.Admin
         .CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>("describeLogDirs", broker, request).Results
@@ -46,12 +51,13 @@ internal sealed class StraySpace(ClusterAccess cluster, StrayCalls calls, short?
         .Sum(static partition => partition.PartitionSize);
 
     // A user who may not read the property is taken to have the usual three.
-    private int FindDefaultFactor(BrokerRoom[] brokers)
+    private int FindDefaultFactor()
     {
         const int UsualFactor = 3;
-        return _defaultFactor ??= brokers.Length == 1 ? 1 : int.TryParse(
+        int[] brokers = cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(static broker => broker.NodeId);
+        return brokers.Length == 1 ? 1 : int.TryParse(
             ConfigCalls
-                .Describe(cluster, ConfigResourceType.Broker, [$"{brokers[0].Broker}"], static (name, _) => name == DefaultFactor)
+                .Describe(cluster, ConfigResourceType.Broker, [$"{brokers[0]}"], static (name, _) => name == DefaultFactor)
                 .Values.First().Properties.GetValueOrDefault(DefaultFactor),
             out int factor) ? factor : UsualFactor;
     }
