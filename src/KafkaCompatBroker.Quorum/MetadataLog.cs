@@ -65,6 +65,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         RaftLogAdapter adapter = new(log, snapshots, check.Synced, check.LastRun, time)
         {
             IsReplacedByOlder = check.IsReplacedByOlder,
+            IsWiped = isWiped && options.IsController && !check.WasLossAccepted,
             DoubtfulEndOffset = isWiped || check.LastRun.IsRestored ? log.LogEndOffset : -1,
         };
         var files = new MetadataLogFiles(

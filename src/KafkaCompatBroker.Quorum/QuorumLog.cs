@@ -59,6 +59,10 @@ internal static partial class QuorumLog
         + "reached. The newest log among them wins, and later changes of metadata are undone")]
     public static partial void LossGivenUp(ILogger logger, long syncedOffset);
 
+    [LoggerMessage(189, LogLevel.Warning, "The metadata log is empty, but this node has logs of partitions. Another voter may still have "
+        + "the metadata, so start them all. If one will not return, run 'touch {AcceptPath}' on the others and restart them")]
+    public static partial void Wiped(ILogger logger, string acceptPath);
+
     [LoggerMessage(188, LogLevel.Error, "The quorum has lost committed metadata, and this node follows it. Its "
         + "former metadata log is kept in {Path}. To get that metadata back, stop all nodes and make it the metadata log of each")]
     public static partial void CommittedReplaced(ILogger logger, string path);

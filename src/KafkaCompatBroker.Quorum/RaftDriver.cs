@@ -488,7 +488,7 @@ internal sealed class RaftDriver
         }
 
         _scrub.StartIfDue(_feed.Applied, nowMs, Post, _keeper.Repair);
-        if (node.GivenUpEnd is { } givenUp && !_hasReportedGivenUp) QuorumLog.LossGivenUp(_logger, givenUp.Offset);
+        if (node.GivenUpEnd is { Offset: > 1 } givenUp && !_hasReportedGivenUp) QuorumLog.LossGivenUp(_logger, givenUp.Offset);
         _hasReportedGivenUp = node.GivenUpEnd is not null;
         if (nowMs >= _cleanMs || _hasReportedLoss != node.LostEnd.HasValue) ReportLoss(node);
         if (nowMs < _cleanMs) return;
@@ -498,7 +498,8 @@ internal sealed class RaftDriver
 
     private void ReportLoss(RaftNode node)
     {
-        if (node.LostEnd is { } lost) QuorumLog.RecordsLost(_logger, node.EndOffset, lost.Offset, _files.AcceptPath);
+        if (node.LostEnd == RaftLogState.AnyRecord) QuorumLog.Wiped(_logger, _files.AcceptPath);
+        else if (node.LostEnd is { } lost) QuorumLog.RecordsLost(_logger, node.EndOffset, lost.Offset, _files.AcceptPath);
         else if (_hasReportedLoss) QuorumLog.RecordsRestored(_logger, node.EndOffset);
         _hasReportedLoss = node.LostEnd.HasValue;
     }

@@ -29,6 +29,9 @@ internal sealed class RaftLogAdapter(
     /// <inheritdoc cref="StartupCheck.IsReplacedByOlder"/>
     public bool IsReplacedByOlder { get; init; }
 
+    /// <inheritdoc cref="RaftLogState.IsWiped"/>
+    public bool IsWiped { get; init; }
+
     /// <summary>Where the log ended at the start, if it may have gone on elsewhere; otherwise -1.</summary>
     public long DoubtfulEndOffset { get; init; } = -1;
 
@@ -66,6 +69,7 @@ internal sealed class RaftLogAdapter(
             SyncedEnd = synced.End,
             MayGiveUpLoss = !Directory.EnumerateFiles(log.DirectoryPath, "*.cut").Any(),
             IsOlderOnPurpose = IsReplacedByOlder,
+            IsWiped = IsWiped && log.LogEndOffset == 0,
             CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? EpochByClock : 0,
         };
     }

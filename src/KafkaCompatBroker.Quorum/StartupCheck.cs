@@ -25,13 +25,15 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     /// <summary>Whether a person has put an older log in place, and other voters may still have the later records.</summary>
     public bool IsReplacedByOlder { get; private set; }
 
+    public bool WasLossAccepted { get; private set; }
+
     public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
 
     /// <returns>Whether anything was damaged.</returns>
     /// <exception cref="QuorumException">Only an operator can decide how the node goes on.</exception>
     public bool Run(long nowMs)
     {
-        bool isAccepted = directory.Store.FileExists(AcceptPath);
+        bool isAccepted = WasLossAccepted = directory.Store.FileExists(AcceptPath);
         if (LastRun.WasAheadOfQuorum && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
         MetadataLogScan scan = MetadataLogScan.Run(_logPath, Synced.End);
         if (scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || (LastRun.IsLogReplaced && IsOnlyVoter(scan)))) scan = AcceptCopy(scan);

@@ -37,8 +37,10 @@ internal sealed class LogView
         }
 
         LostEnd = disk.SyncedEnd;
+        bool isWiped = disk is { IsWiped: true, SyncedEnd.Offset: 0 } && Voters.Count > 1;
+        if (isWiped) LostEnd = RaftLogState.AnyRecord;
         MayGiveUpLoss = disk.MayGiveUpLoss;
-        IsOlderOnPurpose = disk.IsOlderOnPurpose;
+        IsOlderOnPurpose = disk.IsOlderOnPurpose || isWiped;
         _loaded = (disk.EndOffset, disk.CandidateEpochMin);
         ForgetRestoredLoss();
     }

@@ -26,6 +26,12 @@ public sealed record RaftLogState(
     /// <summary>Whether the records are missing because a person has put an older log in place.</summary>
     public bool IsOlderOnPurpose { get; init; }
 
+    /// <summary>Whether the log is empty although the node has been in a cluster. How far it went is not known.</summary>
+    public bool IsWiped { get; init; }
+
+    /// <summary>What a log that was wiped is taken to have had.</summary>
+    public static LogPosition AnyRecord { get; } = new(1, 1);
+
     /// <summary>
     /// The lowest epoch in which the node may stand with this very log. Above 0 if the log may have gone on elsewhere in epochs that it
     /// does not know: with one of those again, two different logs would pass for one.

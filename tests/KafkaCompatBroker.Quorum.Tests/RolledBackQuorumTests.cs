@@ -51,6 +51,33 @@ public sealed class RolledBackQuorumTests : IDisposable
         foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Voters_with_partitions_and_an_empty_log_wait_for_the_last_voter(int wiped)
+    {
+        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
+        await CreateAsync(quorum.Nodes, "earlier");
+        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Nodes.Take(wiped))
+        {
+            Directory.CreateDirectory(Path.Combine(DataOf(node), "earlier-0"));
+            foreach (string file in Directory.GetFiles(FilesOf(node).Log))
+            {
+                if (!file.EndsWith("-0000000000.checkpoint", StringComparison.Ordinal)) File.Delete(file);
+            }
+
+            File.Delete(FilesOf(node).SyncedEnd);
+        }
+
+        Task first = Task.WhenAll(quorum.Nodes.Take(2).Select(static node => node.RunAsync()));
+        await Task.WhenAny(first, Task.Delay(TimeSpan.FromSeconds(3)));
+        await Task.WhenAll(first, quorum.Nodes[2].RunAsync());
+
+        await CreateAsync(quorum.Nodes, "later");
+        Assert.All(quorum.Nodes, node => Assert.Equal(wiped < 3, node.Server.Metadata.Image.Topic("earlier") is not null));
+    }
+
     [Fact]
     public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()
     {
