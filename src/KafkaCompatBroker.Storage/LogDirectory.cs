@@ -229,6 +229,25 @@ public sealed class LogDirectory : IDisposable
         }
     }
 
+    /// <summary>
+    /// Writes the log start offsets on a full disk. If they need more bytes, the file loses its checksum instead: the next start then takes
+    /// missing oldest segments for deleted ones, as Apache Kafka does.
+    /// </summary>
+    internal void WriteLogStartsInPlace(IEnumerable<KeyValuePair<(string Topic, int Partition), long>> offsets)
+    {
+        const string FileName = OffsetCheckpoint.LogStartFile;
+        lock (_written)
+        {
+            Attempt("write checkpoint", () =>
+            {
+                Dictionary<(string Topic, int Partition), long> now = new(offsets);
+                if (OffsetCheckpoint.TryOverwrite(Store, FileName, now)) _written[FileName] = now;
+                else OffsetCheckpoint.RemoveChecksum(Store, FileName);
+                _unprotected.Add(FileName);
+            });
+        }
+    }
+
     /// <summary>Whether any checkpoint on disk has an entry for a log.</summary>
     internal bool IsInCheckpoint(TopicPartition topicPartition)
     {

@@ -307,7 +307,7 @@ public sealed class PartitionLog : IDisposable
         try
         {
             _log.PlannedStartOffset = isRecordedFirst ? offset : 0;
-            if (isRecordedFirst) Environment.TryWriteLogStarts();
+            if (isRecordedFirst && Environment.TryWriteLogStarts() != ErrorCode.None) throw Environment.Failure!;
             Truncate(() => _trimmer.Restart(offset, nowMs, kept));
         }
         finally

@@ -48,6 +48,16 @@ public static class OffsetCheckpoint
         return true;
     }
 
+    /// <summary>Makes the file one without a checksum, durably, which needs no free space.</summary>
+    internal static void RemoveChecksum(IFileStore store, string fileName)
+    {
+        string path = Path.Combine(store.Root, fileName);
+        if (store.ReadAll(path) is not { } content || Parse(content) is not { } offsets) return;
+        byte[] plain = Encoding.UTF8.GetBytes(Lines(offsets, offsets.Count, leadingZeros: 0));
+        store.WriteFrom(path, 0, Encoding.UTF8.GetBytes(Lines(offsets, offsets.Count, Math.Max(0, content.Length - plain.Length))));
+        store.Flush(path);
+    }
+
     internal static Dictionary<(string Topic, int Partition), long>? Parse(byte[] content)
     {
         string[] lines = Encoding.UTF8.GetString(content).Split('\n');
@@ -73,16 +83,19 @@ public static class OffsetCheckpoint
         return offsets;
     }
 
-    private static byte[] Format(IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, int leadingZeros)
+    private static byte[] Format(IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, int leadingZeros) =>
+        Checksums.WithLine(Lines(offsets, offsets.Count + 1, leadingZeros));
+
+    private static string Lines(IReadOnlyCollection<KeyValuePair<(string Topic, int Partition), long>> offsets, int count, int leadingZeros)
     {
         var text = new StringBuilder(16 + (offsets.Count * 32));
-        text.Append(Version + "\n").Append('0', leadingZeros).Append(CultureInfo.InvariantCulture, $"{offsets.Count + 1}\n");
+        text.Append(Version + "\n").Append('0', leadingZeros).Append(CultureInfo.InvariantCulture, $"{count}\n");
         foreach (((string topic, int partition), long offset) in offsets)
         {
             text.Append(CultureInfo.InvariantCulture, $"{topic} {partition} {offset}\n");
         }
 
-        return Checksums.WithLine(text.ToString());
+        return text.ToString();
     }
 
     private static bool TryNumber(string text, out long number)
