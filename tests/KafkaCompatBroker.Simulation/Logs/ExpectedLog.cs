@@ -50,7 +50,7 @@ internal sealed class ExpectedLog
     /// <summary>A start offset that is on the device: after a crash the log begins here or later.</summary>
     public long DurableStart { get; set; }
 
-    /// <summary>How far retention was just about to move the start when the process was killed; 0 otherwise.</summary>
+    /// <summary>How far the start was just about to move when the process was killed; 0 otherwise.</summary>
     public long LatestStart { get; set; }
 
     /// <summary>Everything below may have been compacted by now.</summary>

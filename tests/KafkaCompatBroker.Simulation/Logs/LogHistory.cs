@@ -224,8 +224,11 @@ internal sealed class LogHistory
     private string DeleteRecords()
     {
         long offset = _random.NextInt64(_expected.Start, _expected.HighWatermark + 1);
+
+        // The process may be killed when the new start is recorded but not yet acknowledged.
+        _expected.LatestStart = offset;
         if (!Log.AdvanceLogStartOffset(offset)) throw new InvariantViolation("DeleteRecords", $"refused at {offset}");
-        _expected.Start = offset;
+        (_expected.Start, _expected.LatestStart) = (offset, 0);
         return $"delete records below {offset}";
     }
 
