@@ -224,8 +224,8 @@ internal sealed class ClusterHistory
 
     private async Task UntilAsync(Func<string?> findObstacle)
     {
-        // The balancer moves one replica of a partition after the other.
-        int timeoutMs = Swarm.HasBalancer ? 8 * ProgressTimeoutMs : ProgressTimeoutMs;
+        // The balancer moves one replica of a partition after the other. With a slow sync for each record, most transactions time out.
+        int timeoutMs = Swarm.HasBalancer || Swarm.Settings.Flushes ? 8 * ProgressTimeoutMs : ProgressTimeoutMs;
         for (long untilMs = Timeline.NowMs + timeoutMs; findObstacle() is { } obstacle; await _director.SleepAsync(50))
         {
             if (Timeline.NowMs > untilMs) throw new InvariantViolation("Heals", obstacle);

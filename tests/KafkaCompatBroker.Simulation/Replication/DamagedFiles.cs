@@ -61,7 +61,8 @@ internal sealed class DamagedFiles(ClusterHistory history) : Actor(history, Outs
         _ = SegmentName.TryParseOffset(segments[at + 1], out long end);
 
         // The checks compare producer state with the last batch of each producer that they can read.
-        bool hasLastBatch = committed.All.GroupBy(batch => batch.ProducerId)
+        long localEnd = machine.LastLog(name)?.LogEndOffset ?? long.MaxValue;
+        bool hasLastBatch = committed.All.Where(batch => batch.Offset < localEnd).GroupBy(batch => batch.ProducerId)
             .Any(batches => batches.First().Offset < start && batches.Last().Offset >= start && batches.Last().Offset < end);
         bool hasGoodCopy = History.Metadata.Placement(name) is { IsReassigning: false } placement
             && placement.Replicas.Any(id => id != machine.Id && ReplicaChecks.Holds(History.Machines[id].LastLog(name), committed));
