@@ -61,16 +61,16 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
         bool wasDamaged = check.Run(time.GetUtcNow().ToUnixTimeMilliseconds());
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
+        check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         bool isWiped = log.LogEndOffset == 0 && store.Directories.Any(static each => each.HasPartitions());
         RaftLogAdapter adapter = new(log, snapshots, check.Synced, check.LastRun, time)
         {
             IsReplacedByOlder = check.IsReplacedByOlder,
             IsWiped = isWiped && options.IsController && !check.WasLossAccepted,
-            DoubtfulEndOffset = isWiped || check.LastRun.IsRestored ? log.LogEndOffset : -1,
+            DoubtfulEndOffset = isWiped ? 0 : check.LastRun.CopiedEndOffset is > 0 and var copiedEnd ? copiedEnd : -1,
         };
         var files = new MetadataLogFiles(
             adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
-        check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 

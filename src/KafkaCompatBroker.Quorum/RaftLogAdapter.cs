@@ -36,7 +36,7 @@ internal sealed class RaftLogAdapter(
     public long DoubtfulEndOffset { get; init; } = -1;
 
     // Above every epoch that elections can have reached, also after an earlier restore.
-    private int EpochByClock => (int)Math.Clamp((time.GetUtcNow() - ClockEpochsBegin).TotalSeconds, 0, int.MaxValue / 2);
+    private int EpochByClock => (int)Math.Clamp((time.GetUtcNow() - ClockEpochsBegin).TotalSeconds, 0, int.MaxValue / 4);
 
     /// <summary>The records below it were committed, in this run or an earlier one.</summary>
     public long CommittedOffset => lastRun.CommittedOffset;
@@ -118,7 +118,8 @@ internal sealed class RaftLogAdapter(
             "The metadata of this node is ahead of the active controller's: the quorum has lost committed records, for example with its "
             + "disks or by a restore. The node stops, because it would acknowledge records by metadata that the cluster no longer has. To "
             + $"get that metadata back, stop all nodes and put a copy of {DirectoryPath} in place of the controllers'. To go on without "
-            + "it, start the node again: it keeps its metadata log in a subdirectory, and follows the quorum.");
+            + "it, start the node again. If a controller stops again, first move that directory out of its log directory and delete "
+            + $"{synced.Path}.");
     }
 
     public void Flush() => log.Flush();

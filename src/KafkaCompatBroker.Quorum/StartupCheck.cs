@@ -34,7 +34,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     public bool Run(long nowMs)
     {
         bool isAccepted = WasLossAccepted = directory.Store.FileExists(AcceptPath);
-        if (LastRun.WasAheadOfQuorum && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
+        if (LastRun.WasAheadOfQuorum && !options.IsController && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
         MetadataLogScan scan = MetadataLogScan.Run(_logPath, Synced.End);
         if (scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || (LastRun.IsLogReplaced && IsOnlyVoter(scan)))) scan = AcceptCopy(scan);
         IsReplacedByOlder = scan.HasLostRecords && LastRun.IsLogReplaced;
@@ -62,12 +62,11 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         return isDamaged;
     }
 
-    // A snapshot or an epoch may keep this log from following the quorum's. A controller must remember its vote.
+    // A snapshot or an epoch may keep this log from following the quorum's. Not for a controller: the leader that it could not follow may
+    // be gone by now, and its log may be needed to elect another.
     private void StartOver(long nowMs)
     {
-        IEnumerable<string> names = directory.Store.FileNames(_logPath)
-            .Where(name => !options.IsController || !name.StartsWith(QuorumStateFile.FileName, StringComparison.Ordinal));
-        QuorumLog.CommittedReplaced(logger, MetadataLogCopy.Move(directory.Store, _logPath, names, nowMs));
+        QuorumLog.CommittedReplaced(logger, MetadataLogCopy.MoveAll(directory.Store, _logPath, nowMs));
         Synced.Set(default, isOnlyVoter: false);
     }
 

@@ -64,7 +64,9 @@ internal sealed class LogView
     public bool MayGiveUpLoss { get; }
 
     /// <inheritdoc cref="RaftLogState.CandidateEpochMin"/>
-    public int CandidateEpochMin => End.Offset == _loaded.EndOffset ? _loaded.CandidateEpochMin : 0;
+    /// <remarks>The only voter of a dynamic quorum may have lost the records that added others, and would depose their leader.</remarks>
+    public int CandidateEpochMin =>
+        End.Offset == _loaded.EndOffset && (Voters.Count > 1 || _voters.LatestOffset is null) ? _loaded.CandidateEpochMin : 0;
 
     /// <inheritdoc cref="RaftLogState.IsOlderOnPurpose"/>
     public bool IsOlderOnPurpose { get; }

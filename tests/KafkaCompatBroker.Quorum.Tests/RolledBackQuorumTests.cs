@@ -137,10 +137,13 @@ public sealed class RolledBackQuorumTests : IDisposable
         Assert.Single(Directory.GetDirectories(DataOf(broker), "later-0.*-stray"));
     }
 
-    [Fact]
-    public async Task A_controller_that_starts_from_a_copy_uses_no_epoch_of_the_original_again()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_only_voter_starts_from_a_copy_in_a_new_epoch_unless_it_may_have_lost_other_voters(bool isDynamic)
     {
-        await using TestBroker node = await TestBroker.StartAsync(Quick);
+        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic, Quick);
+        TestBroker node = quorum.Nodes[0];
         await node.Server.StopAsync();
         Copy(DataOf(node), _copies["cold"]);
         await node.RunAsync();
@@ -150,7 +153,7 @@ public sealed class RolledBackQuorumTests : IDisposable
         Replace(DataOf(node), _copies["cold"]);
         await node.RunAsync();
 
-        Assert.True(await EpochAsync(node) > used);
+        Assert.Equal(!isDynamic, await EpochAsync(node) > used);
     }
 
     [Fact]

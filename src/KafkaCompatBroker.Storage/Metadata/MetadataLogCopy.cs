@@ -35,12 +35,12 @@ public static class MetadataLogCopy
         }
     }
 
-    /// <summary>Moves files of a log that is not open to such a subdirectory, and returns its path.</summary>
-    public static string Move(IFileStore store, string directory, IEnumerable<string> names, long nowMs)
+    /// <summary>Moves all files of a log that is not open to such a subdirectory, and returns its path.</summary>
+    public static string MoveAll(IFileStore store, string directory, long nowMs)
     {
         string copy = PathIn(directory, nowMs);
         store.CreateDirectory(copy);
-        foreach (string name in names) store.Rename(Path.Combine(directory, name), Path.Combine(copy, name));
+        foreach (string name in store.FileNames(directory)) store.Rename(Path.Combine(directory, name), Path.Combine(copy, name));
         store.SyncDirectory(copy);
         store.SyncDirectory(directory);
         return copy;

@@ -17,6 +17,7 @@ public sealed class MetadataRunFile
     private readonly IFileStore _store;
     private readonly string _path;
     private readonly string _logPath;
+    private readonly bool _isRestored;
     private string _state = Stopped;
 
     // When this very file and the log's directory were made. A copy was made later than the numbers in the file say.
@@ -28,8 +29,9 @@ public sealed class MetadataRunFile
         _store = store;
         _path = Path.Combine(store.Root, FileName);
         _logPath = Path.Combine(store.Root, LogStore.MetadataPartition.ToString());
-        if (Encoding.ASCII.GetString(store.ReadAll(_path) ?? []).TrimEnd().Split(' ') is not [var offset, var state, var own, var log]
-            || !TryParse(offset, out long committedOffset) || !TryParse(own, out long birth) || !TryParse(log, out _logBirth))
+        string[] fields = Encoding.ASCII.GetString(store.ReadAll(_path) ?? []).TrimEnd().Split(' ');
+        if (fields is not [var offset, var state, var own, var log, var copied] || !TryParse(offset, out long committedOffset)
+            || !TryParse(own, out long birth) || !TryParse(log, out _logBirth) || !TryParse(copied, out long copiedEnd))
         {
             return;
         }
@@ -38,8 +40,9 @@ public sealed class MetadataRunFile
         bool isCopy = Differs(birth, _path);
         IsCopyOfRunningNode = isCopy && state == Running;
         IsLogReplaced = !isCopy && store.DirectoryExists(_logPath) && Differs(_logBirth, _logPath);
-        IsRestored = isCopy || IsLogReplaced;
-        WasAheadOfQuorum = !IsRestored && state == StoppedAhead;
+        CopiedEndOffset = copiedEnd;
+        _isRestored = isCopy || IsLogReplaced;
+        WasAheadOfQuorum = !_isRestored && state == StoppedAhead;
     }
 
     /// <summary>The records below it were committed.</summary>
@@ -51,8 +54,8 @@ public sealed class MetadataRunFile
     /// <summary>Whether a person has put another directory in the place of the log's.</summary>
     public bool IsLogReplaced { get; }
 
-    /// <summary>Whether the log is a copy of any kind. The original may have gone on since.</summary>
-    public bool IsRestored { get; }
+    /// <summary>Where the log ended when it was last found to be a copy of any kind, whose original may have gone on; else 0.</summary>
+    public long CopiedEndOffset { get; private set; }
 
     /// <summary>Whether the node stopped because the quorum lacks committed records of this very log.</summary>
     public bool WasAheadOfQuorum { get; }
@@ -63,6 +66,7 @@ public sealed class MetadataRunFile
     public void Begin(long endOffset, bool staysReplaced)
     {
         _state = Running;
+        if (_isRestored) CopiedEndOffset = endOffset;
         Set(Math.Min(CommittedOffset, endOffset));
         _birth = _store.FileExists(_path) ? BirthOf(_path) : Unknown;
         if (!staysReplaced) _logBirth = BirthOf(_logPath);
@@ -74,7 +78,8 @@ public sealed class MetadataRunFile
         CommittedOffset = committedOffset;
         try
         {
-            string line = FormattableString.Invariant($"{committedOffset:d20} {_state} {_birth:d20} {_logBirth:d20}\n");
+            string line =
+                FormattableString.Invariant($"{committedOffset:d20} {_state} {_birth:d20} {_logBirth:d20} {CopiedEndOffset:d20}\n");
             _store.WriteFrom(_path, 0, Encoding.ASCII.GetBytes(line));
         }
         catch (IOException)
