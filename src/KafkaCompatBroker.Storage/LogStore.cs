@@ -264,7 +264,9 @@ public sealed class LogStore : IDisposable
     /// </summary>
     public LogDirectory? TakeBack(TopicPartition name, Uuid topicId)
     {
-        foreach (LogDirectory directory in Directories.Where(static directory => !directory.IsOffline && !directory.Disk.IsStalled))
+        // The current log may be in the directory that has failed.
+        if (Directories.Any(static directory => directory.IsOffline)) return null;
+        foreach (LogDirectory directory in Directories.Where(static directory => !directory.Disk.IsStalled))
         {
             if (directory.Kept.FindWhole(name, topicId) is not { } stray) continue;
             Keep(name);

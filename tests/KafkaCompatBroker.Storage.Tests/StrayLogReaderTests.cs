@@ -67,6 +67,21 @@ public sealed class StrayLogReaderTests : IDisposable
         Assert.Equal(reads, $"{Read(segment)}|{Read(segment + 1)}|{Read(segment + 2)}");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_is_taken_back_only_for_its_topic_id_and_while_no_log_directory_has_failed(bool hasFailed)
+    {
+        using TestDirectory other = new();
+        _test.Kill();
+        using LogStore store = TestLog.OpenStore(new() { Directories = [_test.Path, other.Path] });
+        store.Load(static _ => TestLog.Config());
+        if (hasFailed) store.Directories[1].Environment.Fence("write", new IOException("failed"));
+
+        Assert.Null(store.TakeBack(TestLog.Partition, new(7, 7)));
+        Assert.Equal(hasFailed ? null : store.Directories[0], store.TakeBack(TestLog.Partition, TestLog.TopicId));
+    }
+
     [Fact]
     public void A_missing_segment_is_damage()
     {
