@@ -73,7 +73,7 @@ internal static class LogDirectoryChoice
     // A link or a bind mount gives one directory two names. A copy has the same content, but was created later.
     private static bool HaveOneMetaFile(string one, string other) =>
         DirectoryState.Read(one).Meta is { } meta && meta == DirectoryState.Read(other).Meta
-        && MetaProperties.BirthIn(one) == MetaProperties.BirthIn(other);
+        && MetaProperties.BirthIn(one) is { } birth && birth == MetaProperties.BirthIn(other);
 
     private static string Normalized(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
 
