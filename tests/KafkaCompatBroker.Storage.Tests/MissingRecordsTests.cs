@@ -107,6 +107,19 @@ public sealed class MissingRecordsTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_remote_part_that_was_given_up_while_the_broker_was_down_is_no_damage()
+    {
+        Write(step: 1);
+        string[] files = FilesOf(_home.Path, "*.log");
+        File.Delete(files[0]);
+        using TestLog test = TestLog.Open(_home.Path, Config with { Tiering = new() });
+
+        test.Log.Config = Config with { DeletesRemoteOnDisable = true };
+
+        Assert.Equal((BaseOffset(files[1]), false), (test.Log.LogStartOffset, test.Log.Damage.IsKnown));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
