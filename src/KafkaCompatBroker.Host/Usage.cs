@@ -10,9 +10,8 @@ internal static class Usage
           kafka-broker start [FILE] [--override property=value]... [--auto-format] [--default-log-dir DIRECTORY]
                                             the node that FILE describes, in Java properties syntax and with Apache Kafka's names;
                                             without FILE the node above. KAFKA_* variables win over FILE, --override over both.
-                                            --auto-format formats data directories that are empty. A controller whose
-                                            controller.quorum.bootstrap.servers names others also needs initial.controllers.
-                                            --default-log-dir has the data unless log.dirs names another place than /tmp/kafka-logs.
+                                            --auto-format formats empty data directories; a controller whose bootstrap servers name others
+                                            also needs initial.controllers. DIRECTORY stands in for the shipped log.dirs in /tmp.
           kafka-broker check [FILE] [--override property=value]...
                                             says what is wrong in properties, key stores and users; writes a test object to a remote store.
           kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
@@ -20,8 +19,7 @@ internal static class Usage
           kafka-broker nodes [COMMAND]      shows the nodes; grow, or maintenance | resume | drain | decommission | add-voter and an ID.
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
           kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
-          kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted, those that it has kept;
-                                            with --stray, those whose logs the metadata no longer knows.
+          kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted or --stray, from kept logs.
           kafka-broker mirror COMMAND ...   run | describe | promote | stop: a copy of another cluster at the same offsets.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
           kafka-broker tier rebuild --bootstrap-server SERVERS [--config FILE] [--command-config FILE] [--dry-run]
