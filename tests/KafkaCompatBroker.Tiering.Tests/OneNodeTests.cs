@@ -61,6 +61,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         await (isClean ? _broker.Server.StopAsync() : _broker.Server.KillAsync());
         await _broker.RunAsync();
 
+        await _partition.UntilServedAsync();
         Assert.Equal(0, (await _partition.ListAsync(OffsetListing.Earliest)).Offset);
         await _partition.ProduceAsync(13, 17);
         await _partition.UntilOffsetAsync(EarliestLocal, 16);
@@ -83,6 +84,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         await UntilAsync(() => _store.Objects("*.log").Length == 1);
         await _broker.Server.KillAsync();
         await _broker.RunAsync();
+        await _partition.UntilServedAsync();
         Assert.Equal(8, (await _partition.ListAsync(OffsetListing.Earliest)).Offset);
 
         await _partition.AlterAsync(("retention.ms", "1000"));
@@ -168,6 +170,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         await _broker.RunAsync();
 
         await _partition.UntilOffsetAsync(OffsetListing.Latest, 12);
+        await _partition.UntilServedAsync();
         Assert.Equal(ProducerId, Assert.Single(await _partition.ProducersAsync()));
         await _partition.ProduceAsync(12, 14);
         await _partition.AssertRecordsAsync(0, 14);

@@ -112,6 +112,10 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
         (await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
             new OffsetListing { ReplicaId = replicaId }.Request([new(Topic, Index)], timestamp), 11)).Topics[0].Partitions[0];
 
+    /// <summary>After a start, the only replica first searches the store.</summary>
+    public Task UntilServedAsync() =>
+        UntilAsync(() => ListAsync(OffsetListing.Latest), static listed => listed.ErrorCode != ErrorCode.NotLeaderOrFollower);
+
     /// <summary>Waits until this broker's replica, leader or not, has an offset for a timestamp.</summary>
     public Task UntilOffsetAsync(long timestamp, long offset) => UntilAsync(
         () => ListAsync(timestamp, replicaId: -2),
