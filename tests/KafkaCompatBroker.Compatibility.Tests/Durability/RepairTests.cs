@@ -63,8 +63,8 @@ public sealed class RepairTests
         foreach (int broker in (int[])[2, 1]) await cluster.StartAsync(broker);
 
         await topic.UntilLoggedAsync(2, "are missing, and no replica has them");
-        int[] lost = [.. Enumerable.Range(0, int.Parse(Path.GetFileNameWithoutExtension(segments[1]), null))];
-        topic.AssertReadable(lost);
+        topic.AssertReadableFrom(int.Parse(Path.GetFileNameWithoutExtension(segments[1]), null));
+        await UntilAsync(() => !File.Exists(Path.Combine(topic.Directory(2), segments[0])));
     }
 
     [BrokerExecutableFact]

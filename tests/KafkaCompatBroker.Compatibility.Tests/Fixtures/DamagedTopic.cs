@@ -54,10 +54,13 @@ internal sealed class DamagedTopic(NodeCluster cluster)
     }
 
     /// <summary>librdkafka, which checks no checksum by default, reads every record but the lost ones, and gets no error.</summary>
-    public void AssertReadable(params int[] lost)
+    public void AssertReadable(params int[] lost) => AssertReadableFrom(0, lost);
+
+    /// <summary>The same for a log that starts later.</summary>
+    public void AssertReadableFrom(int start, params int[] lost)
     {
-        int[] expected = [.. Enumerable.Range(0, RecordCount).Except(lost)];
-        List<ConsumeResult<string, string>> records = ConfluentClients.Read(Bootstrap, Name, 0, expected.Length);
+        int[] expected = [.. Enumerable.Range(start, RecordCount - start).Except(lost)];
+        List<ConsumeResult<string, string>> records = ConfluentClients.Read(Bootstrap, Name, 0, expected.Length, start);
         Assert.Equal(expected, records.Select(record => (int)record.Offset.Value));
         Assert.All(records, record => Assert.True(record.Message.Value == Value(record.Offset), $"Offset {record.Offset} is wrong."));
     }
