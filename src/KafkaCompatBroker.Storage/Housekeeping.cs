@@ -153,7 +153,7 @@ internal sealed class Housekeeping(
         var starts = Offsets(
             directory, static log => log.PlannedStartOffset > 0 || log.Config.Tiering is not null, static log => log.PlannedStartOffset);
         bool isWritten = directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
-        if (!isWritten && moved.Length > 0) directory.WriteLogStartsInPlace(starts);
+        if (!isWritten) directory.WriteLogStartsInPlace(starts);
         if (directory.IsOffline) return false;
 
         // Also on a full disk, where nothing could be deleted otherwise. The periodic write catches up.
