@@ -70,6 +70,15 @@ public sealed class DecisionTests
     }
 
     [Fact]
+    public void An_unfinished_copy_stays_if_the_other_segment_with_its_records_agrees_with_the_log_only_in_part()
+    {
+        Add(0, 10);
+        Add(0, 6, isCopied: false);
+
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, new(0, 0, new([new(0, 0), new(1, 6)], 30))));
+    }
+
+    [Fact]
     public void The_copied_end_stops_at_a_gap()
     {
         Add(0, 10);
