@@ -62,6 +62,10 @@ internal sealed class Nemesis(History history, SimulatedRandom random)
     {
         var node = random.Pick(history.Nodes);
         if (!HasWholeMajority(besides: node) && random.Next(20) > 0) return;
+
+        // Records that no voter has any more are rightly given up, and the checks could not follow that.
+        var committed = history.Judge.Committed.End;
+        if (!history.Nodes.Exists(other => other != node && other.Voters.Contains(other.Key) && other.Disk.Keeps(committed))) return;
         node.Kill();
         node.Damage();
         history.StartLater(node, random.Next(RestartMs));
