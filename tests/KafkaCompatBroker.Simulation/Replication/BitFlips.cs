@@ -112,6 +112,9 @@ internal sealed class BitFlips(ClusterHistory history) : Actor(history, Outside)
         foreach ((LogSlice slice, byte[] bytes) in batches.ConvertAll(batch => Read(log, batch)))
         {
             int at = isInHeader ? Random.Next(RecordBatchLayout.Crc) : Random.Next(RecordBatchLayout.Crc, bytes.Length);
+
+            // No checksum covers the base offset, and between gaps nothing else shows that it has moved.
+            if (History.Swarm.HasGaps && at < RecordBatchLayout.Length) at += RecordBatchLayout.Length;
             bytes[at] ^= (byte)(1 << Random.Next(8));
             string path = Path.Combine(log.DirectoryPath, SegmentName.Of(slice.SegmentBaseOffset, SegmentName.LogSuffix));
             DiskFile file = broker.Machine.Disk.Open(path);
