@@ -353,6 +353,7 @@ internal sealed class LogRecovery
                 MayHaveGaps = _mayHaveGaps,
                 ExpectsNoGap = isLast && !_mayHaveGaps,
             };
+            if (!isLast && length == 0) recovery.KeepEpochs(segment.BaseOffset, baseOffsets[at + 1]);
             if (!isLast && baseOffsets[at + 1] <= flushedEnd)
             {
                 recovery.Reindex(baseOffsets[at + 1], DerivedState.Producers);

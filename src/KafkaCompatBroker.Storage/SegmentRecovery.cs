@@ -111,15 +111,20 @@ internal sealed class SegmentRecovery(
         return tail;
     }
 
-    // An epoch may begin with a damaged batch.
+    /// <summary>Keeps the epochs that begin in a range of offsets whose batches are damaged or missing.</summary>
+    public void KeepEpochs(long firstOffset, long nextOffset)
+    {
+        foreach (EpochStart epoch in checkpointed.Entries.Where(epoch => epoch.StartOffset >= firstOffset))
+        {
+            if (epoch.StartOffset < nextOffset) NoteEpoch(epoch.Epoch, epoch.StartOffset);
+        }
+    }
+
     private void Keep(DamagedRange range)
     {
         _damage.Add(range);
         _nextOffset = range.NextOffset;
-        foreach (EpochStart epoch in checkpointed.Entries.Where(epoch => epoch.StartOffset >= range.FirstOffset))
-        {
-            if (epoch.StartOffset < range.NextOffset) NoteEpoch(epoch.Epoch, epoch.StartOffset);
-        }
+        KeepEpochs(range.FirstOffset, range.NextOffset);
     }
 
     private void Publish(long nextOffset, int sizeBytes, DerivedState made, bool hasBadSectors = false)

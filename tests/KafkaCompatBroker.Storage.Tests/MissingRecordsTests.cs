@@ -108,6 +108,19 @@ public sealed class MissingRecordsTests : IDisposable
     }
 
     [Fact]
+    public void Recovery_keeps_the_leader_epoch_of_a_segment_that_was_emptied()
+    {
+        Write(step: 1);
+        File.Delete(Path.Combine(_home.Path, ".kafka_cleanshutdown"));
+        File.Delete(Path.Combine(_home.Path, "recovery-point-offset-checkpoint"));
+        File.WriteAllBytes(FilesOf(_home.Path, "*.log")[0], []);
+
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        Assert.NotEqual(-1, test.Log.EpochOf(0));
+    }
+
+    [Fact]
     public void A_remote_part_that_was_given_up_while_the_broker_was_down_is_no_damage()
     {
         Write(step: 1);
