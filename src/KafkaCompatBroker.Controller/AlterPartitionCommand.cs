@@ -89,10 +89,16 @@ internal static class AlterPartitionCommand
         foreach ((int id, long epoch) in members)
         {
             if (!image.IsActive(id) || (epoch != -1 && image.Brokers[id].Epoch != epoch)) return ErrorCode.IneligibleReplica;
+            if (!partition.Isr.Contains(id) && IsInFailedDirectory(image, partition, id)) return ErrorCode.IneligibleReplica;
         }
 
         return null;
     }
+
+    // A fetch that was sent before the failure still looks caught up, and producers would wait for this replica until it lags.
+    private static bool IsInFailedDirectory(MetadataImage image, PartitionImage partition, int id) =>
+        partition.Directories.ElementAtOrDefault(Array.IndexOf(partition.Replicas, id)) is { IsReserved: false } directory
+        && !image.HasDirectory(id, directory);
 
     private static AlterPartitionResponse.PartitionData Refuse(AlterPartitionRequest.PartitionData proposal, ErrorCode code) =>
         new() { PartitionIndex = proposal.PartitionIndex, ErrorCode = code };
