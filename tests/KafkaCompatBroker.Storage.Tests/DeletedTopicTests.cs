@@ -81,15 +81,19 @@ public sealed class DeletedTopicTests : IDisposable
     }
 
     [Fact]
-    public void A_full_disk_does_not_stop_the_deletion()
+    public async Task A_full_disk_does_not_stop_the_deletion()
     {
         _disk.IsFull = true;
         _store.Delete(Name, Describe());
         _disk.IsFull = false;
 
-        _store.Tick(TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
+        // The rename waits for a flush that is still running.
+        await Testing.Eventually.UntilAsync(() =>
+        {
+            _store.Tick(TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
+            return Directory.GetDirectories(_home.Path, "t-*") is [];
+        });
 
-        Assert.Empty(Directory.GetDirectories(_home.Path, "t-*"));
         Assert.False(_store.Directories[0].IsOffline);
     }
 
