@@ -48,6 +48,26 @@ public sealed class AlterPartitionTests
     }
 
     [Fact]
+    public void A_replica_in_a_failed_directory_is_not_eligible()
+    {
+        BrokerImage broker = _fixture.Image.Brokers[Others[0]];
+        BrokerRegistrationRequest registration = _fixture.Registration(broker.Id, previousEpoch: broker.Epoch);
+        registration.LogDirs = [.. broker.LogDirs, new(7, 7)];
+        _fixture.Run(_fixture.Controller.RegisterBroker(registration, _fixture.Image.Offset + 1, 1_000_000));
+        BrokerHeartbeatRequest heartbeat = new()
+        {
+            BrokerId = broker.Id,
+            BrokerEpoch = _fixture.Image.Brokers[broker.Id].Epoch,
+            CurrentMetadataOffset = _fixture.Image.Offset,
+            OfflineLogDirs = [.. broker.LogDirs],
+        };
+        _fixture.Run(_fixture.Controller.BrokerHeartbeat(heartbeat, 1_000_000));
+
+        Assert.True(_fixture.Image.IsActive(broker.Id));
+        Assert.Equal(ErrorCode.IneligibleReplica, Alter([Partition.Leader, broker.Id]).ErrorCode);
+    }
+
+    [Fact]
     public void An_ISR_without_the_leader_or_with_invalid_replicas_is_refused()
     {
         Assert.Equal(ErrorCode.InvalidRequest, Alter([Others[0]]).ErrorCode);
