@@ -30,18 +30,6 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long 
 
         // The record that finishes a copy may still arrive or may have been lost, and replicas may have deleted their local segments.
         return (segment.BrokerId == BrokerId || NowMs - segment.StartedMs >= ForeignCopyMs)
-            && HaveWholeCopies(segments, replica, Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset);
-    }
-
-    // A segment that agrees with the log only in part lets no replica delete its local segments, so that part is being copied again.
-    private static bool HaveWholeCopies(RemoteSegments segments, ReplicaExtent replica, long from, long to)
-    {
-        while (from < to && segments.Covering(from).Where(copy => copy.Presence != Presence.Missing && replica.IsWhole(copy))
-            .Max(static copy => (long?)copy.NextOffset) is { } further)
-        {
-            from = further;
-        }
-
-        return from >= to;
+            && replica.HasWholeCopies(segments, Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset);
     }
 }

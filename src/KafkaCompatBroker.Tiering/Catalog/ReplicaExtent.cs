@@ -56,14 +56,24 @@ public sealed record ReplicaExtent(long LogStartOffset, long LocalStartOffset, E
     /// <summary>A segment of which only a part belongs to the log cannot restore a follower, so that part is copied again.</summary>
     public bool IsWhole(RemoteSegment segment) => Lineage.CommonEnd(segment) == segment.NextOffset;
 
-    private long EndOfCopies(RemoteSegments segments, Func<RemoteSegment, bool> counts)
+    /// <summary>Whether copies that are whole, and not known to be missing, have a range of offsets.</summary>
+    public bool HasWholeCopies(RemoteSegments segments, long from, long to) =>
+        FollowCopies(segments, from, static segment => segment.Presence != Presence.Missing) >= to;
+
+    // Where the whole copies that follow each other from an offset on end.
+    private long FollowCopies(RemoteSegments segments, long offset, Func<RemoteSegment, bool> counts)
     {
-        long end = LocalStartOffset;
-        while (segments.Covering(end).Where(IsWhole).Where(counts).Max(static segment => (long?)segment.NextOffset) is { } further)
+        while (segments.Covering(offset).Where(IsWhole).Where(counts).Max(static segment => (long?)segment.NextOffset) is { } further)
         {
-            end = further;
+            offset = further;
         }
 
+        return offset;
+    }
+
+    private long EndOfCopies(RemoteSegments segments, Func<RemoteSegment, bool> counts)
+    {
+        long end = FollowCopies(segments, LocalStartOffset, counts);
         if (end > LocalStartOffset || segments.Covering(end - 1).Any(IsWhole)) return end;
         return Math.Min(segments.DeletedEndOffset, LogStartOffset);
     }
