@@ -33,23 +33,24 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     private const long FirstBackoffMs = 500;
     private const long BackoffMsMax = 10_000;
 
-    private long? _handOverMs;
+    private (int LeaderEpoch, long SinceMs)? _handOver;
     private long? _lackingSinceMs;
     private long? _unreadableSinceMs;
     private long _backoffMs = FirstBackoffMs;
     private long _retryMs = long.MinValue;
 
     /// <summary>Decides the next step.</summary>
-    /// <param name="isLeader">Whether the replica leads.</param>
+    /// <param name="ledEpoch">The leader epoch in which the replica leads; null for a follower.</param>
     /// <param name="othersInSync">How many other replicas are in the ISR.</param>
     /// <param name="inSyncRequired"><c>min.insync.replicas</c>, at most the number of replicas.</param>
     /// <param name="nowMs">The time.</param>
-    public RepairAction Decide(bool isLeader, int othersInSync, int inSyncRequired, long nowMs)
+    public RepairAction Decide(int? ledEpoch, int othersInSync, int inSyncRequired, long nowMs)
     {
         // Only once, or replicas with the same damage would pass the leadership around; and not if producers would be refused for it.
-        if (isLeader && othersInSync >= Math.Max(1, inSyncRequired) && nowMs - (_handOverMs ??= nowMs) < HandOverTimeoutMs)
+        if (ledEpoch is { } epoch && othersInSync >= Math.Max(1, inSyncRequired))
         {
-            return RepairAction.HandOver;
+            (int firstEpoch, long sinceMs) = _handOver ??= (epoch, nowMs);
+            if (epoch == firstEpoch && nowMs - sinceMs < HandOverTimeoutMs) return RepairAction.HandOver;
         }
 
         return nowMs >= _retryMs ? RepairAction.Repair : RepairAction.Wait;

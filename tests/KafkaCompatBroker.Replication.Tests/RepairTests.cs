@@ -158,12 +158,13 @@ public sealed class RepairTests
     public void A_leader_gives_up_leadership_once_and_only_if_producers_can_continue()
     {
         RepairSchedule schedule = new(startedMs: 0, timeoutMs: -1);
-        Assert.Equal(RepairAction.Repair, schedule.Decide(isLeader: true, othersInSync: 1, inSyncRequired: 2, nowMs: 0));
-        Assert.Equal(RepairAction.HandOver, schedule.Decide(isLeader: true, 2, 2, 10_000));
-        Assert.Equal(RepairAction.Repair, schedule.Decide(isLeader: false, 2, 2, 10_100));
+        Assert.Equal(RepairAction.Repair, schedule.Decide(ledEpoch: 1, othersInSync: 1, inSyncRequired: 2, nowMs: 0));
+        Assert.Equal(RepairAction.HandOver, schedule.Decide(ledEpoch: 1, 2, 2, 10_000));
+        Assert.Equal(RepairAction.Repair, schedule.Decide(ledEpoch: null, 2, 2, 10_100));
         schedule.BackOff(10_100);
-        Assert.Equal(RepairAction.Wait, schedule.Decide(isLeader: false, 2, 2, 10_200));
-        Assert.Equal(RepairAction.Repair, schedule.Decide(isLeader: true, 2, 2, 20_000));
+        Assert.Equal(RepairAction.Wait, schedule.Decide(ledEpoch: null, 2, 2, 10_200));
+        Assert.Equal(RepairAction.Wait, schedule.Decide(ledEpoch: 3, 2, 2, 10_300));
+        Assert.Equal(RepairAction.Repair, schedule.Decide(ledEpoch: 1, 2, 2, 20_000));
     }
 
     private static RangeCopy Copy(bool isCompacted = false)

@@ -62,7 +62,8 @@ public sealed class RepairTests
         foreach (int broker in (int[])[1, 2]) File.Delete(Directory.GetFiles(topic.Directory(broker), "*.log").Min()!);
         foreach (int broker in (int[])[2, 1]) await cluster.StartAsync(broker);
 
-        await topic.UntilLoggedAsync(2, "are missing, and no replica has them");
+        // Either may lead by then, and a follower that learns the new start from its leader has nothing to report.
+        await topic.UntilLoggedAsync([1, 2], "are missing, and no replica has them");
         topic.AssertReadableFrom(int.Parse(Path.GetFileNameWithoutExtension(segments[1]), null));
         await UntilAsync(() => !File.Exists(Path.Combine(topic.Directory(2), segments[0])));
     }

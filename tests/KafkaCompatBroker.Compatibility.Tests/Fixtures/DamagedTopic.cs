@@ -65,8 +65,12 @@ internal sealed class DamagedTopic(NodeCluster cluster)
         Assert.All(records, record => Assert.True(record.Message.Value == Value(record.Offset), $"Offset {record.Offset} is wrong."));
     }
 
-    public Task UntilLoggedAsync(int broker, string text) => UntilAsync(
-        () => cluster.Node(broker).Output.Any(line => line.Contains(text, StringComparison.Ordinal)), () => $"{text}\n{cluster.LogTails}");
+    public Task UntilLoggedAsync(int broker, string text) => UntilLoggedAsync([broker], text);
+
+    /// <summary>Waits until any of the brokers has logged a text.</summary>
+    public Task UntilLoggedAsync(int[] brokers, string text) => UntilAsync(
+        () => brokers.SelectMany(broker => cluster.Node(broker).Output).Any(line => line.Contains(text, StringComparison.Ordinal)),
+        () => $"{text}\n{cluster.LogTails}");
 
     private static IEnumerable<string> Segments(string directory) => System.IO.Directory.GetFiles(directory, "*.log").Order();
 

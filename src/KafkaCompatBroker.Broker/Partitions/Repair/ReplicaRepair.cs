@@ -32,8 +32,8 @@ internal sealed class ReplicaRepair(
         partition.Log.Damage.Investigate();
         ReplicaReport replica = partition.Report();
         int othersInSync = replica.Assignment.Isr.Count(member => member != brokerId);
-        RepairAction action = IsDone
-            ? RepairAction.Wait : _schedule.Decide(replica.IsLeader, othersInSync, replica.InSyncMin, time.MonotonicMs());
+        int? ledEpoch = replica.IsLeader ? replica.Assignment.LeaderEpoch : null;
+        RepairAction action = IsDone ? RepairAction.Wait : _schedule.Decide(ledEpoch, othersInSync, replica.InSyncMin, time.MonotonicMs());
         if (action == RepairAction.HandOver)
         {
             withdrawals.Report(partition.Id, ReplicaFaults.Damaged);
