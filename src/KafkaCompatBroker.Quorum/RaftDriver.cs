@@ -30,6 +30,7 @@ internal sealed class RaftDriver
     private readonly SnapshotKeeper _keeper;
     private readonly MetadataScrub _scrub;
     private readonly LeaderWatch _leaderWatch;
+    private readonly LastBatchCheck _lastBatch;
     private readonly FullDiskRecovery _fullDisk;
     private readonly Completion _started = new();
     private readonly Completion _leading = new();
@@ -62,6 +63,7 @@ internal sealed class RaftDriver
         _logger = logger;
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
+        _lastBatch = new LastBatchCheck(files.Log, SendRequest);
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
@@ -403,12 +405,19 @@ internal sealed class RaftDriver
                 }
 
                 break;
-            case var request when Transport is { } transport:
-                transport.Send(request, received => Post(() => Receive(node, request, received)));
+            case RaftFetchRequest fetch when fetch.Destination == node.LeaderId && node.Role == RoleKind.Follower:
+                _lastBatch.Fetch(fetch, received => Receive(node, fetch, received));
                 break;
             default:
-                throw new InvalidOperationException($"A quorum of one has no other node to send {message.GetType().Name} to.");
+                SendRequest(message, received => Receive(node, message, received));
+                break;
         }
+    }
+
+    private void SendRequest(RaftMessage request, Action<RaftMessage> receive)
+    {
+        if (Transport is null) throw new InvalidOperationException($"A quorum of one has no node to send {request.GetType().Name} to.");
+        if (!_hasEnded) Transport.Send(request, response => Post(() => receive(response)));
     }
 
     private RaftResponse WithBytes(RaftResponse response, int bytesMax)

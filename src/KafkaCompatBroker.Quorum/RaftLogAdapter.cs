@@ -26,6 +26,8 @@ internal sealed class RaftLogAdapter(
 
     public long EndOffset => log.LogEndOffset;
 
+    public int FirstEpoch => log.EpochOf(StartOffset);
+
     /// <inheritdoc cref="StartupCheck.IsReplacedByOlder"/>
     public bool IsReplacedByOlder { get; init; }
 

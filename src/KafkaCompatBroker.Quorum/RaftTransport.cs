@@ -120,8 +120,10 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> FetchAsync(NodeConnection connection, RaftFetchRequest request)
     {
+        // A LastBatchCheck needs one batch, and a leader always returns one.
+        int bytesMax = request.Replica.Id < 0 ? 1 : options.FetchBytesMax;
         var response = await connection.CallAsync<FetchRequest, FetchResponse>(
-            version => FetchMessages.ToWire(request, version, clusterId, options.FetchBytesMax), _requestTimeout).WithoutHostPool();
+            version => FetchMessages.ToWire(request, version, clusterId, bytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         var log = response.Responses is [{ Partitions: [var only] }] ? only : null;
         if (log?.CurrentLeader?.LeaderId == nodeId && Endpoints.VoterIds.Count == 0) connection.Peer?.NamedOwnId();

@@ -217,6 +217,12 @@ public sealed class RaftNode
             _state.Requests.BackOff(response.Source, nowMs);
             return;
         }
+        if (IsOfSecondLeader(response))
+        {
+            _state.IsAheadOfLeader = true;
+            _state.Requests.BackOff(response.Source, nowMs);
+            return;
+        }
         if (RevealsLeader(response))
         {
             if (response.LeaderId >= 0 && response.LeaderId != _state.Options.Local.Id)
@@ -239,6 +245,12 @@ public sealed class RaftNode
             case RaftEndQuorumEpochResponse end: _state.Role.OnEndQuorumEpochResponse(end, nowMs); break;
         }
     }
+
+    /// <summary>Whether the sender has won an epoch that another node has won before, so that a majority has lost its votes.</summary>
+    private bool IsOfSecondLeader(RaftResponse response) =>
+        response is RaftFetchResponse { Error: RaftError.None } or RaftVoteResponse { Error: RaftError.None }
+        && response.Epoch == _state.Epoch && response.LeaderId >= 0 && _state.LeaderId >= 0 && response.LeaderId != _state.LeaderId
+        && (response is RaftFetchResponse || response.LeaderId == response.Source);
 
     /// <summary>Whether the response reveals a newer epoch, or this epoch's leader to a node that follows none.</summary>
     private bool RevealsLeader(RaftResponse response)

@@ -137,6 +137,33 @@ public sealed class RolledBackQuorumTests : IDisposable
         Assert.Single(Directory.GetDirectories(DataOf(broker), "later-0.*-stray"));
     }
 
+    [Fact]
+    public async Task A_broker_does_not_continue_its_log_with_other_records_of_the_same_epoch()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(2, Quick);
+        (TestBroker late, TestBroker other) = (cluster.Brokers[0], cluster.Brokers[1]);
+        await other.Server.StopAsync();
+        await cluster.Controller.Server.StopAsync();
+        Copy(DataOf(cluster.Controller), _copies["controller"]);
+        await cluster.Controller.RunAsync();
+        await CreateAsync([late], "lost");
+        await late.Server.StopAsync();
+        await cluster.Controller.Server.StopAsync();
+
+        // Nothing shows that a snapshot of a volume is a copy.
+        Replace(DataOf(cluster.Controller), _copies["controller"]);
+        File.Delete(Path.Combine(DataOf(cluster.Controller), "metadata-last-run"));
+        await cluster.Controller.RunAsync();
+        await other.RunAsync();
+        long lostEnd = late.Server.Metadata.Image.Offset + 10;
+        for (int count = 0; other.Server.Metadata.Image.Offset < lostEnd; count++) await CreateAsync([other], $"new-{count}");
+        await late.RunAsync();
+
+        await CreateAsync([other, late], "afterwards");
+        Assert.Equal(other.Server.Metadata.Image.TopicsByName.Keys.Order(), late.Server.Metadata.Image.TopicsByName.Keys.Order());
+        Assert.Single(Directory.GetDirectories(FilesOf(late).Log, "replaced-*"));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -185,6 +185,27 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void A_follower_is_ahead_of_a_leader_that_lacks_the_epoch_of_its_snapshot()
+    {
+        LogPosition snapshot = new(4, 3);
+        var node = Start(new QuorumStateRecord(5, 2, null), new RaftLogState(4, 6, [new EpochStart(3, 4)], snapshot, snapshot, []));
+        Respond(node, fetch => fetch with { Diverging = new LogPosition(9, 2) });
+        Assert.Equal((true, 6), (node.IsAheadOfLeader, node.EndOffset));
+    }
+
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public void A_voter_is_ahead_of_a_second_leader_of_its_epoch(int leaderId, bool isAhead)
+    {
+        var node = Start(new QuorumStateRecord(5, 2, null));
+        node.Tick(5_000);
+        var request = Carry(node).OfType<RaftVoteRequest>().Single(vote => vote.Destination == leaderId);
+        node.Step(new RaftVoteResponse(request.CorrelationId, leaderId, 1, RaftError.None, 5, leaderId, Granted: false), 5_000);
+        Assert.Equal(isAhead, node.IsAheadOfLeader);
+    }
+
+    [Fact]
     public void A_follower_truncates_to_the_end_of_the_last_common_epoch()
     {
         var node = Start(

@@ -178,7 +178,8 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     {
         var common = State.Log.EndOfEpoch(diverging.Epoch);
         var endOffset = common.Epoch == diverging.Epoch ? Math.Min(common.Offset, diverging.Offset) : common.Offset;
-        State.IsAheadOfLeader = endOffset < State.Log.HighWatermark;
+        // If this log has no epoch as low as that, the leader lacks the epoch of the snapshot with which it starts.
+        State.IsAheadOfLeader = endOffset < State.Log.HighWatermark || (endOffset > 0 && common.Epoch > diverging.Epoch);
         if (State.IsAheadOfLeader) return false;
         State.Log.TruncateTo(endOffset);
         return true;
