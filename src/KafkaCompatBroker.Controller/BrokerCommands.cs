@@ -287,7 +287,7 @@ internal static class BrokerCommands
                 new AllocateProducerIdsResponse { ErrorCode = ErrorCode.StaleBrokerEpoch });
         }
 
-        long first = context.Image.NextProducerId;
+        long first = UsedNumbersCommand.NextProducerId(context, broker.Id);
         if (first > long.MaxValue - ProducerIdBlockSize)
         {
             return Decision<AllocateProducerIdsResponse>.WithoutRecords(

@@ -14,6 +14,24 @@ internal static class UsedNumbersCommand
     private const int EpochMargin = 1_000;
     private const long ProducerIdMargin = 1_000L * BrokerCommands.ProducerIdBlockSize;
 
+    private const ulong SkippedBlocksMax = 1 << 20;
+
+    /// <summary>
+    /// Where the next block of producer ids begins. A broker that is down has not reported the ids in its logs, and nothing shows whether
+    /// the metadata was rolled back. So blocks are skipped, and a random number of them, because the lost metadata may have skipped too.
+    /// </summary>
+    public static long NextProducerId(ControllerContext context, int requestingBroker)
+    {
+        MetadataImage image = context.Image;
+        bool lacksReport = image.Brokers.Values.Any(broker =>
+            broker.Id != requestingBroker && (broker.IsFenced || !context.Sessions.HasRead(broker.Id, 0))
+            && image.TopicsById.Values.Any(topic => topic.Partitions.Any(partition => partition.Replicas.Contains(broker.Id))));
+        if (!lacksReport || image.NextProducerId > UsedNumbers.ProducerIdMax) return image.NextProducerId;
+
+        long blocks = (long)(context.NewTopicId().Low % SkippedBlocksMax);
+        return image.NextProducerId + ProducerIdMargin + (blocks * BrokerCommands.ProducerIdBlockSize);
+    }
+
     public static IEnumerable<IMessage> Records(MetadataImage image, ReportReplicasRequest request)
     {
         foreach (ReportReplicasRequest.EpochData used in request.HigherEpochs)

@@ -177,6 +177,24 @@ public class BrokerRegistrationLifecycleTests
     }
 
     [Fact]
+    public void Producer_ids_are_skipped_while_a_broker_with_replicas_cannot_report_those_in_its_logs()
+    {
+        var fixture = new ControllerFixture(brokers: 2);
+        var request = new AllocateProducerIdsRequest { BrokerId = 1, BrokerEpoch = fixture.Image.Brokers[1].Epoch };
+        fixture.Create("t", replicationFactor: 2);
+        Assert.Equal(0, fixture.Run(fixture.Controller.AllocateProducerIds(request)).ProducerIdStart);
+
+        fixture.Heartbeat(2, wantFence: true);
+        long rolledBack = fixture.Controller.AllocateProducerIds(request).Response.ProducerIdStart;
+        long first = fixture.Run(fixture.Controller.AllocateProducerIds(request)).ProducerIdStart;
+
+        Assert.InRange(first, 1_000_000, int.MaxValue);
+        Assert.NotEqual(rolledBack, first);
+        fixture.Heartbeat(2);
+        Assert.Equal(first + 1000, fixture.Run(fixture.Controller.AllocateProducerIds(request)).ProducerIdStart);
+    }
+
+    [Fact]
     public void Preferred_leaders_can_be_elected_back()
     {
         var fixture = new ControllerFixture(3);
