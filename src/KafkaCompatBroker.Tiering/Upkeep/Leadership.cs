@@ -18,6 +18,9 @@ internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int e
 
     public UnfinishedCopy? Unfinished { get; set; }
 
+    /// <summary>Whether an attempt to copy a segment is running.</summary>
+    public bool IsCopying { get; set; }
+
     /// <summary>Whether the remote segments of a topic that is no longer tiered have been deleted.</summary>
     public bool HasDeletedAll { get; set; }
 

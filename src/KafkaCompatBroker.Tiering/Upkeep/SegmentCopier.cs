@@ -26,6 +26,7 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         using AsyncGate.Pass pass = await _copies.EnterAsync(cancellation).WithoutHostPool();
         PartitionLog log = leader.Log;
         context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, requests: 1);
+        leader.IsCopying = true;
         try
         {
             RemoteSegment segment = await UploadAsync(leader, feed, local, cancellation).WithoutHostPool();
@@ -49,6 +50,10 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         {
             context.Counts.Add(log.TopicPartition.Topic, RemoteOperation.Copy, errors: 1);
             throw;
+        }
+        finally
+        {
+            leader.IsCopying = false;
         }
     }
 

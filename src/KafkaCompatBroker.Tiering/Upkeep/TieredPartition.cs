@@ -177,6 +177,9 @@ internal sealed class TieredPartition
         RemoteSegment[] garbage = config.Tiering is not null
             ? await _services.Expiry.ExpireAsync(leader, feed, cancellation).WithoutHostPool()
             : feed.Query(log.Id(), segments => segments.All.Where(segment => deletesAll && segment.LastEpoch <= leader.Epoch).ToArray());
+
+        // What a running upload writes after the deletion of its segment would stay in the store for ever.
+        if (!deletesAll && leader.IsCopying) garbage = Array.FindAll(garbage, segment => segment.Id != leader.Unfinished?.Segment.Id);
         if (deletesAll) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).WithoutHostPool();
         await _services.Deleter.DeleteAsync(feed, Name.Topic, log.Id(), garbage, cancellation).WithoutHostPool();
         leader.HasDeletedAll = deletesAll;
