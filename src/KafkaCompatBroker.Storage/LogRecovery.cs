@@ -42,6 +42,9 @@ internal sealed class LogRecovery
     // Where the log ended at a clean shutdown; 0 after a crash.
     private long _cleanEnd;
 
+    // As the checkpoint has it.
+    private long _highWatermark;
+
     // The leader epoch of the last batch of a log that needs no recovery; -1 without one.
     private int _lastBatchEpoch = -1;
 
@@ -78,9 +81,19 @@ internal sealed class LogRecovery
 
     /// <summary>Makes producer state at <paramref name="endOffset"/> from the newest snapshot before it and the batches since.</summary>
     public static void RebuildProducers(
-        ProducerLog producers, SegmentList segments, long logStartOffset, long endOffset, LogConfig config, long nowMs)
+        ProducerLog producers, SegmentList segments, long logStartOffset, long highWatermark, long endOffset, LogConfig config, long nowMs)
     {
         long from = producers.Restore(logStartOffset, endOffset, nowMs, config.ProducerExpirationMs);
+
+        // A snapshot does not say which markers were not replicated yet. A coordinator writes a truncated marker again, with the same
+        // outcome. But a copied transaction that loses its marker may be aborted, so consumers must not see it before.
+        if (from > highWatermark && producers.States.HasCopiedMarkers)
+        {
+            ProducerStates earlier = producers.ReadBefore(highWatermark, nowMs, config.ProducerExpirationMs);
+            ProducerReplay.Run(earlier, segments.All, earlier.EndOffset, from);
+            producers.States.TakeUnreplicatedOf(earlier);
+        }
+
         ProducerReplay.Run(producers.States, segments.All, from, endOffset);
     }
 
@@ -105,6 +118,7 @@ internal sealed class LogRecovery
         _indexed = files.Indexed;
         _epochs.Load(files);
         _checkpointedEpochs.Load(_epochs.History.Entries);
+        _highWatermark = Math.Max(0, checkpoint.HighWatermark);
         _cleanEnd = checkpoint.CleanShutdown ? checkpoint.RecoveryPoint : 0;
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
 
@@ -134,7 +148,7 @@ internal sealed class LogRecovery
         }
         else if (trusted == files.BaseOffsets.Length)
         {
-            RebuildProducers(_producers, _segments, logStartOffset, logEndOffset, _config, _nowMs);
+            RebuildProducers(_producers, _segments, logStartOffset, _highWatermark, logEndOffset, _config, _nowMs);
         }
 
         CheckEnd(logEndOffset);
@@ -434,7 +448,7 @@ internal sealed class LogRecovery
     {
         Segment[] recovered = _segments.All.ToArray();
         _segments.Replace(recovered[..^1]);
-        RebuildProducers(_producers, _segments, Math.Min(logStartOffset, offset), offset, _config, _nowMs);
+        RebuildProducers(_producers, _segments, Math.Min(logStartOffset, offset), _highWatermark, offset, _config, _nowMs);
         _segments.Replace(recovered);
     }
 

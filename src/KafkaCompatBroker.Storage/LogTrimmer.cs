@@ -98,7 +98,8 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
             log.MoveStart(Math.Min(head.LogStartOffset, head.NextOffset));
             log.HighWatermark = head.NextOffset;
             log.Producers.Found([head.NextOffset]);
-            LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, head.NextOffset, log.Config, nowMs);
+            LogRecovery.RebuildProducers(
+                log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, head.NextOffset, log.Config, nowMs);
             SettleAfterTruncation(head.NextOffset);
             Drop(empty);
         });
@@ -230,7 +231,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         log.LogStartOffset = Math.Min(offset, log.LogStartOffset);
         log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(offset));
         log.Flusher.TruncatedTo(offset);
-        LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, offset, log.Config, nowMs);
+        LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);
         SettleAfterTruncation(offset);
     }
 

@@ -79,7 +79,8 @@ internal static class ProducerReplay
         segments = segments[Math.Max(0, SegmentList.Floor(segments, baseOffset))..];
         long start = segments[0].BaseOffset;
         ProducerStates states = log.Producers.States;
-        LogRecovery.RebuildProducers(log.Producers, log.Segments, Math.Min(log.LogStartOffset, start), start, log.Config, nowMs);
+        LogRecovery.RebuildProducers(
+            log.Producers, log.Segments, Math.Min(log.LogStartOffset, start), log.HighWatermark, start, log.Config, nowMs);
         foreach (Segment segment in segments)
         {
             states.AdvanceTo(segment.BaseOffset);

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Simulation.Replication;
 using KafkaCompatBroker.Simulation.Replication.Mirrored;
 
 namespace KafkaCompatBroker.Simulation.Tests;
@@ -24,6 +25,13 @@ public sealed class MirrorHistoryTests
         ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : Seeds;
         Assert.Null(MirrorSimulator.FirstViolation(0, seeds));
     }
+
+    [Theory]
+    [InlineData(202745)] // A leader's running upload is covered by the copy of the leader before.
+    [InlineData(203440)] // A replica restarts with a copied marker above its high watermark.
+    [InlineData(204929)]
+    public void A_rare_tiered_history_keeps_it_too(ulong seed) =>
+        Assert.Null(ClusterSimulator.Run(seed, isTiered: true, isMirrored: true).Violation);
 
     [Theory]
     [MemberData(nameof(Names))]

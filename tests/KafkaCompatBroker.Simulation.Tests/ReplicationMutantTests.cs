@@ -59,7 +59,8 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("appends_repeated_batches", "LogAppender.cs", "verdict == ProducerVerdict.Duplicate", "false",
             "verdict != ProducerVerdict.Accepted", "verdict is not (ProducerVerdict.Accepted or ProducerVerdict.Duplicate)"),
         new("remembers_batches_that_were_cut_off", "LogTrimmer.cs",
-            "LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, offset, log.Config, nowMs);", ""),
+            "LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);",
+            ""),
     ]);
 
     private static readonly Mutant[] OfBroker = Mutant.In("Broker",

@@ -8,6 +8,9 @@ public sealed class ProducerStates
 {
     private const short StrictMarkerVersion = 2;
 
+    // Mirrors and restores set this bit in the ids of the source's producers.
+    private const long CopiedProducerIdMin = 1L << 62;
+
     private readonly Dictionary<long, ProducerEntry> _producers = [];
     private readonly Dictionary<long, VerificationGuard> _guards = [];
     private readonly SortedDictionary<long, long> _ongoing = [];
@@ -33,6 +36,10 @@ public sealed class ProducerStates
     }
 
     public IReadOnlyCollection<ProducerEntry> Producers => _producers.Values;
+
+    /// <summary>Whether a transaction that was copied from another cluster has ended here.</summary>
+    public bool HasCopiedMarkers =>
+        _producers.Values.Any(static entry => entry is { ProducerId: >= CopiedProducerIdMin, CoordinatorEpoch: >= 0 });
 
     public bool Knows(long producerId) => _producers.ContainsKey(producerId);
 
@@ -182,6 +189,12 @@ public sealed class ProducerStates
     {
         _ongoing.Remove(completed.FirstOffset);
         _unreplicated[completed.FirstOffset] = completed.LastOffset;
+    }
+
+    /// <summary>Lets the transactions that a replay of the same log has completed hold back the last stable offset here too.</summary>
+    public void TakeUnreplicatedOf(ProducerStates replayed)
+    {
+        foreach ((long firstOffset, long lastOffset) in replayed._unreplicated) _unreplicated[firstOffset] = lastOffset;
     }
 
     public void HighWatermarkMovedTo(long highWatermark)
