@@ -67,6 +67,7 @@ internal sealed class TieredChecks(ClusterHistory history)
     {
         foreach ((BrokerProcess broker, PartitionLog log) in Replicas().ToArray())
         {
+            long failedOffset = -1;
             for (long offset = log.LogStartOffset; offset < log.LogEndOffset; offset = Math.Max(offset, log.LogStartOffset))
             {
                 using RemoteRead read =
@@ -74,6 +75,14 @@ internal sealed class TieredChecks(ClusterHistory history)
                 List<BatchFacts> batches =
                     BatchFacts.In(read.Records.Span, log.TopicPartition, history.Replicas.Committed(log.TopicPartition));
                 if (offset < log.LogStartOffset) continue;
+
+                // Wrong bytes that were read ahead before the healing fail one read, which drops them.
+                if (read.Error == ErrorCode.UnknownServerError && history.Swarm.StoreFaults > 0 && failedOffset != offset)
+                {
+                    failedOffset = offset;
+                    continue;
+                }
+
                 if (batches is not [var first, ..] || first.Offset > offset || batches.Exists(batch => IsForeign(log, batch)))
                 {
                     throw new InvariantViolation("RemoteRead", $"{log.TopicPartition} on {broker.Id} at {offset}: {read.Error}");
