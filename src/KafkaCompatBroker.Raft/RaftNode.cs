@@ -23,7 +23,7 @@ public sealed class RaftNode
     /// <param name="nowMs">The time, on any scale that never goes back.</param>
     public RaftNode(RaftOptions options, RaftLogState log, QuorumStateRecord? saved, VoterSet staticVoters, Random random, long nowMs)
     {
-        _state = new RaftState(options, new LogView(log, staticVoters), saved, random);
+        _state = new RaftState(options, new LogView(log, staticVoters), saved, random) { StartedMs = nowMs };
         _requests = new RequestHandling(_state);
         if (_state.Log.Voters.IsOnly(options.Local))
         {

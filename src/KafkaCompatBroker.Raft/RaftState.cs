@@ -12,6 +12,9 @@ internal sealed class RaftState
     private const int ContestBackoffMs = 100;
     private const int ContestsMax = 10;
 
+    // Long enough for voters that are started together.
+    private const long RestoredWaitElections = 10;
+
     private readonly Random _random;
     private List<RaftMessage> _messages = [];
     private List<SnapshotChunk> _chunks = [];
@@ -44,6 +47,8 @@ internal sealed class RaftState
 
     public RaftOptions Options { get; }
 
+    public required long StartedMs { get; init; }
+
     public LogView Log { get; }
 
     public RequestTracker Requests { get; }
@@ -75,6 +80,13 @@ internal sealed class RaftState
 
     /// <summary>The nodes that may know the leader.</summary>
     public IEnumerable<int> DiscoveryNodes => OtherVoters.Concat(Options.BootstrapIds);
+
+    /// <summary>
+    /// Whether this node needs the pre-votes of all voters. Otherwise a majority that was restored from copies could elect one of them
+    /// just before the voter with the newer log responds.
+    /// </summary>
+    public bool WaitsForAllVoters(long nowMs) =>
+        Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs;
 
     /// <summary>
     /// A random election timeout between the configured value and twice that, so that voters seldom start elections at the same time.

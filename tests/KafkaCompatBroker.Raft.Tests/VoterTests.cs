@@ -45,6 +45,23 @@ public sealed class VoterTests
         Assert.False(Vote(node, NewVoteRequest(3, 5), 50_000));
     }
 
+    [Theory]
+    [InlineData(5_000, 1, RoleKind.Prospective)]
+    [InlineData(5_000, 2, RoleKind.Candidate)]
+    [InlineData(10_000, 1, RoleKind.Candidate)]
+    public void A_voter_with_a_copied_log_needs_all_pre_votes_at_first(long nowMs, int granting, RoleKind expected)
+    {
+        RaftLogState copy = new(0, Log.Offset, [new EpochStart(Log.Epoch, 0)], null, null, []) { CandidateEpochMin = 1_000 };
+        var node = Start(new QuorumStateRecord(1, -1, null), copy);
+        node.Tick(nowMs);
+        foreach (var request in Carry(node).OfType<RaftVoteRequest>().Take(granting))
+        {
+            node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), nowMs);
+        }
+
+        Assert.Equal(expected, node.Role);
+    }
+
     [Fact]
     public void A_candidate_has_voted_for_itself()
     {

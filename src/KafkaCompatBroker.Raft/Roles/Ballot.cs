@@ -7,11 +7,11 @@ internal sealed class Ballot
     private readonly Vote[] _votes;
     private readonly int _majority;
 
-    public Ballot(VoterSet voters, int localId)
+    public Ballot(VoterSet voters, int localId, bool needsAll = false)
     {
         _voters = [.. voters.Ids];
         _votes = new Vote[_voters.Length];
-        _majority = voters.Majority;
+        _majority = needsAll ? voters.Count : voters.Majority;
         Count(localId, granted: true);
     }
 

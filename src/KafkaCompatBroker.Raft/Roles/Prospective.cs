@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Raft.Roles;
 /// </summary>
 internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
 {
-    private readonly Ballot _ballot = new(state.Log.Voters, state.Options.Local.Id);
+    private readonly Ballot _ballot = new(state.Log.Voters, state.Options.Local.Id, needsAll: state.WaitsForAllVoters(nowMs));
     private long _deadlineMs = nowMs + state.RandomElectionTimeoutMs();
     private bool _isRefused;
 
