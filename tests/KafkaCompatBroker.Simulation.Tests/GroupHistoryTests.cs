@@ -11,7 +11,7 @@ public sealed class GroupHistoryTests
     public void Every_history_keeps_owners_and_offsets_and_converges()
     {
         int upgrades = 0, downgrades = 0;
-        for (ulong seed = 0; seed < Seeds; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
         {
             GroupResult result = GroupSimulator.Run(seed, GroupSimulator.ProtocolOf(seed));
             Assert.True(result.Violation is null, $"groups --seeds {seed}-{seed}: {result.Violation}");
@@ -19,6 +19,7 @@ public sealed class GroupHistoryTests
             downgrades += result.Downgrades;
         }
 
+        if (!SeedCount.IsFull) return;
         Assert.True(upgrades > 100 && downgrades > 100, $"{upgrades} upgrades and {downgrades} downgrades say little");
     }
 

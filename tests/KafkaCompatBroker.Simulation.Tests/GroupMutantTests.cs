@@ -53,7 +53,7 @@ public sealed class GroupMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_shard_is_caught(string name)
     {
-        var violation = MutatedProduct.FirstViolation(name, typeof(GroupSimulator), 0, Seeds);
+        var violation = PinnedSeeds.FindViolation(name, typeof(GroupSimulator), Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

@@ -11,20 +11,20 @@ public sealed class LogHistoryTests
     public void Every_history_keeps_the_required_records_and_becomes_idle()
     {
         long records = 0;
-        for (ulong seed = 0; seed < Seeds; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
         {
             LogResult result = LogSimulator.Run(seed);
             Assert.True(result.Violation is null, $"logs --seeds {seed}-{seed}: {result.Violation}");
             records += result.Records;
         }
 
-        Assert.True(records > 50_000, $"{records} records say little");
+        if (SeedCount.IsFull) Assert.True(records > 50_000, $"{records} records say little");
     }
 
     [Fact]
     public void Histories_on_real_files_keep_it_too()
     {
-        for (ulong seed = 0; seed < 40; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
         {
             string home = Directory.CreateTempSubdirectory("kcb-logs-").FullName;
             try

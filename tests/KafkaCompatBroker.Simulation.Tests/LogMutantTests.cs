@@ -37,7 +37,7 @@ public sealed class LogMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_storage_is_caught(string name)
     {
-        var violation = MutatedProduct.FirstViolation(name, typeof(LogSimulator), 0, Seeds);
+        var violation = PinnedSeeds.FindViolation(name, typeof(LogSimulator), Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

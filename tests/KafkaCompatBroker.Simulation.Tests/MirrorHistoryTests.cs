@@ -22,7 +22,7 @@ public sealed class MirrorHistoryTests
     [Fact]
     public void Every_replica_is_a_prefix_of_the_source_until_the_stop_and_no_transaction_stays_open()
     {
-        ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : Seeds;
+        ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : SeedCount.Of(Seeds);
         Assert.Null(MirrorSimulator.FirstViolation(0, seeds));
     }
 
@@ -36,5 +36,5 @@ public sealed class MirrorHistoryTests
     [Theory]
     [MemberData(nameof(Names))]
     public void A_bug_in_mirrors_is_caught(string name) =>
-        Assert.Matches(@"^seed \d+: \w+: ", MutatedProduct.FirstViolation(name, typeof(MirrorSimulator), 0, Seeds));
+        Assert.Matches(@"^seed \d+: \w+: ", PinnedSeeds.FindViolation(name, typeof(MirrorSimulator), Seeds));
 }

@@ -40,6 +40,9 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         _simulation = LoadFromAssemblyPath(typeof(Simulator).Assembly.Location);
     }
 
+    public static string RepositoryRoot => typeof(MutatedProduct).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+        .Single(attribute => attribute.Key == "RepositoryRoot").Value!;
+
     /// <summary>Calls a static method of the simulation that looks for the first violation, or gives null.</summary>
     /// <param name="name">The mutant that is switched on meanwhile, for this thread; null for none.</param>
     /// <param name="simulator">The type that has the method.</param>
@@ -73,9 +76,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
 
     private Assembly Compile(string project, ILookup<string, Mutant> mutants)
     {
-        var root = typeof(MutatedProduct).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(attribute => attribute.Key == "RepositoryRoot").Value!;
-        var folder = Path.Combine(root, "src", project);
+        var folder = Path.Combine(RepositoryRoot, "src", project);
         var trees = new List<SyntaxTree> { CSharpSyntaxTree.ParseText(ImplicitUsings + Additions, Options) };
         foreach (var path in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
         {

@@ -81,7 +81,7 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_the_core_is_caught(string name)
     {
-        var violation = MutatedProduct.FirstViolation(name, typeof(Simulator), 0, Seeds);
+        var violation = PinnedSeeds.FindViolation(name, typeof(Simulator), Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

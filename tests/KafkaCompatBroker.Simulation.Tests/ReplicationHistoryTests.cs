@@ -23,7 +23,7 @@ public sealed class ReplicationHistoryTests
     {
         HashSet<Situation> missed = [.. Enum.GetValues<Situation>().Except(RareSeeds.Keys)];
         long acknowledged = 0;
-        for (ulong seed = 0; seed < Seeds; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
         {
             ClusterResult result = ClusterSimulator.Run(seed);
             Assert.True(result.Violation is null, $"replication --seeds {seed}-{seed}: {result.Violation}");
@@ -31,6 +31,7 @@ public sealed class ReplicationHistoryTests
             acknowledged += result.Acknowledged;
         }
 
+        if (!SeedCount.IsFull) return;
         Assert.Empty(missed);
         Assert.True(acknowledged > 15_000, $"{acknowledged} writes say little");
     }

@@ -153,7 +153,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Names))]
     public void A_bug_in_replication_is_caught(string name)
     {
-        var violation = MutatedProduct.FirstViolation(name, typeof(ClusterSimulator), 0, Seeds);
+        var violation = PinnedSeeds.FindViolation(name, typeof(ClusterSimulator), Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
 
         // By an invariant: any exception would do otherwise, that of a project which does not compile too.

@@ -11,19 +11,19 @@ public sealed class SimulationTests
     public void Every_history_holds_and_together_they_reach_every_situation()
     {
         var coverage = new Coverage();
-        for (ulong seed = 0; seed < Seeds; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
         {
             var result = Simulator.Run(seed, SimulationForm.Short);
             Assert.True(result.Violation is null, $"--seeds {seed}-{seed}: {result.Violation}");
             coverage.Add(result.Coverage);
         }
-        Assert.Empty(coverage.Missed);
+        if (SeedCount.IsFull) Assert.Empty(coverage.Missed);
     }
 
     [Fact]
     public void Long_histories_hold()
     {
-        for (ulong seed = 0; seed < 40; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
         {
             var result = Simulator.Run(seed, SimulationForm.Long);
             Assert.True(result.Violation is null, $"--seeds {seed}-{seed} --long: {result.Violation}");

@@ -31,7 +31,8 @@ public sealed class TieredHistoryTests
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
     [Fact]
-    public void Every_history_keeps_what_was_acknowledged_and_heals() => Assert.Null(TieredSimulator.FirstViolation(0, Seeds));
+    public void Every_history_keeps_what_was_acknowledged_and_heals() =>
+        Assert.Null(TieredSimulator.FirstViolation(0, SeedCount.Of(Seeds)));
 
     [Fact]
     public void One_seed_gives_one_history()
@@ -45,5 +46,5 @@ public sealed class TieredHistoryTests
     [Theory]
     [MemberData(nameof(Names))]
     public void A_bug_in_tiered_storage_is_caught(string name) =>
-        Assert.Matches(@"^seed \d+: \w+: ", MutatedProduct.FirstViolation(name, typeof(TieredSimulator), 0, Seeds));
+        Assert.Matches(@"^seed \d+: \w+: ", PinnedSeeds.FindViolation(name, typeof(TieredSimulator), Seeds));
 }

@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace KafkaCompatBroker.Simulation.Tests;
+
+/// <summary>
+/// The seed that has last caught each seeded bug, which saves the search for it. A change of the product may redraw that history, and then
+/// all seeds are searched again. With PIN_SEEDS=1 the result replaces the line in pinned-seeds.txt.
+/// </summary>
+internal static class PinnedSeeds
+{
+    private static readonly string FilePath =
+        Path.Combine(MutatedProduct.RepositoryRoot, "tests", typeof(PinnedSeeds).Namespace!, "pinned-seeds.txt");
+
+    private static readonly Dictionary<string, ulong> Seeds = File.ReadLines(FilePath).Select(static line => line.Split(' '))
+        .ToDictionary(static fields => fields[0], static fields => ulong.Parse(fields[1], CultureInfo.InvariantCulture));
+
+    /// <summary>A violation that a mutant causes with a seed below <paramref name="end"/>; null if there is none.</summary>
+    public static string? FindViolation(string mutant, Type simulator, ulong end)
+    {
+        ulong pinned;
+        lock (Seeds) pinned = Seeds.GetValueOrDefault(mutant);
+        string? violation = MutatedProduct.FirstViolation(mutant, simulator, pinned, pinned + 1)
+            ?? MutatedProduct.FirstViolation(mutant, simulator, 0, end);
+        if (violation is null || Environment.GetEnvironmentVariable("PIN_SEEDS") != "1") return violation;
+
+        lock (Seeds)
+        {
+            Seeds[mutant] = ulong.Parse(Regex.Match(violation, @"\d+").Value, CultureInfo.InvariantCulture);
+            File.WriteAllLines(FilePath, Seeds.Select(static pin => $"{pin.Key} {pin.Value}").Order(StringComparer.Ordinal));
+        }
+
+        return violation;
+    }
+}
