@@ -160,22 +160,25 @@ internal sealed class MirrorRounds : IDisposable
         return problems;
     }
 
-    /// <summary>A group that reads an incomplete partition keeps all its earlier offsets. Returns those groups by that topic.</summary>
+    /// <summary>
+    /// While any partition is incomplete, all groups keep their earlier offsets, because any of them may have written its results there.
+    /// Returns the groups that keep them, by the topics that they read.
+    /// </summary>
     private ILookup<string, string> SetOffsets(IEnumerable<PointGroup> groups, Dictionary<string, string?[]> problems)
     {
         List<(string Topic, string Group)> held = [];
+        bool lacksRecords = Set.Topics.Any(static mirror => mirror.IsFailed)
+            || problems.Values.Any(static partitions => partitions.Any(static problem => problem is not null));
         foreach (PointGroup group in groups)
         {
             GroupOffset[] offsets = [.. group.Offsets.Where(offset => problems.ContainsKey(offset.Topic))];
-            string[] lacking =
-                [.. offsets.Where(each => problems[each.Topic][each.Partition] is not null).Select(static each => each.Topic).Distinct()];
-            held.AddRange(lacking.Select(topic => (topic, group.Id)));
 
             // Unchanged offsets are compared once a minute, because they may have expired here.
             IReadOnlyList<GroupOffset> earlier = _applied.GetValueOrDefault(group.Id, []);
-            if (lacking.Length > 0 || offsets.Length == 0 || (!_isThoroughRound && offsets.SequenceEqual(earlier))) continue;
+            if (offsets.Length == 0 || (!_isThoroughRound && offsets.SequenceEqual(earlier))) continue;
             PointGroup own = group with { Offsets = offsets };
-            if (_report.Try($"The offsets of the group {group.Id} were not set.", () => GroupCalls.Apply(_terms.Destination, own, earlier)))
+            if (!lacksRecords && _report.Try(
+                $"The offsets of the group {group.Id} were not set.", () => GroupCalls.Apply(_terms.Destination, own, earlier)))
             {
                 _applied[group.Id] = offsets;
             }

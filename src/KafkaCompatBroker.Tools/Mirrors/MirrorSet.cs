@@ -29,6 +29,9 @@ internal sealed class MirroredTopic(MirrorData note)
 
     public string? Problem { get; set; }
 
+    /// <summary>Whether the source has a topic of this name, to which applications may write, but which is not being copied.</summary>
+    public bool IsFailed { get; set; }
+
     /// <summary>What this command and the earlier ones have set for the topic.</summary>
     public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
 
@@ -76,6 +79,7 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
             mirror.Note = note;
             mirror.Problem = FindProblem(note, topic);
             mirror.Source = mirror.Problem is null ? topic : null;
+            mirror.IsFailed = mirror.Problem is not null && topic is not null;
         }
 
         MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];

@@ -88,6 +88,24 @@ public sealed class MirrorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_failed_topic_holds_back_the_groups_of_other_topics_until_it_is_left_out()
+    {
+        await _old.Node.CreateTopicAsync("invoices");
+        await _old.WriteAsync("invoices", "first");
+        await MirrorUntilAsync("get-offsets --topic invoices", "invoices:0:1");
+        await _old.RunAsync("topics --delete --topic invoices");
+        await _old.Node.CreateTopicAsync("invoices");
+        await _old.WriteAsync("orders", "billed");
+        await _old.CommitAsync("billing", "orders", 1);
+
+        await MirrorUntilAsync("mirror describe", "held back: billing");
+        Assert.Equal(-1, _new.Committed("billing", "orders"));
+
+        await using ToolRun mirror = new(_new.Line($"mirror run {Source("topics.exclude=_.*,invoices")}"));
+        await UntilAsync(() => _new.Committed("billing", "orders") == 1);
+    }
+
+    [Fact]
     public async Task A_topic_that_exists_is_neither_mirrored_nor_deleted()
     {
         await _new.Node.CreateTopicAsync("orders");
