@@ -13,6 +13,19 @@ public sealed class BackupTests
 
     private readonly Dictionary<string, byte[]> _objects = [];
 
+    [Theory]
+    [InlineData(9, false)]
+    [InlineData(10, true)]
+    [InlineData(19, true)]
+    [InlineData(20, false)]
+    public void Records_that_were_purged_during_a_backup_count_if_a_group_had_yet_to_read_them(long committed, bool isFound)
+    {
+        Point read = new("cluster", 0, [new("t", default, [new(10, 30)])]) { Groups = [new("g", false, [new("t", 0, committed, "")])] };
+        Point stored = read with { Topics = [new("t", default, [new(20, 30)])] };
+
+        Assert.Equal(isFound, PurgedWork.Find(read, stored).Contains(new("t", 0)));
+    }
+
     [Fact]
     public void Every_flipped_bit_of_a_point_is_noticed()
     {

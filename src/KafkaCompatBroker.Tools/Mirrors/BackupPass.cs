@@ -11,7 +11,9 @@ using KafkaCompatBroker.Tools.Mirrors.Stores;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
-/// <summary>Stores the records that a point has beyond an earlier one. A backup does that once, or again after compaction.</summary>
+/// <summary>
+/// Stores the records that a point has beyond an earlier one. A backup does that once, or again if some were removed meanwhile.
+/// </summary>
 internal sealed class BackupPass(
     ToolContext context, ClusterAccess cluster, BackupStore store, CopyReport report, CopyPace pace, string run)
 {
@@ -23,6 +25,9 @@ internal sealed class BackupPass(
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
     public HashSet<TopicPartition> Compacted { get; private set; } = [];
+
+    /// <summary>The partitions in which the last pass has found <see cref="PurgedWork"/>.</summary>
+    public HashSet<TopicPartition> Purged { get; private set; } = [];
 
     /// <summary>Returns the point with its objects. A dry run only says what it would copy.</summary>
     public Point Run(Point point, Point? previous)
@@ -47,7 +52,9 @@ internal sealed class BackupPass(
         PartitionCopy[] withGaps = [.. _copies.Values.Where(static copy => copy.HasMetGap)];
         foreach (PartitionCopy copy in withGaps) _logs[copy.Key].NoteGap(_firstPointMs.Value);
         Compacted = [.. from copy in withGaps where copy.IsDone && TopicProperties.IsCompacted(copy.Topic.Properties) select copy.Key];
-        return Finish(point);
+        Point stored = Finish(point);
+        Purged = PurgedWork.Find(point, stored);
+        return stored;
     }
 
     /// <summary>The point of the last pass, with what all passes have found.</summary>
@@ -55,16 +62,21 @@ internal sealed class BackupPass(
     {
         Topics = point.Topics.ToArray(topic =>
         {
-            const string Problem = "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms.";
             PointPartition[] partitions = topic.Partitions.ToArray((partition, index) => partition with
             {
                 IsReplaced = _replaced.Contains(new(topic.Name, index)),
-                Problem = partition.Problem ?? (Compacted.Contains(new(topic.Name, index)) ? Problem : null),
+                Problem = partition.Problem ?? FindRemoval(new(topic.Name, index)),
             });
             report.Problems(topic.Name, partitions.Select(static partition => partition.Problem));
             return topic with { Partitions = partitions };
         }),
     };
+
+    private string? FindRemoval(TopicPartition key) =>
+        Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
+        : Purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
+            + "again, with a higher --bytes-per-second if that is set."
+        : null;
 
     private static long StartOf(PartitionCopy copy) => copy.Topic.Partitions[copy.Index].Start;
 

@@ -28,18 +28,18 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
         PointKey[] keys = store.ListPoints();
         Point? previous = ReadPrevious(keys, pattern?.ToString());
         long afterMs = keys.LastOrDefault()?.TimeMs ?? 0;
-        Point point = ReadPoint(pattern, afterMs);
+        Point point = ReadPoint(pattern, afterMs, previous);
         if (previous is not null) RequireSameCluster(previous, point);
         BackupPass pass = new(context, cluster, store, report, pace, _run);
         point = pass.Run(point, previous);
         if (report.IsDryRun) return (point, previous);
 
-        // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. All topics
-        // are continued, so that the point remains one state of the cluster.
-        for (int passes = 1; pass.Compacted.Count > 0 && passes < PassesMax; passes++)
+        // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. Likewise
+        // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
+        for (int passes = 1; pass.Compacted.Count + pass.Purged.Count > 0 && passes < PassesMax; passes++)
         {
             report.HasProblems = false;
-            point = pass.Run(ReadPoint(pattern, afterMs), point);
+            point = pass.Run(ReadPoint(pattern, afterMs, point), point);
         }
 
         point = pass.Conclude(point) with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, _filter) };
@@ -95,9 +95,9 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
     }
 
     /// <summary>All that the user may not read is named before any record is copied.</summary>
-    private Point ReadPoint(TopicPattern? pattern, long afterMs)
+    private Point ReadPoint(TopicPattern? pattern, long afterMs, Point? earlier)
     {
-        PointReader reader = new(context, cluster, report, _filter, pattern);
+        PointReader reader = new(context, cluster, report, _filter, pattern) { KnownGroups = earlier?.Groups ?? [] };
         PointTopic[] topics = reader.ReadTopics();
         if (pattern is not null && topics.Length == 0)
         {

@@ -28,6 +28,17 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_group_of_the_last_point_is_asked_for_when_no_broker_lists_it()
+    {
+        await _old.CommitAsync("shop", "orders", 0);
+        await _old.RunAsync($"{Backup} --topics orders");
+        await _old.RunAsync("acls --add --deny-principal User:* --operation Describe --group shop");
+        await _old.RunAsync("acls --add --deny-principal User:* --operation Describe --cluster");
+
+        await _old.FailsAsync($"{Backup} --topics orders", "the group shop cannot be read");
+    }
+
+    [Fact]
     public async Task A_new_cluster_gets_records_offsets_properties_acls_and_quotas()
     {
         await _old.WriteTransactionsAsync("orders");

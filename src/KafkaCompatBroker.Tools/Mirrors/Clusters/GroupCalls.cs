@@ -18,14 +18,12 @@ internal static class GroupCalls
     /// The groups that the filter accepts and that have offsets. Offsets in an open transaction are not waited for: the committed ones
     /// before them can only repeat work.
     /// </summary>
-    public static List<PointGroup> ReadAll(ClusterAccess cluster, CopyFilter filter, List<string> problems)
+    public static List<PointGroup> ReadAll(ClusterAccess cluster, CopyFilter filter, IEnumerable<PointGroup> known, List<string> problems)
     {
         List<PointGroup> groups = [];
-        foreach ((int coordinator, ListGroupsResponse.ListedGroup listed) in List(cluster))
+        foreach ((string id, bool isShare, int? coordinator) in FindAll(cluster, known).DistinctBy(static group => group.Id))
         {
-            if (!filter.HasGroup(listed.GroupId)) continue;
-            string id = listed.GroupId;
-            bool isShare = listed.ProtocolType == Share;
+            if (!filter.HasGroup(id)) continue;
             try
             {
                 GroupOffset[] offsets = Read(cluster, id, isShare, coordinator);
@@ -93,6 +91,12 @@ internal static class GroupCalls
         // A leader epoch of the source means nothing here.
         static CommittedOffset Committed(GroupOffset offset) => new(offset.Offset) { Metadata = offset.Metadata };
     }
+
+    // No broker lists a group while its coordinator moves. The second listing is made when the groups of the first have been read.
+    private static IEnumerable<(string Id, bool IsShare, int? Coordinator)> FindAll(ClusterAccess cluster, IEnumerable<PointGroup> known) =>
+        Enumerable.Range(0, 2).SelectMany(_ => List(cluster))
+            .Select(static each => (each.Group.GroupId, each.Group.ProtocolType == Share, (int?)each.Coordinator))
+            .Concat(known.Select(static group => (group.Id, group.IsShareGroup, (int?)null)));
 
     private static IEnumerable<(int Coordinator, ListGroupsResponse.ListedGroup Group)> List(ClusterAccess cluster) => cluster.Admin
         .CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", new(), static response => (response.ErrorCode, null))

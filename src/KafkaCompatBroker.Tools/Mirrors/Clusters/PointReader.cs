@@ -29,6 +29,9 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
     /// <summary>How long the point waits for the transactions that are open when it begins.</summary>
     public int TransactionWaitMs { get; init; } = MinuteMs;
 
+    /// <summary>The groups of an earlier point. Their coordinators are asked for them even if no broker lists them.</summary>
+    public IReadOnlyList<PointGroup> KnownGroups { get; init; } = [];
+
     /// <summary>
     /// The topics without their offsets. All partitions of one on which the user lacks a right have that as their problem.
     /// </summary>
@@ -92,17 +95,18 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
                 + $"{CopyReport.Count(_offlineCoordinators, "partition")} of {TopicName.GroupMetadata} without a leader.");
         }
 
+        // The starts come before the groups, so that what a group purges meanwhile is noticed.
+        Dictionary<TopicPartition, string> unreadable = [];
+        TopicPartition[] all = [.. topics.Where(static topic => topic.IsComplete()).SelectMany(PartitionsOf)];
+        Dictionary<TopicPartition, long> starts = List(all, OffsetListing.Earliest, unreadable);
         Dictionary<string, int> counts = topics.ToDictionary(static topic => topic.Name, static topic => topic.Partitions.Count);
         PointGroup[] groups =
         [
-            .. from each in GroupCalls.ReadAll(source, filter, problems)
+            .. from each in GroupCalls.ReadAll(source, filter, KnownGroups, problems)
                let offsets = each.Offsets.Where(offset => (uint)offset.Partition < counts.GetValueOrDefault(offset.Topic)).ToArray()
                where offsets.Length > 0
                select each with { Offsets = offsets },
         ];
-        Dictionary<TopicPartition, string> unreadable = [];
-        TopicPartition[] all = [.. topics.Where(static topic => topic.IsComplete()).SelectMany(PartitionsOf)];
-        Dictionary<TopicPartition, long> starts = List(all, OffsetListing.Earliest, unreadable);
         Dictionary<TopicPartition, long> ends = List(starts.Keys, OffsetListing.Latest, unreadable);
         if (awaitsTransactions && AwaitTransactions(ends)) ends = List(ends.Keys, OffsetListing.Latest, unreadable);
 
