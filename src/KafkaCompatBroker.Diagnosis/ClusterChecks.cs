@@ -121,11 +121,7 @@ public sealed class ClusterChecks(ClusterFacts cluster)
             };
         }
 
-        IGrouping<string?, MemberFacts>[] releases =
-            [.. cluster.Members.Where(static member => member.Release is not null).GroupBy(static member => member.Release)];
-        yield return OfDetails(
-            Findings.MixedVersions,
-            releases.Length < 2 ? [] : releases.Select(static alike => $"{alike.Key}: nodes {string.Join(", ", alike.Select(IdOf))}"));
+        yield return ReleaseMix.Find(cluster.Members);
         yield return OfDetails(Findings.UnusedRule, cluster.UnusedRules);
         yield return OfTopics(Findings.MirrorBehind, static (topic, _) => topic.MirrorAgeMs > MirrorAgeMsMax);
         if (cluster.BackupAgeMs is > BackupAgeMsMax and long ageMs)

@@ -29,6 +29,21 @@ public sealed class ClusterChecksTests
 
     public static TheoryData<string> Expected => [.. Cases.Keys];
 
+    [Theory]
+    [InlineData("1.0+a", "")]
+    [InlineData("", "")]
+    [InlineData("1.0+b", "1.0+a: nodes 1; 1.0+b: nodes 2")]
+    public void Two_builds_of_one_release_are_reported_once(string second, string details)
+    {
+        MemberFacts[] nodes = [new(2) { Release = second }, new(1) { Release = "1.0+a" }, new(3)];
+        List<Finding> findings = [];
+
+        ReleaseMix.AddTo(findings, nodes);
+        ReleaseMix.AddTo(findings, nodes);
+
+        Assert.Equal(details, string.Join("; ", findings.SelectMany(static finding => finding.Details)));
+    }
+
     [Fact]
     public void The_default_minimum_is_not_raised_for_topics_with_two_replicas() =>
         Assert.EndsWith("--entity-name orders", Assert.Single(new ClusterChecks(Cases["minIsrOne"]).FindAll()).Command);

@@ -1,3 +1,4 @@
+using System.Reflection;
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
@@ -27,6 +28,9 @@ internal sealed class NodeDoctor(
 {
     // Every read of one MBean reads all sources of metrics.
     private const long MetricLifeMs = 5_000;
+
+    // Enough digits to tell builds apart.
+    private const int CommitLength = 8;
 
     // The findings matter most when other nodes do not respond.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -65,6 +69,11 @@ internal sealed class NodeDoctor(
         }
     }
 
+    // Only the executable is stamped with the commit. A program that embeds a node has a version and a commit of its own.
+    private static string ReleaseWithCommit() => Assembly.GetEntryAssembly() is { } program && program.GetName().Name == "kafka-broker"
+        && program.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+') is [var version, var commit]
+            ? $"{version}+{commit[..Math.Min(commit.Length, CommitLength)]}" : Release;
+
     private static async Task<T?> UnlessLateAsync<T>(Task<T> call, TimeProvider time)
         where T : class
     {
@@ -82,7 +91,7 @@ internal sealed class NodeDoctor(
         DescribeFindingsResponse[] others = [.. (await ofVoters.WithoutHostPool()).OfType<DescribeFindingsResponse>()];
         return new()
         {
-            Nodes = [new() { NodeId = cluster.NodeId, Release = Release }, .. others.SelectMany(static other => other.Nodes)],
+            Nodes = [new() { NodeId = cluster.NodeId, Release = ReleaseWithCommit() }, .. others.SelectMany(static other => other.Nodes)],
             Findings = [.. own.ToArray(static finding => finding.ToWire()), .. others.SelectMany(static other => other.Findings)],
         };
     }

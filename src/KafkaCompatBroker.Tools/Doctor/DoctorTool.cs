@@ -37,8 +37,8 @@ internal static class DoctorTool
             Examination examination = new(client);
             Finding[] findings = examination.Run(context.NowMs)
                 .ToArray(finding => finding.WithConnection(ConnectionOf(given)));
-            if (given.Has("json")) PrintJson(context, findings, examination.NotChecked);
-            else PrintText(context, findings, examination.NotChecked);
+            if (given.Has("json")) PrintJson(context, findings, examination);
+            else PrintText(context, findings, examination);
             return findings.Length == 0 ? 0 : findings[0].IsCritical ? 2 : 1;
         }
         catch (Exception problem) when (ToolFailure.Covers(problem))
@@ -57,8 +57,11 @@ internal static class DoctorTool
     private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,".Contains(letter))
         ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    private static void PrintText(ToolContext context, Finding[] findings, List<string> notChecked)
+    private static void PrintText(ToolContext context, Finding[] findings, Examination examination)
     {
+        context.Out.WriteLine("Releases:");
+        foreach (string release in ReleaseMix.Describe(examination.Nodes)) Line(release);
+        context.Out.WriteLine();
         foreach (Finding finding in findings)
         {
             context.Out.WriteLine($"{finding.Severity.ToUpperInvariant()} {finding.Kind}: {finding.Summary}");
@@ -71,7 +74,7 @@ internal static class DoctorTool
             context.Out.WriteLine();
         }
 
-        foreach (string line in notChecked) context.Out.WriteLine($"Not checked: {line}");
+        foreach (string line in examination.NotChecked) context.Out.WriteLine($"Not checked: {line}");
         int critical = findings.Count(static finding => finding.IsCritical);
         context.Out.WriteLine(findings.Length == 0 ? "No findings." : $"Critical: {critical}. Warnings: {findings.Length - critical}.");
 
@@ -80,13 +83,16 @@ internal static class DoctorTool
             context.Out.WriteLine("  " + string.Concat(text.Select(static letter => char.IsControl(letter) ? ' ' : letter)));
     }
 
-    private static void PrintJson(ToolContext context, Finding[] findings, List<string> notChecked)
+    private static void PrintJson(ToolContext context, Finding[] findings, Examination examination)
     {
         IEnumerable<string> objects = findings.Select(static finding =>
             $"\n{{\"kind\":{Json.Quote(finding.Kind)},\"severity\":\"{finding.Severity}\",\"summary\":{Json.Quote(finding.Summary)},"
             + $"\"topics\":{List(finding.Topics)},\"nodes\":[{string.Join(',', finding.Nodes)}],\"details\":{List(finding.Details)},"
             + $"\"remedy\":{Json.Quote(finding.Remedy)},\"command\":{Json.Quote(finding.Command)}}}");
-        context.Out.WriteLine($$"""{"findings":[{{string.Join(',', objects)}}],"notChecked":{{List(notChecked)}}}""");
+        string nodes =
+            string.Join(',', examination.Nodes.Select(static node => $$"""{"id":{{node.Id}},"release":{{Json.Quote(node.Release)}}}"""));
+        context.Out.WriteLine(
+            $$"""{"findings":[{{string.Join(',', objects)}}],"notChecked":{{List(examination.NotChecked)}},"nodes":[{{nodes}}]}""");
 
         static string List(IEnumerable<string> texts) => $"[{string.Join(',', texts.Select(Json.Quote))}]";
     }

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Doctor;
 
@@ -11,7 +12,9 @@ internal sealed class Examination(ClusterClient client)
     private const short FirstVersionWithFencedBrokers = 2;
 
     private readonly List<Finding> _findings = [];
-    private readonly HashSet<int> _examined = [];
+
+    // The release that each node has named.
+    private readonly Dictionary<int, string> _examined = [];
 
     // The brokers that do not have DescribeFindings.
     private readonly Dictionary<int, string> _releases = [];
@@ -19,6 +22,9 @@ internal sealed class Examination(ClusterClient client)
 
     /// <summary>What could not be looked at, and why.</summary>
     public List<string> NotChecked { get; } = [];
+
+    /// <summary>All brokers, and the other voters that have responded, with their releases as far as they are known.</summary>
+    public MemberFacts[] Nodes { get; private set; } = [];
 
     public Finding[] Run(long nowMs)
     {
@@ -31,7 +37,7 @@ internal sealed class Examination(ClusterClient client)
         List<int> silent = [];
         foreach (int id in brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId))
         {
-            if (_examined.Contains(id)) continue;
+            if (_examined.ContainsKey(id)) continue;
             if (!client.Attempt(() => Ask(client.Broker(id), id))) silent.Add(id);
         }
 
@@ -50,6 +56,11 @@ internal sealed class Examination(ClusterClient client)
                 + "Kafka or an earlier release");
         }
 
+        Nodes = brokers.Select(static broker => broker.BrokerId).Union(_examined.Keys).Order().ToArray(id => new MemberFacts(id)
+        {
+            Release = _examined.GetValueOrDefault(id) is { Length: > 0 } named ? named : _releases.GetValueOrDefault(id),
+        });
+        ReleaseMix.AddTo(_findings, Nodes);
         return Finding.Merge(_findings);
     }
 
@@ -87,7 +98,7 @@ internal sealed class Examination(ClusterClient client)
         NotChecked.AddRange(response.Nodes.Where(static node => node.Release.Length == 0)
             .Select(static node => $"controller {node.NodeId}: the principal of the brokers needs DESCRIBE on the cluster"));
         _hasCluster = true;
-        _examined.UnionWith(response.Nodes.Select(static node => node.NodeId));
+        foreach (DescribeFindingsResponse.NodeData node in response.Nodes) _examined[node.NodeId] = node.Release;
         _findings.AddRange(response.Findings.Select(Finding.FromWire));
         return hasBalancer;
     }

@@ -22,6 +22,7 @@ internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> 
         ILookup<int, string> releases =
             received.SelectMany(static response => response.Nodes).ToLookup(static found => found.NodeId, static found => found.Release);
         List<Finding> findings = [.. received.SelectMany(static response => response.Findings).Select(Finding.FromWire)];
+        ReleaseMix.AddTo(findings, releases.Select(static named => new MemberFacts(named.Key) { Release = named.First() }));
         if (asked.Length == 0 || !releases.Contains(asked.Min()))
         {
             findings.AddRange(new ClusterChecks(FactsOf(node, snapshot)).FindOutages());
