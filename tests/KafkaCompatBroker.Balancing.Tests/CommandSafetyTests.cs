@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -17,6 +18,34 @@ public sealed class CommandSafetyTests
 
         Assert.Equal(expected, cluster.Command(BalanceOperation.Decommission, voters).ErrorCode);
         Assert.Equal(expected == ErrorCode.None, cluster.Image.IsDraining(voters));
+    }
+
+    [Fact]
+    public void A_voter_that_fails_during_a_decommission_holds_up_its_last_step_unless_that_is_accepted()
+    {
+        BalancedCluster cluster = new(5) { Quorum = new([1, 2, 3, 4, 5], [1, 2, 3, 4, 5], IsDynamic: true) };
+        cluster.Command(BalanceOperation.Decommission, 5);
+        cluster.Run(2);
+        Assert.True(cluster.Quorum.MayRemove(cluster.Image, 5));
+
+        cluster.Quorum = cluster.Quorum with { CaughtUp = [1, 2, 3, 5] };
+        Assert.False(cluster.Quorum.MayRemove(cluster.Image, 5));
+
+        AlterBalanceRequest accepting = new() { Operation = (sbyte)BalanceOperation.Decommission, BrokerId = 5, AcceptsUnavoidable = true };
+        cluster.Fixture.Run(
+            new BalanceCommand(cluster.Engine, BalanceView.Of(cluster.Fixture.Controller), cluster.Quorum, accepting).Decide(new([])));
+        Assert.True(cluster.Quorum.MayRemove(cluster.Image, 5));
+    }
+
+    [Fact]
+    public void A_voter_that_is_resumed_leaves_no_note_of_its_decommission()
+    {
+        BalancedCluster cluster = new(4) { Quorum = new([1, 2, 3, 4], [1, 2, 3, 4], IsDynamic: true) };
+        cluster.Command(BalanceOperation.Decommission, 4);
+        cluster.Command(BalanceOperation.ResumeNode, 4);
+        cluster.Run(2);
+
+        Assert.Empty(OwnNotes.Of(cluster.Image));
     }
 
     [Fact]

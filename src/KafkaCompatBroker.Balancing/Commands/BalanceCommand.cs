@@ -175,10 +175,13 @@ public sealed class BalanceCommand(
                 + $"until you make the quorum dynamic: {MakeDynamic}");
         }
 
-        int[] staying = [.. quorum.Voters.Where(voter => voter != _id && view.Image.IntentOf(voter) != NodeIntent.Decommission)];
+        int[] staying = quorum.StayingWithout(view.Image, _id);
         if (staying.Length == 0) return Refuse(ErrorCode.InvalidRequest, $"Node {_id} is the last voter of the controller quorum.");
         if (quorum.Directories.TryGetValue(_id, out Uuid directory)) _edits[BalanceNotes.Of(BalanceNotes.Left, _id)] = directory.ToString();
+        string spare = BalanceNotes.Of(BalanceNotes.Spare, _id);
+        if (request.AcceptsUnavoidable) _edits[spare] = null;
         if (request.AcceptsUnavoidable || view.Image.IntentOf(_id) == NodeIntent.Decommission) return null;
+        _edits[spare] = "true";
         if (staying.Length < VotersMin)
         {
             return Refuse(
@@ -188,7 +191,7 @@ public sealed class BalanceCommand(
         }
 
         int[] behind = [.. staying.Except(quorum.CaughtUp)];
-        return 2 * (staying.Length - behind.Length - 1) > staying.Length ? null : Refuse(
+        return quorum.CanSpareOneOf(staying) ? null : Refuse(
             ErrorCode.NotEnoughReplicas, $"Node {_id} cannot leave the controller quorum yet, because that would have no voter to spare. "
             + $"Start these voters: {string.Join(", ", behind)}. --accept-unavoidable allows it.");
     }

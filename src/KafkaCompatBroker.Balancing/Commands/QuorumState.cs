@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Balancing.Commands;
@@ -40,6 +41,14 @@ public sealed record QuorumState(IReadOnlyList<int> Voters, IReadOnlyList<int> C
     /// <summary>Whether a node follows with a new disk, while its vote still belongs to the lost one.</summary>
     public bool HasLostVote(int id) => IsDynamic && Voters.Contains(id) && !CaughtUp.Contains(id) && Observers?.Contains(id) == true;
 
-    /// <summary>Whether the quorum still has a majority that is caught up after a voter has been removed.</summary>
-    public bool KeepsMajorityWithout(int id) => 2 * CaughtUp.Count(voter => voter != id) > Voters.Count - 1;
+    /// <summary>Whether a decommissioned voter may be removed now. Others may have failed while it was drained.</summary>
+    public bool MayRemove(MetadataImage image, int id) => 2 * CaughtUp.Count(voter => voter != id) > Voters.Count - 1
+        && (!OwnNotes.Of(image).ContainsKey(BalanceNotes.Of(BalanceNotes.Spare, id)) || CanSpareOneOf(StayingWithout(image, id)));
+
+    /// <summary>The other voters that are not being decommissioned.</summary>
+    internal int[] StayingWithout(MetadataImage image, int id) =>
+        [.. Voters.Where(voter => voter != id && image.IntentOf(voter) != NodeIntent.Decommission)];
+
+    /// <summary>Whether a quorum of these voters has a majority that is caught up after one more has failed.</summary>
+    internal bool CanSpareOneOf(int[] voters) => 2 * (voters.Count(CaughtUp.Contains) - 1) > voters.Length;
 }

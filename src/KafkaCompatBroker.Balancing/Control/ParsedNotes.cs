@@ -50,7 +50,7 @@ internal sealed class ParsedNotes
 
     public HashSet<TopicIdPartition> TakenByOperator { get; } = [];
 
-    /// <summary>The names of notes that are malformed, or whose topic has been deleted.</summary>
+    /// <summary>The names of notes that are malformed, whose topic has been deleted, or whose decommission has ended.</summary>
     public List<string> Useless { get; } = [];
 
     private static int? Number(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
@@ -68,6 +68,8 @@ internal sealed class ParsedNotes
                 if (Number(key) is not { } broker) return false;
                 (kind == BalanceNotes.Node ? Nodes : FullBrokers).Add(broker);
                 return true;
+            case BalanceNotes.Spare:
+                return Number(key) is { } voter && image.IntentOf(voter) == NodeIntent.Decommission;
             case BalanceNotes.Pin:
                 return TopicOf(image, key) is { } pinned && PinnedTopics.Add(pinned.Id);
             case BalanceNotes.Factor:

@@ -30,6 +30,9 @@ public static class BalanceNotes
     /// <summary>By node id: the directory id of a voter that was decommissioned. It may not join the quorum again by itself.</summary>
     public const string Left = "left.";
 
+    /// <summary>By node id: a voter that is being decommissioned leaves the quorum only when the others can spare one more.</summary>
+    public const string Spare = "spare.";
+
     /// <summary>By broker id: its disk is above the limit.</summary>
     public const string Full = "full.";
 

@@ -126,7 +126,8 @@ internal static class NodesTool
                 { Intent: not ((sbyte)NodeIntent.Drain or (sbyte)NodeIntent.Decommission) } => throw Ended(id),
                 { Replicas: > 0 } node => $"Broker {id} has {node.Replicas} replicas: {BalanceClient.Progress(status)}.",
                 { IsVoter: true } when isForGood =>
-                    $"Node {id} is leaving the controller quorum; a majority of the others must be running.",
+                    $"Node {id} is leaving the controller quorum; a majority of the others must be running, and one more "
+                    + "unless you give --accept-unavoidable.",
                 { } node when isForGood && (node.IsFenced || !node.IsBroker) => $"{NameOf(node)} is being unregistered.",
                 _ => null,
             },

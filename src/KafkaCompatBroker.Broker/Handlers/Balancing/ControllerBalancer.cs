@@ -150,7 +150,7 @@ public sealed class ControllerBalancer
         IReadOnlyList<string> actions = await _controller.ExecuteAsync(
             (active, _) => engine.Decide(BalanceView.Of(active), round), CancellationToken.None).WithoutHostPool();
         foreach (string action in actions) BalancerLog.Acted(_logger, action);
-        int[] leaving = [.. round.VotersToRemove.Where(state.KeepsMajorityWithout)];
+        int[] leaving = [.. round.VotersToRemove.Where(id => state.MayRemove(view.Image, id))];
         return (
             [.. quorum.Voters.Select(static voter => voter.Key).Where(voter => leaving.Contains(voter.Id))],
             view.Image.TopicsById.Values.Sum(static topic => topic.Partitions.Length));
