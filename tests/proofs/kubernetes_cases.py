@@ -14,6 +14,7 @@ from kubernetes_load import load
 
 DEPLOY = pathlib.Path(__file__).resolve().parents[2] / "src/KafkaCompatBroker.Host/deploy"
 CHART = DEPLOY / "helm"
+EARLIER_CHART = pathlib.Path(os.environ.get("EARLIER_BROKER_HOME", DEPLOY.parent)).resolve() / "deploy/helm"
 IMAGE = "localhost/kafka-compat-broker"
 SERVICE = "kafka.shop.svc"
 
@@ -43,8 +44,8 @@ def rolled_out(name="kafka"):
     run("kubectl", "rollout", "status", "statefulset", name, "--timeout=290s")
 
 
-def try_values(release="kafka", **values):
-    return attempt("helm", "upgrade", "--install", release, CHART, "--reset-then-reuse-values", "-f", "-", input=json.dumps(values))
+def try_values(release="kafka", chart=CHART, **values):
+    return attempt("helm", "upgrade", "--install", release, chart, "--reset-then-reuse-values", "-f", "-", input=json.dumps(values))
 
 
 def set_values(release="kafka", **values):
@@ -92,7 +93,7 @@ def under_load(topic):
 
 def install():
     """With no value but the image, nothing is open, and no password can be read outside its Secret."""
-    set_values(image=f"{IMAGE}:old")
+    set_values(chart=EARLIER_CHART, image=f"{IMAGE}:old")
     assert len(re.findall(r"^\d +- +up +yes", admin("nodes"), re.MULTILINE)) == 3
     assert "LeaderId" in admin("metadata-quorum", "describe", "--status")
     assert "3 brokers" in kcat(client(), "-L")[1]
@@ -114,6 +115,19 @@ def upgrade():
     assert not set(before.values()) & set(pods().values())
     assert generated == [secret(f"kafka-{name}") for name in ("passwords", "tls", "authority")]
     assert "log.retention.ms=864000000 " in admin("configs", "--describe", "--all", "--broker", 0)
+
+
+def refusals():
+    before = pods()
+    assert_refused("num.partitions", try_values(properties={"num.partitions": "many"}))
+    assert_refused("the name cannot change", try_values(nameOverride="other"))
+    assert "=many" not in get("configmap", "kafka-config")["data"]["server.properties"]
+    set_values(refuseScaleDown=True)
+    scale_to = ("kubectl", "scale", "statefulset", "kafka", "--dry-run=server", "--replicas")
+    wait_for("the policy", lambda: "with helm upgrade" in attempt(*scale_to, 2)[1])
+    assert_refused("with helm upgrade", attempt(*scale_to, 0))
+    run(*scale_to, 4)
+    assert pods() == before
 
 
 def scale():
@@ -278,6 +292,35 @@ def own_secrets():
     run("helm", "uninstall", "own")
 
 
+def one_pod():
+    """A release with a name of its own keeps a changed password, and grows."""
+    def change(**values):
+        is_done, output = try_values("small", **values)
+        assert is_done, output
+        rolled_out("small-kafka")
+
+    def tool(*arguments, **options):
+        return admin(*arguments, pod="small-kafka-0", **options)
+
+    change(image=f"{IMAGE}:new", nameOverride="kafka", replicas=1, controllers=1, auth={"users": ["shop"]}, podLabels={"team": "shop"},
+           volumes=[{"name": "more", "emptyDir": {}}], volumeMounts=[{"name": "more", "mountPath": "/mnt/more"}])
+    tool("topics", "--create", "--topic", "single")
+    run("helm", "rollback", "small", 1)
+    run("kubectl", "patch", "secret", "small-kafka-passwords", "-p", json.dumps({"stringData": {"shop": "changed"}}))
+    change()
+    assert_refused("shop would get an earlier password", attempt("helm", "rollback", "small", 1))
+    run("helm", "rollback", "small", 3)
+    change(replicas=3)
+    assert secret("small-kafka-passwords")["shop"] == "changed"
+    assert "min.insync.replicas=2 " in tool("configs", "--describe", "--broker-defaults")
+    tool("console-producer", "--topic", "single", "--sync", input="x\n")
+    assert tool("get-offsets", "--topic", "single") == "single:0:1"
+    stop = ("kubectl", "delete", "-l", "app.kubernetes.io/instance=small")
+    run(*stop, "statefulsets", "--cascade=orphan")
+    run(*stop, "pods", "--grace-period=5", timeout=120)
+    run("helm", "uninstall", "small")
+
+
 def reinstall():
     """Volumes, passwords and the authority outlive the release."""
     before = client()
@@ -312,5 +355,5 @@ def manifest():
 
 
 CASES = {case.__name__: case for case in (
-    install, upgrade, scale, eviction, node_port, load_balancer, racks_and_registry, service_monitor, backup_and_tiering, own_secrets,
-    reinstall, manifest)}
+    install, upgrade, refusals, scale, eviction, node_port, load_balancer, racks_and_registry, service_monitor, backup_and_tiering,
+    own_secrets, one_pod, reinstall, manifest)}

@@ -1,17 +1,25 @@
-# docs/kubernetes.md explains these. All objects are named after the release, here NAME.
+# docs/kubernetes.md explains these. All objects are named after NAME: the release, or RELEASE-nameOverride, or fullnameOverride.
+# Set one of the two if this chart is a dependency. NAME cannot change later.
+nameOverride: ""
+fullnameOverride: ""
+
 image: kafka-compat-broker
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
 # Pods, each a broker. Decommission a broker before you lower this.
 replicas: 3
+# Makes Kubernetes refuse "kubectl scale" to fewer pods. It needs Kubernetes 1.30, and the right to create admission policies.
+refuseScaleDown: false
 # The first pods are also the voters of the controller quorum: 1, 3 or 5. It cannot change later.
 controllers: 3
-# By default it follows from the namespace and the release. It cannot change later.
+# By default it follows from the namespace and NAME. It cannot change later.
 clusterId: ""
 
 # Properties of all nodes, such as num.partitions: 6.
 properties: {}
+# Leaves out the Job that checks the properties before an upgrade.
+skipPropertyCheck: false
 # A Secret of variables for the nodes: KAFKA_* for properties that are secret, AWS_* for tiering.
 environmentSecret: ""
 
@@ -75,8 +83,17 @@ serviceMonitor:
   labels: {}
 
 resources: { requests: { cpu: 100m, memory: 256Mi } }
+# Of the backup and the other Jobs. By default they have small requests, and the limits of the nodes.
+jobResources: {}
 # On OpenShift set fsGroup to null.
 podSecurityContext: { runAsNonRoot: true, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, seccompProfile: { type: RuntimeDefault } }
+# Labels of all objects and pods, and of the pods alone.
+commonLabels: {}
+podLabels: {}
+priorityClassName: ""
+# Further volumes of the nodes, such as for a keytab.
+volumes: []
+volumeMounts: []
 podAnnotations: {}
 serviceAccountAnnotations: {}
 nodeSelector: {}

@@ -1,11 +1,46 @@
-{{- define "kafka.selector" -}}
-app.kubernetes.io/name: kafka-compat-broker, app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- /* By default without the name of the chart, also as a dependency: installed releases find their volumes by it. */}}
+{{- define "kafka.name" -}}
+{{ .Values.fullnameOverride | default (list .Release.Name .Values.nameOverride | compact | uniq | join "-") }}
 {{- end }}
 
-{{- define "kafka.service" }}{{ .Release.Name }}.{{ .Release.Namespace }}.svc{{ end }}
-{{- define "kafka.podDomain" }}{{ .Release.Name }}-nodes.{{ .Release.Namespace }}.svc{{ end }}
-{{- define "kafka.passwordSecret" }}{{ .Values.auth.existingSecret | default (print .Release.Name "-passwords") }}{{ end }}
-{{- define "kafka.tlsSecret" }}{{ .Values.tls.existingSecret | default (print .Release.Name "-tls") }}{{ end }}
+{{- /* It differs between two clusters of one release. Kubernetes refuses a change. */}}
+{{- define "kafka.selector" -}}
+{{- $name := include "kafka.name" . -}}
+{{- $application := eq $name .Release.Name | ternary "kafka-compat-broker" (.Values.nameOverride | default $name) -}}
+app.kubernetes.io/name: {{ quote $application }}, app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "kafka.labels" -}}
+{{- $chart := print .Chart.Name "-" .Chart.Version | replace "+" "_" -}}
+{{- $own := dict "helm.sh/chart" $chart "app.kubernetes.io/managed-by" .Release.Service -}}
+{{ merge $own (printf "{%s}" (include "kafka.selector" .) | fromYaml) (.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{- /* Without the chart's version, which would restart the nodes, and without the selector, which would send clients to a Job. */}}
+{{- define "kafka.podLabels" -}}
+{{ merge dict (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toJson }}
+{{- end }}
+
+{{- define "kafka.hook" -}}
+helm.sh/hook: {{ quote . }}, helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded", helm.sh/hook-output-log-policy: hook-failed
+{{- end }}
+
+{{- /* Further items of a list. */}}
+{{- define "kafka.items" -}}
+{{ with . }}{{ toYaml . }}{{ end }}
+{{- end }}
+
+{{- /* A quota may demand limits. The requests stay below any limit, and a Job finds room beside large nodes. */}}
+{{- define "kafka.jobResources" -}}
+{{- $limits := pick ((.Values.resources).limits | default dict) "cpu" "memory" "ephemeral-storage" -}}
+{{- $requests := empty $limits | ternary (dict "cpu" "100m" "memory" "256Mi") (dict "cpu" "10m" "memory" "32Mi") -}}
+{{ .Values.jobResources | default (dict "requests" $requests "limits" $limits) | toJson }}
+{{- end }}
+
+{{- define "kafka.service" }}{{ include "kafka.name" . }}.{{ .Release.Namespace }}.svc{{ end }}
+{{- define "kafka.podDomain" }}{{ include "kafka.name" . }}-nodes.{{ .Release.Namespace }}.svc{{ end }}
+{{- define "kafka.passwordSecret" }}{{ .Values.auth.existingSecret | default (print (include "kafka.name" .) "-passwords") }}{{ end }}
+{{- define "kafka.tlsSecret" }}{{ .Values.tls.existingSecret | default (print (include "kafka.name" .) "-tls") }}{{ end }}
 
 {{- define "kafka.clusterId" -}}
 {{ .Values.clusterId | default (print (include "kafka.service" . | sha256sum | trunc 21) "A") }}
@@ -43,14 +78,22 @@ imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 securityContext: {{ toJson .Values.podSecurityContext }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 {{- end }}
 
-{{- /* What all containers have in common. It ends within the list of mounts, so that more can follow. */}}
-{{- define "kafka.container" -}}
+{{- /* What all containers have in common. */}}
+{{- define "kafka.image" -}}
 image: {{ quote .Values.image }}
 imagePullPolicy: {{ .Values.imagePullPolicy }}
 securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 terminationMessagePolicy: FallbackToLogsOnError
+{{- end }}
+
+{{- /* A container with the files of the cluster. It ends within the list of mounts, so that more can follow. */}}
+{{- define "kafka.container" -}}
+{{ include "kafka.image" . }}
 volumeMounts:
   - { name: config, mountPath: /mnt/shared/config }
   - { name: config, mountPath: /usr/local/bin/kafka-admin, subPath: kafka-admin }
@@ -61,7 +104,7 @@ volumeMounts:
 {{- /* The voters' own names, because they also resolve while no pod is ready. */}}
 {{- define "kafka.bootstrapServers" -}}
 {{- range $id := until (int .Values.controllers) -}}
-{{ if $id }},{{ end }}{{ $.Release.Name }}-{{ $id }}.{{ include "kafka.podDomain" $ }}:9092
+{{ if $id }},{{ end }}{{ include "kafka.name" $ }}-{{ $id }}.{{ include "kafka.podDomain" $ }}:9092
 {{- end }}
 {{- end }}
 
@@ -71,7 +114,7 @@ volumeMounts:
 restartPolicy: Never
 # Optional, because Argo CD runs the check before an upgrade also before it has made these.
 volumes:
-  - { name: config, configMap: { name: {{ .Release.Name }}-config, defaultMode: 0555, optional: true } }
+  - { name: config, configMap: { name: {{ include "kafka.name" . }}-config, defaultMode: 0555, optional: true } }
   - name: passwords
     secret: { secretName: {{ include "kafka.passwordSecret" . }}, items: [{ key: admin, path: admin }], optional: true }
   - name: tls
@@ -79,6 +122,6 @@ volumes:
 containers:
   - name: tool
     {{- include "kafka.container" . | nindent 4 }}
-    resources: { requests: { cpu: 100m, memory: 256Mi } }
+    resources: {{ include "kafka.jobResources" . }}
     env: [{ name: BOOTSTRAP_SERVERS, value: {{ include "kafka.bootstrapServers" . | quote }} }]
 {{- end }}

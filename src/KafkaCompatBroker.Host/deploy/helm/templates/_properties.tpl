@@ -13,7 +13,7 @@ balance.mode: auto
 delete.topic.keep.ms: 86400000
 metrics.login.required: true
 console.listener.name: CLIENT
-console.hosts: {{ .Release.Name }},{{ include "kafka.service" . }},{{ include "kafka.service" . }}.cluster.local
+console.hosts: {{ include "kafka.name" . }},{{ include "kafka.service" . }},{{ include "kafka.service" . }}.cluster.local
 sasl.enabled.mechanisms: PLAIN,SCRAM-SHA-512
 # Nodes know each other by a password, so a renewed certificate may have other names.
 ssl.allow.dn.changes: true
@@ -45,7 +45,7 @@ ssl.truststore.location: /etc/kafka/tls/ca.crt
 {{ include "kafka.commonProperties" . }}
 log.dirs: /var/lib/kafka/data/log
 controller.quorum.voters: {{ range $id := until (int .Values.controllers) -}}
-  {{ if $id }},{{ end }}{{ $id }}@{{ $.Release.Name }}-{{ $id }}.{{ include "kafka.podDomain" $ }}:9093
+  {{ if $id }},{{ end }}{{ $id }}@{{ include "kafka.name" $ }}-{{ $id }}.{{ include "kafka.podDomain" $ }}:9093
 {{- end }}
 controller.listener.names: CONTROLLER
 inter.broker.listener.name: INTERNAL

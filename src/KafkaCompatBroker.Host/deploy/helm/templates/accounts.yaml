@@ -1,17 +1,21 @@
+{{- $name := include "kafka.name" . -}}
 apiVersion: v1
 kind: ServiceAccount
-metadata: { name: {{ .Release.Name }}, annotations: {{ toJson .Values.serviceAccountAnnotations }} }
+metadata:
+  name: {{ $name }}
+  labels: {{ include "kafka.labels" . }}
+  annotations: {{ toJson .Values.serviceAccountAnnotations }}
 {{- if .Values.rackLabel }}
-{{- $name := printf "%s:%s:read-nodes" .Release.Namespace .Release.Name }}
+{{- $role := printf "%s:%s:read-nodes" .Release.Namespace $name }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
-metadata: { name: {{ quote $name }} }
+metadata: { name: {{ quote $role }}, labels: {{ include "kafka.labels" . }} }
 rules: [{ apiGroups: [""], resources: [nodes], verbs: [get] }]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
-metadata: { name: {{ quote $name }} }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $name }} }
-subjects: [{ kind: ServiceAccount, name: {{ .Release.Name }}, namespace: {{ quote .Release.Namespace }} }]
+metadata: { name: {{ quote $role }}, labels: {{ include "kafka.labels" . }} }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ quote $role }} }
+subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ quote .Release.Namespace }} }]
 {{- end }}

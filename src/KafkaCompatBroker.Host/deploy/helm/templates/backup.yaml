@@ -1,7 +1,8 @@
+{{- $name := include "kafka.name" . -}}
 {{- if .Values.backup.to }}
 apiVersion: batch/v1
 kind: CronJob
-metadata: { name: {{ .Release.Name }}-backup }
+metadata: { name: {{ $name }}-backup, labels: {{ include "kafka.labels" . }} }
 spec:
   schedule: {{ quote .Values.backup.schedule }}
   concurrencyPolicy: Forbid
@@ -9,8 +10,9 @@ spec:
     spec:
       backoffLimit: 2
       template:
+        metadata: { labels: {{ include "kafka.podLabels" . }} }
         spec:
-          serviceAccountName: {{ .Release.Name }}
+          serviceAccountName: {{ $name }}
           {{- include "kafka.toolPod" . | nindent 10 }}
               command: [kafka-admin, backup, --record-time, --store-config=/mnt/shared/config/backup.properties]
               args: [{{ print "--to=" .Values.backup.to | quote }}, {{ print "--keep=" .Values.backup.keep | quote }}]

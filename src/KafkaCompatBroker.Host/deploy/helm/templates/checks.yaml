@@ -1,6 +1,10 @@
+{{- $name := include "kafka.name" . -}}
 {{- /* What values.schema.json cannot say, or not with the way out. */}}
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,37}$" .Release.Name) }}
-  {{- fail "The release names Services and Jobs: it must begin with a letter, and have no dot and at most 38 characters." }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,37}$" $name) }}
+  {{- fail "Services and Jobs need a name that begins with a letter and has no dot and at most 38 characters. Set fullnameOverride." }}
+{{- end }}
+{{- if eq (toString .Values.enabled) "false" }}
+  {{- fail "enabled=false works only as the condition of a dependency, in the Chart.yaml of the parent." }}
 {{- end }}
 {{- if lt (int .Values.replicas) (int .Values.controllers) }}
   {{- fail (printf "replicas=%v would leave out a voter: the first %v pods are the controllers." .Values.replicas .Values.controllers) }}
@@ -25,17 +29,33 @@
 {{- if and (not .Values.backup.to) (or .Values.backup.region .Values.backup.endpoint .Values.backup.environmentSecret) }}
   {{- fail "The backup needs backup.to, as s3://BUCKET/PREFIX." }}
 {{- end }}
-{{- range $name, $value := .Values.properties }}
-  {{- if regexMatch `(password|secret|secret\.access\.key|session\.token|jaas\.config|keystore\.key|user\.info)$` $name }}
-    {{- fail (printf "properties: %s would be readable in a ConfigMap. Make it a KAFKA_* variable in environmentSecret." $name) }}
+{{- range $key, $value := .Values.properties }}
+  {{- if regexMatch `(password|secret|secret\.access\.key|session\.token|jaas\.config|keystore\.key|user\.info)$` $key }}
+    {{- fail (printf "properties: %s would be readable in a ConfigMap. Make it a KAFKA_* variable in environmentSecret." $key) }}
   {{- end }}
 {{- end }}
-{{- $identity := print .Release.Name "-identity" }}
+{{- range list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/managed-by" "helm.sh/chart" }}
+  {{- if hasKey (include "kafka.podLabels" $ | fromJson) . }}
+    {{- fail (printf "commonLabels, podLabels: the chart sets %s itself. Remove it." .) }}
+  {{- end }}
+{{- end }}
+{{- $identity := print $name "-identity" }}
 {{- $stored := lookup "v1" "ConfigMap" .Release.Namespace $identity }}
-{{- range $name, $value := dict "controllers" (toString .Values.controllers) "clusterId" (include "kafka.clusterId" .) }}
-  {{- $first := dig "data" $name $value $stored }}
+{{- if and .Release.IsUpgrade (not $stored) }}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+    {{- $isOfRelease := eq $.Release.Name (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) }}
+    {{- $hasNodes := dig "spec" "template" "metadata" "annotations" "kafka-compat-broker/config" "" . }}
+    {{- /* Another alias of this chart is another cluster. Version 1.0.0 has no label. */}}
+    {{- $isOfChart := regexMatch (printf `^(%s-\d+\.|$)` $.Chart.Name) (dig "metadata" "labels" "helm.sh/chart" "" .) }}
+    {{- if and $isOfRelease $hasNodes $isOfChart (ne .metadata.name $name) }}
+      {{- fail (printf "nameOverride, fullnameOverride: the name cannot change from %s, because the volumes have it." .metadata.name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- range $key, $value := dict "controllers" (toString .Values.controllers) "clusterId" (include "kafka.clusterId" .) }}
+  {{- $first := dig "data" $key $value $stored }}
   {{- if ne $first $value }}
     {{- $way := printf "For a new cluster, uninstall, and delete the volume claims and the ConfigMap %s." $identity }}
-    {{- fail (printf "%s cannot change from %s to %s, because the nodes' data depends on it. %s" $name $first $value $way) }}
+    {{- fail (printf "%s cannot change from %s to %s, because the nodes' data depends on it. %s" $key $first $value $way) }}
   {{- end }}
 {{- end }}

@@ -1,6 +1,7 @@
+{{- $name := include "kafka.name" . -}}
 apiVersion: v1
 kind: ConfigMap
-metadata: { name: {{ .Release.Name }}-config }
+metadata: { name: {{ $name }}-config, labels: {{ include "kafka.labels" . }} }
 data:
   server.properties: |
     {{- include "kafka.serverProperties" . | trim | nindent 4 }}
@@ -16,5 +17,8 @@ data:
 # It outlives the release as the volumes do. With other voters, empty pods could begin a second cluster beside the one on them.
 apiVersion: v1
 kind: ConfigMap
-metadata: { name: {{ .Release.Name }}-identity, annotations: { helm.sh/resource-policy: keep } }
+metadata:
+  name: {{ $name }}-identity
+  labels: {{ include "kafka.labels" . }}
+  annotations: { helm.sh/resource-policy: keep }
 data: { controllers: {{ quote .Values.controllers }}, clusterId: {{ include "kafka.clusterId" . | quote }} }

@@ -1,20 +1,21 @@
+{{- $name := include "kafka.name" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: {{ .Release.Name }} }
+metadata: { name: {{ $name }}, labels: {{ include "kafka.labels" . }} }
 spec:
-  serviceName: {{ .Release.Name }}-nodes
+  serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
   # The first start needs a majority. Updates still go node by node.
   podManagementPolicy: Parallel
   selector: { matchLabels: { {{ include "kafka.selector" . }} } }
   template:
     metadata:
-      labels: { {{ include "kafka.selector" . }} }
+      labels: {{ merge (printf "{%s}" (include "kafka.selector" .) | fromYaml) (include "kafka.podLabels" . | fromJson) | toJson }}
       {{- $checksum := print (include "kafka.serverProperties" .) (.Files.Get "scripts/start") | sha256sum }}
       annotations: {{ merge (dict "kafka-compat-broker/config" $checksum) .Values.podAnnotations | toJson }}
     spec:
       {{- include "kafka.pod" . | nindent 6 }}
-      serviceAccountName: {{ .Release.Name }}
+      serviceAccountName: {{ $name }}
       terminationGracePeriodSeconds: 360
       affinity: {{ toJson .Values.affinity }}
       topologySpreadConstraints:
@@ -40,6 +41,7 @@ spec:
           {{- include "kafka.container" . | nindent 10 }}
             - { name: run, mountPath: /run/kafka }
             - { name: data, mountPath: /var/lib/kafka/data }
+            {{- include "kafka.items" .Values.volumeMounts | nindent 12 }}
           command: [/mnt/shared/config/start]
           ports: [{ name: clients, containerPort: 9092 }, { name: https, containerPort: 9404 }]
           {{- with .Values.environmentSecret }}
@@ -76,7 +78,7 @@ spec:
                     until /etc/kafka/docker/is-ready 'stoppable?accept=unavoidable'; do sleep 1; done
           resources: {{ toJson .Values.resources }}
       volumes:
-        - { name: config, configMap: { name: {{ .Release.Name }}-config, defaultMode: 0555 } }
+        - { name: config, configMap: { name: {{ $name }}-config, defaultMode: 0555 } }
         - { name: run, emptyDir: { medium: Memory } }
         - { name: passwords, secret: { secretName: {{ include "kafka.passwordSecret" . }} } }
         - name: tls
@@ -87,6 +89,7 @@ spec:
         - name: api
           projected: { sources: [{ serviceAccountToken: { path: token } }, { configMap: { name: kube-root-ca.crt } }] }
         {{- end }}
+        {{- include "kafka.items" .Values.volumes | nindent 8 }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
@@ -99,7 +102,7 @@ spec:
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
-metadata: { name: {{ .Release.Name }} }
+metadata: { name: {{ $name }}, labels: {{ include "kafka.labels" . }} }
 spec:
   maxUnavailable: 1
   selector: { matchLabels: { {{ include "kafka.selector" . }} } }

@@ -1,26 +1,32 @@
+{{- $name := include "kafka.name" . -}}
 {{- /* What is generated is read back at each upgrade, and outlives the release as the volumes do. */}}
 {{- if not .Values.auth.existingSecret }}
 {{- $stored := dig "data" dict (lookup "v1" "Secret" .Release.Namespace (include "kafka.passwordSecret" .)) }}
+{{- $passwords := dict }}
+{{- range print "node " (include "kafka.users" .) | splitList " " }}
+  {{- $_ := set $passwords . (get $stored . | default (randAlphaNum 32 | b64enc)) }}
+{{- end }}
 apiVersion: v1
 kind: Secret
-metadata: { name: {{ include "kafka.passwordSecret" . }}, annotations: { helm.sh/resource-policy: keep } }
-data:
-  {{- range print "node " (include "kafka.users" .) | splitList " " }}
-  {{ quote . }}: {{ get $stored . | default (randAlphaNum 32 | b64enc) }}
-  {{- end }}
+metadata:
+  name: {{ include "kafka.passwordSecret" . }}
+  labels: {{ include "kafka.labels" . }}
+  annotations: { helm.sh/resource-policy: keep }
+data: {{ toJson $passwords }}
+{{ include "kafka.checkPasswords" (list . $passwords) }}
 {{- end }}
 
 {{- if not .Values.tls.existingSecret }}
 {{- $days := 3650 }}
 {{- $authority := dict }}
-{{- with lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-authority") }}
+{{- with lookup "v1" "Secret" .Release.Namespace (print $name "-authority") }}
   {{- $authority = buildCustomCert (get .data "tls.crt") (get .data "tls.key") }}
 {{- else }}
-  {{- $authority = genCA (print .Release.Name " authority") $days }}
+  {{- $authority = genCA (print $name " authority") $days }}
 {{- end }}
 
 {{- $service := include "kafka.service" . }}
-{{- $names := list $service (print $service ".cluster.local") .Release.Name (print "*." (include "kafka.podDomain" .)) "localhost" }}
+{{- $names := list $service (print $service ".cluster.local") $name (print "*." (include "kafka.podDomain" .)) "localhost" }}
 {{- $addresses := list }}
 {{- range $id := until (ternary 0 (int .Values.replicas) (empty .Values.external.type)) }}
   {{- $host := replace "{id}" (toString $id) $.Values.external.host }}
@@ -38,12 +44,15 @@ data:
 {{- if eq $issuedFor (dig "metadata" "annotations" "kafka-compat-broker/issued-for" "" $stored) }}
   {{- $certificate = buildCustomCert (get $stored.data "tls.crt") (get $stored.data "tls.key") }}
 {{- else }}
-  {{- $certificate = genSignedCert .Release.Name $addresses $names $days $authority }}
+  {{- $certificate = genSignedCert $name $addresses $names $days $authority }}
 {{- end }}
 ---
 apiVersion: v1
 kind: Secret
-metadata: { name: {{ .Release.Name }}-authority, annotations: { helm.sh/resource-policy: keep } }
+metadata:
+  name: {{ $name }}-authority
+  labels: {{ include "kafka.labels" . }}
+  annotations: { helm.sh/resource-policy: keep }
 type: kubernetes.io/tls
 data:
   tls.crt: {{ b64enc $authority.Cert }}
@@ -53,6 +62,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ include "kafka.tlsSecret" . }}
+  labels: {{ include "kafka.labels" . }}
   annotations: { helm.sh/resource-policy: keep, kafka-compat-broker/issued-for: {{ quote $issuedFor }} }
 type: kubernetes.io/tls
 data:

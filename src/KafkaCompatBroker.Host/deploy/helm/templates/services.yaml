@@ -1,6 +1,7 @@
+{{- $name := include "kafka.name" . -}}
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Release.Name }} }
+metadata: { name: {{ $name }}, labels: {{ include "kafka.labels" . }} }
 spec:
   selector: { {{ include "kafka.selector" . }} }
   # A session of the console is known to one node.
@@ -14,7 +15,10 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ .Release.Name }}-nodes, labels: { {{ include "kafka.selector" . }} } }
+metadata:
+  name: {{ $name }}-nodes
+  # The ServiceMonitor must select only this Service, or each node would be scraped twice.
+  labels: {{ set (include "kafka.labels" . | fromJson) "kafka-compat-broker/service" "nodes" | toJson }}
 spec:
   clusterIP: None
   # Nodes become ready by finding each other.
@@ -27,13 +31,14 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $.Release.Name }}-{{ $id }}-external
+  name: {{ $name }}-{{ $id }}-external
+  labels: {{ include "kafka.labels" $ }}
   annotations: {{ toJson $external.annotations | replace "{id}" (toString $id) }}
 spec:
   type: {{ $external.type }}
   # Clients are sent to a broker from the moment it leads a partition, which may be before its next probe.
   publishNotReadyAddresses: true
-  selector: { statefulset.kubernetes.io/pod-name: {{ $.Release.Name }}-{{ $id }} }
+  selector: { statefulset.kubernetes.io/pod-name: {{ $name }}-{{ $id }} }
   {{- if eq $external.type "NodePort" }}
   ports: [{ name: external, port: 9094, nodePort: {{ add $external.firstNodePort $id }} }]
   {{- else }}
