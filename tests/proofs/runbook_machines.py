@@ -6,21 +6,24 @@ import subprocess
 import time
 from pathlib import Path
 
-UNIT = Path(__file__).resolve().parents[2] / "src/KafkaCompatBroker.Host/deploy/kafka-broker.service"
+DOCS = Path(__file__).resolve().parents[2] / "docs"
 
 SSH = """host=$1; shift
 exec nsenter --preserve-credentials -t "$(cat "$MACHINES/$host/pid")" -n -m -u bash -c "$*"
 """
 
 # Like the unit, a start returns when the node is ready.
-SYSTEMCTL = """pid=/var/lib/kafka/pid
-if [ "$1" != start ] && [ -e $pid ]; then
+SYSTEMCTL = """pid=/var/lib/kafka/pid unit=/etc/systemd/system/kafka-broker.service
+case $1 in cat) exec cat $unit ;; daemon-reload) exit 0 ;; esac
+if [ -e $pid ]; then
+  case $1 in enable | start) exit 0 ;; esac
   kill "$(cat $pid)"
   while [ -e $pid ]; do sleep 0.1; done
 fi
 case $1 in disable | stop) exit 0 ;; esac
 set -a && . /etc/default/kafka-broker
-( EXEC_START & echo $! > $pid; wait; rm -f $pid ) < /dev/null >> "$MACHINES/$(uname -n)/log" 2>&1 &
+start=$(sed -n 's/^ExecStart=//p' $unit)
+( $start & echo $! > $pid; wait; rm -f $pid ) < /dev/null >> "$MACHINES/$(uname -n)/log" 2>&1 &
 until curl -sf localhost:9404/health/ready > /dev/null; do
   kill -0 $! || exit 1
   sleep 0.1
@@ -32,16 +35,19 @@ def shell(commands):
     subprocess.run(["bash", "-ec", commands], check=True)
 
 
+def commands_under(page, heading):
+    text = re.search(rf"^##+ {heading}\n(.*?)(?=^##|\Z)", (DOCS / page).read_text(), re.M | re.S)[1]
+    [block] = re.findall(r"^```bash\n(.*?)^```", text, re.M | re.S)
+    return block
+
+
 class Machines:
-    def __init__(self, work, home, old_home):
+    def __init__(self, work, home):
         self.work = work
-        start = re.search(r"^ExecStart=(.*)", UNIT.read_text(), re.M)[1]
-        if old_home != home:
-            # An upgrade leaves the unit of the earlier release installed.
-            start = start.replace("--default-log-dir ", "--override log.dirs=")
+        self.releases = {}
         (work / "bin").mkdir()
         # The namespace has one user only, so nothing can be given to the user kafka.
-        for name, text in ("ssh", SSH), ("systemctl", SYSTEMCTL.replace("EXEC_START", start)), ("chown", ""):
+        for name, text in ("ssh", SSH), ("systemctl", SYSTEMCTL), ("chown", ""), ("useradd", "sed -i 1ikafka:x:0: /etc/group"):
             (work / "bin" / name).write_text(f"#!/bin/bash\n{text}")
             (work / "bin" / name).chmod(0o755)
         os.environ.update(MACHINES=str(work), PATH=f"{work}/bin:{home}:{home}/bin:{os.environ['PATH']}:/usr/sbin")
@@ -51,23 +57,20 @@ class Machines:
             ip link add lan up type bridge
             ip address add 10.0.0.100/24 dev lan""")
         for node in range(1, 5):
-            self.build(node, home, old_home)
+            self.build(node)
 
-    def build(self, node, home, old_home):
+    def build(self, node):
         root = self.work / f"node{node}"
-        for directory in "lib/kafka", "opt/kafka-new", "opt/kafka-old":
+        for directory in "lib/kafka", "opt":
             (root / directory).mkdir(parents=True)
         # Not all of /etc can be read, and the nodes need little of it.
         subprocess.run(["cp", "-r", "/etc", root], stderr=subprocess.DEVNULL, check=False)
-        for directory in "etc/kafka", "etc/default":
-            (root / directory).mkdir(exist_ok=True)
+        shutil.rmtree(root / "etc/kafka", ignore_errors=True)
+        for directory in "etc/systemd/system", "etc/default":
+            (root / directory).mkdir(parents=True, exist_ok=True)
         (root / "etc/default/kafka-broker").write_text("")
-        shutil.copy(home / "config/server.properties", root / "etc/kafka")
-        (root / "opt/kafka").symlink_to("/opt/kafka-new")
         machine = subprocess.Popen(["unshare", "-n", "-m", "-u", "bash", "-ec", f"""hostname node{node}
-            mount --bind {home} {root}/opt/kafka-new
-            mount --bind {old_home} {root}/opt/kafka-old
-            mount --rbind {root}/opt /opt
+            mount --bind {root}/opt /opt
             mount --bind {root}/lib /var/lib
             mount --bind {root}/etc /etc
             echo $$ > {root}/pid
@@ -77,6 +80,24 @@ class Machines:
             time.sleep(0.02)
         shell(f"ip link add port{node} up master lan type veth peer name eth0 netns {machine.pid}")
         self.run(node, f"ip link set lo up && ip address add 10.0.0.{node}/24 dev eth0 && ip link set eth0 up")
+
+    def unpack(self, node, home, folder):
+        """Follows installing.md with an archive of that home, but for the last line, which starts a single node."""
+        if home not in self.releases:
+            release = self.releases[home] = self.work / f"release-{len(self.releases)}"
+            shell(f"""mkdir {release}; cd {release}
+                tar -C {home} --owner 0 --group 0 -I 'gzip -1' -cf kafka-compat-broker-0-linux-x64.tar.gz .
+                sha256sum *.gz > SHA256SUMS""")
+        lines = commands_under("installing.md", "An archive").replace("/opt/kafka", folder).splitlines()
+        self.run(node, "\n".join([f"cd {self.releases[home]}", *lines[:-1]]))
+
+    def install(self, home):
+        for node in range(1, 5):
+            self.unpack(node, home, "/opt/kafka")
+            self.run(node, "\n".join(["set -e", *commands_under("installing.md", "A systemd service").splitlines()[:-1]]))
+
+    def processes(self):
+        return {file: file.read_text() for file in self.work.glob("node*/lib/kafka/pid")}
 
     @staticmethod
     def run(node, command, given=""):
