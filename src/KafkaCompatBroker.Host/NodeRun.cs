@@ -51,6 +51,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
 
             HostLog.Listening(logger, string.Join(", ", config.Listeners.Select(Address)), string.Join(", ", config.LogDirectories));
             HostLog.Started(logger, config.NodeId);
+            if (options.PropertiesFile is null) SuggestNextCommand(config, logger);
             var notice = new SystemdNotifier(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
             using var idle = IdleHeap.Watch(time);
@@ -96,6 +97,17 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         {
             HostLog.StartFailed(log.CreateLogger("kafka.Kafka$"), cause.Message);
             throw;
+        }
+    }
+
+    // After "dotnet run" the tools are deep in the build's output. The .NET tool has no scripts.
+    private static void SuggestNextCommand(BrokerConfig config, ILogger logger)
+    {
+        string script =
+            Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? @"bin\windows\kafka-topics.bat" : "bin/kafka-topics.sh");
+        if (config.Listeners is [{ Name: "PLAINTEXT", Host: "localhost", Port: > 0 and var port }, ..] && File.Exists(script))
+        {
+            HostLog.NextCommand(logger, script, port);
         }
     }
 

@@ -18,6 +18,10 @@ internal static partial class HostLog
     [LoggerMessage(3, LogLevel.Information, "Listening on {Listeners}; data in {Directories}")]
     public static partial void Listening(ILogger logger, string listeners, string directories);
 
+    [LoggerMessage(7, LogLevel.Information,
+        "Next: \"{Script}\" --bootstrap-server localhost:{Port} --create --topic greetings  # in another terminal")]
+    public static partial void NextCommand(ILogger logger, string script, int port);
+
     [LoggerMessage(4, LogLevel.Information, "{Signal} received: shutting down; a second signal exits at once")]
     public static partial void ShuttingDown(ILogger logger, string signal);
 
