@@ -28,8 +28,9 @@ public sealed partial class DocumentTests
         select $"{page}: {link.Value}");
 
     [Fact]
-    public void The_readme_lists_every_page_of_the_manual() => Assert.All(
-        Repository.FindFiles("*.md", "docs"), page => Assert.Contains($"({page})", Repository.Read("README.md"), StringComparison.Ordinal));
+    public void The_index_lists_every_page_of_the_manual() => Assert.All(
+        Repository.FindFiles("*.md", "docs").Except(["docs/README.md"]),
+        page => Assert.Contains($"({page["docs/".Length..]})", Repository.Read("docs/README.md"), StringComparison.Ordinal));
 
     [Fact]
     public void The_log_lines_of_the_troubleshooting_page_are_in_the_source()
