@@ -14,7 +14,7 @@ exec nsenter --preserve-credentials -t "$(cat "$MACHINES/$host/pid")" -n -m -u b
 
 # Like the unit, a start returns when the node is ready.
 SYSTEMCTL = """pid=/var/lib/kafka/pid unit=/etc/systemd/system/kafka-broker.service
-case $1 in cat) exec cat $unit ;; daemon-reload) exit 0 ;; esac
+[ "$1" != daemon-reload ] || exit 0
 if [ -e $pid ]; then
   case $1 in enable | start) exit 0 ;; esac
   kill "$(cat $pid)"
