@@ -60,7 +60,7 @@ internal static class SnapshotReader
     /// <exception cref="WireFormatException">The file is damaged or not a snapshot.</exception>
     public static long LastContainedTimestampMs(string path)
     {
-        using Microsoft.Win32.SafeHandles.SafeFileHandle file = SharedFile.OpenRead(path);
+        using Microsoft.Win32.SafeHandles.SafeFileHandle file = FileShortage.Retry(() => SharedFile.OpenRead(path));
         byte[] bytes = new byte[Math.Min(HeaderBytesMax, RandomAccess.GetLength(file))];
         int read = RandomAccess.Read(file, bytes, 0);
         RecordBatchView batch = First(bytes.AsSpan(0, read), path);

@@ -97,7 +97,7 @@ internal sealed class SnapshotStore
     {
         if (!_ids.Contains(id)) return null;
         if (position == 0) Verify(id);
-        using var file = SharedFile.OpenRead(PathOf(id));
+        using var file = FileShortage.Retry(() => SharedFile.OpenRead(PathOf(id)));
         var size = RandomAccess.GetLength(file);
         var bytes = new byte[Math.Clamp(size - position, 0, bytesMax)];
         return (size, bytes[..RandomAccess.Read(file, bytes, position)]);
@@ -107,8 +107,8 @@ internal sealed class SnapshotStore
     public void WriteChunk(SnapshotChunk chunk)
     {
         _store.CreateDirectory(_directory);
-        using var file = File.OpenHandle(
-            PathOf(chunk.Snapshot) + ".part", chunk.Position == 0 ? FileMode.Create : FileMode.Open, FileAccess.Write);
+        using var file = FileShortage.Retry(() => File.OpenHandle(
+            PathOf(chunk.Snapshot) + ".part", chunk.Position == 0 ? FileMode.Create : FileMode.Open, FileAccess.Write));
         RandomAccess.Write(file, chunk.Bytes.Span, chunk.Position);
     }
 

@@ -93,7 +93,7 @@ public sealed class LogStore : IDisposable
         LogStoreOptions options, TimeProvider time, ILogger logger, Func<string, IFileStore>? makeFileStore = null,
         Func<string, IStorageLane>? makeLane = null)
     {
-        OpenSegments open = OpenSegments.OfProcess();
+        OpenSegments open = OpenSegments.OfProcess(time, logger);
         makeFileStore ??= path => options.OpenFileStore(path, open);
         makeLane ??= path => new StorageLane(path, logger);
         var directories = new List<LogDirectory>();

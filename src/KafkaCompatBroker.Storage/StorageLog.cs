@@ -53,6 +53,9 @@ internal static partial class StorageLog
         "{Path} was edited or damaged, and is used as it is. If its values are right, delete its last line, the checksum")]
     public static partial void MetaChanged(ILogger logger, string path);
 
+    [LoggerMessage(33, LogLevel.Warning, "Descriptors or memory are short, so logs keep fewer files open and may wait: {Reason}")]
+    public static partial void Shortage(ILogger logger, string reason);
+
     [LoggerMessage(10, LogLevel.Error, "Background work failed ({Operation}) on {Log}, which is left alone for a while")]
     public static partial void WorkFailed(ILogger logger, Exception cause, string operation, string log);
 }

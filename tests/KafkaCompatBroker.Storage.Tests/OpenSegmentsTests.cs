@@ -84,18 +84,22 @@ public class OpenSegmentsTests
     }
 
     [Fact]
-    public void Half_of_the_files_are_closed_when_the_system_refuses_more_descriptors()
+    public void Half_of_the_files_are_closed_for_a_minute_when_the_system_refuses_more_descriptors()
     {
         using var home = new TestDirectory();
-        var open = new OpenSegments(1000);
+        var time = new SettableTime();
+        var open = new OpenSegments(1000, time);
         using LogStore store = Open(home, open);
         for (int index = 0; index < 64; index++) Append(Log(store, index), "a");
         Assert.Equal(64, open.Count);
-        using var next = new SegmentFile(Path.Combine(home.Path, "next"), open);
-        open.Shrink(next);
+        open.Shrink("refused");
         Assert.InRange(open.Count, 1, 33);
         for (int index = 0; index < 64; index++) Append(Log(store, index), "b");
         Assert.InRange(open.Count, 1, 33);
+
+        time.Seconds += 61;
+        for (int index = 0; index < 64; index++) Append(Log(store, index), "c");
+        Assert.Equal(64, open.Count);
     }
 
     private static LogStore Open(TestDirectory home, OpenSegments open)
@@ -112,4 +116,11 @@ public class OpenSegmentsTests
 
     private static AppendOutcome Append(PartitionLog log, string value) =>
         log.Append(Batches.Of(value), new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));
+
+    private sealed class SettableTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
+    }
 }

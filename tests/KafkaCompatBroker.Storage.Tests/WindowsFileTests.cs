@@ -156,7 +156,7 @@ public sealed class WindowsFileTests : IDisposable
         IOException error = new("failed", unchecked((int)0x80070000) | number);
 
         Assert.Equal((isDiskFull, isDeviceError), (FileErrors.IsDiskFull(error), FileErrors.IsDeviceError(error)));
-        Assert.False(FileErrors.IsTooManyOpen(error));
+        Assert.False(FileErrors.IsShortage(error));
     }
 
     private string At(params string[] names) => Path.Combine([_home.Path, .. names]);

@@ -11,8 +11,8 @@ internal static class FileErrors
     // ENOSPC, EDQUOT; ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_DISK_QUOTA_EXCEEDED.
     private static readonly int[] DiskFull = [28, OperatingSystem.IsLinux() ? 122 : 69, Win32 | 39, Win32 | 112, Win32 | 1295];
 
-    // ENFILE, EMFILE; ERROR_TOO_MANY_OPEN_FILES.
-    private static readonly int[] TooManyOpen = [23, 24, Win32 | 4];
+    // ENOMEM, ENFILE, EMFILE; ERROR_TOO_MANY_OPEN_FILES.
+    private static readonly int[] Shortage = [12, 23, 24, Win32 | 4];
 
     // EIO, and what file systems with checksums return on Linux: EBADMSG and EUCLEAN.
     private static readonly int[] UnixDeviceErrors = OperatingSystem.IsLinux() ? [5, 74, 117] : [5];
@@ -26,8 +26,8 @@ internal static class FileErrors
 
     public static bool IsDiskFull(Exception exception) => exception is DiskFullException || IsAnyOf(exception, DiskFull);
 
-    /// <summary>Descriptors have run out, those of the process or of the machine.</summary>
-    public static bool IsTooManyOpen(Exception exception) => IsAnyOf(exception, TooManyOpen);
+    /// <summary>Descriptors or memory have run out, those of the process or of the machine.</summary>
+    public static bool IsShortage(Exception exception) => IsAnyOf(exception, Shortage);
 
     /// <summary>The device cannot read the bytes.</summary>
     public static bool IsDeviceError(Exception exception) =>

@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
@@ -37,7 +39,7 @@ public sealed class LocalFileStore(string root) : IFileStore
 
         try
         {
-            return SharedFile.ReadAllBytes(path);
+            return FileShortage.Retry(OpenSegments, () => SharedFile.ReadAllBytes(path));
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -77,7 +79,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
-            using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.Read | FileShare.Delete);
+            using var file = Open(path, FileMode.Create, FileAccess.Write, FileShare.Read | FileShare.Delete);
             RandomAccess.Write(file, content, 0);
             if (durable)
             {
@@ -94,7 +96,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
-            using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            using var file = Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.Write(file, content, position);
             if (RandomAccess.GetLength(file) != position + content.Length)
             {
@@ -162,7 +164,7 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     public bool TrySyncAfter(Action work) => Run("sync", () =>
     {
-        using Microsoft.Win32.SafeHandles.SafeFileHandle? directory = NativeFile.OpenDirectory(Root);
+        using SafeFileHandle? directory = NativeFile.OpenDirectory(Root);
         if (directory is null)
         {
             return false;
@@ -184,6 +186,9 @@ public sealed class LocalFileStore(string root) : IFileStore
 
     private static string[] Names(string[] paths) => Array.ConvertAll(paths, path => Path.GetFileName(path));
 
+    private SafeFileHandle Open(string path, FileMode mode, FileAccess access, FileShare share) =>
+        FileShortage.Retry(OpenSegments, () => File.OpenHandle(path, mode, access, share));
+
     private void Run(string operation, Action action) => Run(operation, () =>
     {
         action();
@@ -194,7 +199,7 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
-            return action();
+            return FileShortage.Retry(OpenSegments, action);
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

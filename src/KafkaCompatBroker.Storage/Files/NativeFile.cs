@@ -14,6 +14,7 @@ internal static unsafe partial class NativeFile
 {
     private const int OpenReadOnlyCloseOnExec = 0x80000;
     private const int Interrupted = 4;
+    private const int NoMemory = 12;
     private const int NoSpace = 28;
     private const int QuotaExceeded = 122;
     private const int OpenFilesOnLinux = 7;
@@ -79,8 +80,8 @@ internal static unsafe partial class NativeFile
             descriptor = Open(path, OpenReadOnlyCloseOnExec);
         }
         while (IsInterrupted(descriptor));
-        Check(descriptor, "open", path);
-        return new SafeFileHandle(descriptor, ownsHandle: true);
+        return descriptor >= 0
+            ? new SafeFileHandle(descriptor, ownsHandle: true) : throw RepeatableFailure("open", path, Marshal.GetLastPInvokeError());
     }
 
     /// <summary>Makes everything on the file system of a directory durable; cheaper than flushing thousands of files one by one.</summary>
@@ -154,7 +155,7 @@ internal static unsafe partial class NativeFile
                 int error = Marshal.GetLastPInvokeError();
                 if (count <= 0)
                 {
-                    throw error is NoSpace or QuotaExceeded ? new DiskFullException(path) : Failure("pwritev", path, error);
+                    throw error is NoSpace or QuotaExceeded or NoMemory ? new DiskFullException(path) : Failure("pwritev", path, error);
                 }
 
                 done += count;
@@ -190,6 +191,9 @@ internal static unsafe partial class NativeFile
             throw Failure(call, path, Marshal.GetLastPInvokeError());
         }
     }
+
+    // Only this one has the number that FileShortage looks for: a sync that has failed must never be repeated.
+    private static IOException RepeatableFailure(string call, string path, int error) => new(Failure(call, path, error).Message, error);
 
     private static IOException Failure(string call, string path, int error)
         => new($"{call} failed on {path}: {Marshal.GetPInvokeErrorMessage(error)} ({error})");

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Threading;
+using Microsoft.Extensions.Logging;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
@@ -5,13 +8,16 @@ namespace KafkaCompatBroker.Storage.Files;
 /// when there are too many, and reopens it on its next use. Locks are taken in the order segment, then this list; no thread waits for a
 /// second segment. Thread-safe.
 /// </summary>
-internal sealed class OpenSegments(int most)
+internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger? logger = null)
 {
     private const int MostMin = 16;
+    private const int ShrunkMs = 60_000;
 
     private readonly Lock _gate = new();
     private readonly LinkedList<SegmentFile> _open = new();
-    private int _most = most;
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+    private int _shrunkMost;
+    private long _shrunkUntilMs = long.MinValue;
 
     /// <summary>How many there are now.</summary>
     public int Count
@@ -25,14 +31,23 @@ internal sealed class OpenSegments(int most)
         }
     }
 
+    /// <summary>Descriptors from this number on are left to other nodes and health checks. A new file gets the lowest free one.</summary>
+    public long FirstReserved { get; init; } = long.MaxValue;
+
+    private bool IsShrunk => _time.MonotonicMs() < Volatile.Read(ref _shrunkUntilMs);
+
     /// <summary>Half of what the process may have: the runtime, sockets and small files need some too.</summary>
-    public static OpenSegments OfProcess() => new((int)Math.Clamp(NativeFile.OpenFilesMax() / 2, MostMin, int.MaxValue / 2));
+    public static OpenSegments OfProcess(TimeProvider? time = null, ILogger? logger = null) =>
+        new((int)Math.Clamp(NativeFile.OpenFilesMax() / 2, MostMin, int.MaxValue / 2), time, logger)
+        {
+            FirstReserved = NativeFile.OpenFilesMax() * 85 / 100,
+        };
 
     /// <summary>
     /// Registers a segment that has just opened its file, and closes the descriptors of others when there are too many. Called under the
     /// segment's gate.
     /// </summary>
-    public LinkedListNode<SegmentFile> Opened(SegmentFile segment)
+    public LinkedListNode<SegmentFile> Opened(SegmentFile segment, nint descriptor)
     {
         LinkedListNode<SegmentFile> node;
         lock (_gate)
@@ -40,7 +55,8 @@ internal sealed class OpenSegments(int most)
             node = _open.AddLast(segment);
         }
 
-        CloseDownTo(Volatile.Read(ref _most), segment);
+        if (descriptor >= FirstReserved) Shrink("the open-file limit is nearly reached", segment);
+        CloseDownTo(IsShrunk ? _shrunkMost : most, segment);
         return node;
     }
 
@@ -54,16 +70,24 @@ internal sealed class OpenSegments(int most)
     }
 
     /// <summary>
-    /// Lowers the limit after the system refused a descriptor: the other users of the open-file limit need more than was left for them.
+    /// Halves the open files when descriptors are short: the other users of the open-file limit need more than was left for
+    /// them. The lower limit ends a minute after the last call.
     /// </summary>
-    public void Shrink(SegmentFile keep)
+    public void Shrink(string reason, SegmentFile? keep = null)
     {
-        int fewer = Math.Max(MostMin, Count / 2);
-        Volatile.Write(ref _most, Math.Min(Volatile.Read(ref _most), fewer));
-        CloseDownTo(fewer, keep);
+        bool wasShrunk;
+        lock (_gate)
+        {
+            wasShrunk = IsShrunk;
+            _shrunkMost = Math.Min(most, Math.Max(MostMin, _open.Count / 2));
+            Volatile.Write(ref _shrunkUntilMs, _time.MonotonicMs() + ShrunkMs);
+        }
+
+        if (!wasShrunk && logger is not null) StorageLog.Shortage(logger, reason);
+        CloseDownTo(Count / 2, keep);
     }
 
-    private void CloseDownTo(int most, SegmentFile keep)
+    private void CloseDownTo(int most, SegmentFile? keep)
     {
         // Each segment is visited at most twice: the first visit clears its used flag.
         for (int looks = 2 * Count; looks > 0 && TakeOldest(most) is { } oldest; looks--)

@@ -102,7 +102,7 @@ internal sealed class SegmentFile : ISegmentFile
 
     public bool TryHold(out SafeFileHandle file, out SegmentLease lease)
     {
-        Descriptor? descriptor = HoldIfOpen() ?? HoldSlowly();
+        Descriptor? descriptor = HoldIfOpen() ?? FileShortage.Retry(_openSegments, HoldSlowly);
         file = descriptor?.File!;
         lease = descriptor?.Lease ?? SegmentLease.None;
         return descriptor is not null;
@@ -229,20 +229,10 @@ internal sealed class SegmentFile : ISegmentFile
 
     private Descriptor Open(FileMode mode)
     {
-        SafeFileHandle file;
-        try
-        {
-            file = OpenHandle(mode);
-        }
-        catch (IOException tooMany) when (FileErrors.IsTooManyOpen(tooMany))
-        {
-            _openSegments.Shrink(this);
-            file = OpenHandle(mode);
-        }
-
+        SafeFileHandle file = OpenHandle(mode);
         var descriptor = new Descriptor(file, new SegmentLease(file.Dispose));
         Volatile.Write(ref _descriptor, descriptor);
-        _listed = _openSegments.Opened(this);
+        _listed = _openSegments.Opened(this, file.DangerousGetHandle());
         return descriptor;
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Reading;
 
@@ -38,7 +39,8 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         {
             if (hasOthers && waiting.Disk.IsStalled(directory)) continue;
 
-            Task load = waiting.Disk.RunAsync(directory, () => Load(cold, parameters with { MayBlock = true }));
+            Task load = waiting.Disk.RunAsync(
+                directory, () => FileShortage.WithoutWaiting(() => Load(cold, parameters with { MayBlock = true })));
             Await(load, cold);
         }
 
