@@ -40,7 +40,7 @@ internal sealed class ReadinessLoop
         for (int slot = _transports.Length; slot-- > 0;) _free.Push(slot);
         NativeEpoll.TryAdd(_epoll, _bell, BellToken);
         _name = name;
-        StartThread();
+        NewThread(Run).StartDetached();
     }
 
     /// <summary>How long it has worked since its start, in ticks of <see cref="Stopwatch"/>.</summary>
@@ -84,9 +84,15 @@ internal sealed class ReadinessLoop
     {
         long inService = Volatile.Read(ref _eventInService);
         if (inService == 0 || Load.Working < longerThan || Volatile.Read(ref _blockedThreads) >= BlockedThreadsMax) return;
-        if (Interlocked.CompareExchange(ref _eventInService, 0, inService) != inService) return;
-        Interlocked.Increment(ref _blockedThreads);
-        StartThread();
+        _ = NewThread(TakeOver).TryStartDetached();
+
+        // The new thread takes the loop itself, so the old one keeps it if the system refuses a thread.
+        void TakeOver()
+        {
+            if (Interlocked.CompareExchange(ref _eventInService, 0, inService) != inService) return;
+            Interlocked.Increment(ref _blockedThreads);
+            Run();
+        }
     }
 
     /// <summary>Ends the thread, after what it is doing.</summary>
@@ -107,7 +113,7 @@ internal sealed class ReadinessLoop
         return count;
     }
 
-    private void StartThread() => new Thread(Run) { IsBackground = true, Name = _name }.StartDetached();
+    private Thread NewThread(ThreadStart run) => new(run) { IsBackground = true, Name = _name };
 
     private void Run()
     {

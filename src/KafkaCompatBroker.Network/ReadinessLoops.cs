@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace KafkaCompatBroker.Network;
@@ -29,7 +30,7 @@ internal sealed class ReadinessLoops(string name, int count)
         }
     }
 
-    /// <summary>The loop for a new connection; null after <see cref="Stop"/>.</summary>
+    /// <summary>The loop for a new connection; null after <see cref="Stop"/>, or if none can be started.</summary>
     public ReadinessLoop? Next()
     {
         lock (_gate)
@@ -37,7 +38,15 @@ internal sealed class ReadinessLoops(string name, int count)
             if (_isStopped) return null;
             int index = _next;
             _next = (index + 1) % _loops.Length;
-            return _loops[index] ??= new ReadinessLoop($"{name}-{index}");
+            try
+            {
+                return _loops[index] ??= new ReadinessLoop($"{name}-{index}");
+            }
+            catch (Exception cause) when (cause is Win32Exception or OutOfMemoryException)
+            {
+                // The system has no descriptor or thread for another loop now.
+                return Array.Find(_loops, static loop => loop is not null);
+            }
         }
     }
 

@@ -12,6 +12,8 @@ namespace KafkaCompatBroker.Storage;
 /// <param name="idleMsMax">How long a thread waits for more work.</param>
 public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax = 10_000) : IDisposable
 {
+    private const int RetryMs = 20;
+
     private readonly Queue<Action> _queue = new();
     private int _threads;
     private int _idleThreads;
@@ -26,7 +28,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
         }
     }
 
-    /// <summary>Runs work on one of the threads; never blocks.</summary>
+    /// <summary>Runs work on one of the threads. Blocks only while there is none and the system refuses one.</summary>
     public void Start(Action work)
     {
         lock (_queue)
@@ -37,7 +39,20 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
             _threads++;
         }
 
-        new Thread(Run) { IsBackground = true, Name = name }.StartDetached();
+        while (!new Thread(Run) { IsBackground = true, Name = name }.TryStartDetached())
+        {
+            lock (_queue)
+            {
+                // Another thread will get to the work.
+                if (_threads > 1)
+                {
+                    _threads--;
+                    return;
+                }
+            }
+
+            Thread.Sleep(RetryMs);
+        }
     }
 
     /// <summary>Waits until all work is done. Work that comes later still runs, since a request may wait for it.</summary>

@@ -100,6 +100,20 @@ public static class Workers
         if (Pool is null) thread.UnsafeStart();
         else Pool.Start(thread);
     }
+
+    /// <summary>As <see cref="StartDetached"/>; false if the system has no thread to give.</summary>
+    public static bool TryStartDetached(this Thread thread)
+    {
+        try
+        {
+            thread.StartDetached();
+            return true;
+        }
+        catch (Exception cause) when (cause is OutOfMemoryException or ThreadStartException)
+        {
+            return false;
+        }
+    }
 }
 
 /// <summary>The awaitable of <see cref="Workers.Switch"/>.</summary>

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
@@ -67,8 +69,9 @@ internal sealed class CleanerLane : IDisposable
     {
         for (int count = CountRunningWorkers(); count < options.Threads; count++)
         {
-            _workers.Add(new Thread(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" });
-            _workers[^1].Start();
+            Thread worker = new(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" };
+            if (!worker.TryStartDetached()) break;
+            _workers.Add(worker);
         }
 
         while (CountRunningWorkers() > 0) _workers[^1].Join(StallCheckMs);

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Scrubbing;
 
@@ -39,8 +40,8 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
     {
         if (directory.IsOffline || _thread is { IsAlive: true } || NowMs < Volatile.Read(ref _dueMs)) return;
 
-        _thread = new Thread(Run) { IsBackground = true, Name = "scrub" };
-        _thread.Start();
+        Thread thread = new(Run) { IsBackground = true, Name = "scrub" };
+        if (thread.TryStartDetached()) _thread = thread;
     }
 
     /// <summary>Ends a pass that is under way; the next start continues it.</summary>
