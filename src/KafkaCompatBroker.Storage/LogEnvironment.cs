@@ -146,6 +146,11 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         {
             throw Fence(operation, cause);
         }
+        catch (OutOfMemoryException cause)
+        {
+            // The cleaner repeats a round that lacked memory, which it must not do after half a swap.
+            throw new InvalidOperationException($"The operation '{operation}' was left half done.", cause);
+        }
     }
 
     /// <summary>Fences the directory: nothing on it is acknowledged any more.</summary>

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
@@ -355,6 +356,22 @@ public class CompactionTests
         }
 
         Assert.Equal(active - 1, test.Log.FindByTimestamp(0)!.Value.Offset);
+    }
+
+    [Fact]
+    public void A_round_that_lacks_memory_is_repeated()
+    {
+        FaultyFileStore? files = null;
+        using TestLog test = TestLog.Create(Config(), path => files = new FaultyFileStore(path));
+        Fill(test, "key", 20);
+        files!.BeforeOpen = static path =>
+        {
+            if (path.EndsWith(".cleaned", StringComparison.Ordinal)) throw new InsufficientMemoryException();
+        };
+        Assert.False(Clean(test));
+
+        files.BeforeOpen = null;
+        Assert.True(Clean(test));
     }
 
     private static LogConfig Config() =>

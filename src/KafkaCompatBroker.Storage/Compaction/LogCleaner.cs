@@ -114,7 +114,7 @@ internal sealed class LogCleaner(
                 _backedOff.UnionWith(logs.Values.Where(other => other.LogDirectory == log.LogDirectory));
             }
         }
-        else if (trouble is not (null or ObjectDisposedException))
+        else if (trouble is not (null or ObjectDisposedException or OutOfMemoryException))
         {
             log.Compactor.IsUncleanable = true;
         }
