@@ -10,12 +10,16 @@ namespace KafkaCompatBroker.Network;
 internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics metrics, ILogger logger, Func<long> nowMs)
 {
     private const int LinesPerSecondMax = 10;
+
+    // A shortage of descriptors is logged once. It has ended when no connection was refused for this long.
+    private const int ShortageEndMs = 60_000;
     private readonly ConcurrentDictionary<Connection, Connection> _open = new(ReferenceEqualityComparer.Instance);
     private readonly ConcurrentDictionary<string, ListenerCounts> _byListener = new(StringComparer.Ordinal);
     private readonly LogBudget _rejections = new(LinesPerSecondMax, LinesPerSecondMax);
     private readonly LogBudget _refusals = new(LinesPerSecondMax, LinesPerSecondMax);
     private readonly LogBudget _acceptFailures = new(1, 1);
     private readonly LogBudget _pauses = new(LinesPerSecondMax, LinesPerSecondMax);
+    private long _shortageEndsMs = long.MinValue;
 
     public ConnectionLimits Limits => limits;
 
@@ -79,6 +83,13 @@ internal sealed class ConnectionEvents(ConnectionLimits limits, NetworkMetrics m
     {
         metrics.ConnectionsRefused.Add(1, new KeyValuePair<string, object?>("listener", listener));
         if (_refusals.TryPass(nowMs(), out long suppressed)) NetworkLog.AddressRateReached(logger, address, listener, limit, suppressed);
+    }
+
+    public void OnDescriptorsShort(string listener, long limit)
+    {
+        metrics.ConnectionsRefused.Add(1, new KeyValuePair<string, object?>("listener", listener));
+        long now = nowMs();
+        if (Interlocked.Exchange(ref _shortageEndsMs, now + ShortageEndMs) < now) NetworkLog.DescriptorsShort(logger, listener, limit);
     }
 
     public void OnAcceptFailed(string listener, SocketError error)

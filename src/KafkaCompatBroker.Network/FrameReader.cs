@@ -26,6 +26,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
     private int _start;
     private int _end;
     private int _provenBytes;
+    private bool _hasWaited;
 
     /// <summary>The budget that new buffers are charged to.</summary>
     public MemoryBudget Budget { get; set; } = budget;
@@ -74,9 +75,8 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         int buffered = BufferedBytes;
         if (_buffer is null || (buffered == 0 && !TryRewind()))
         {
-            _buffer?.Release();
+            Release();
             _buffer = ReceiveBuffer.Rent(BaseBytes, Budget);
-            _start = _end = 0;
         }
         else if (buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
         {
@@ -113,8 +113,12 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
 
     private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));
 
+    // A connection that always has more to send would otherwise keep its large buffer for ever.
+    private bool MustReturnBuffer => _buffer!.Bytes.Length > BaseBytes && Budget.HasWaiters;
+
     private bool TryRewind()
     {
+        if (MustReturnBuffer) return false;
         if (_buffer!.IsExclusive) _start = _end = 0;
         return _buffer.Bytes.Length - _end >= UsefulRoomBytes;
     }
@@ -124,7 +128,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         int target = Math.Min(needed, Math.Max(BaseBytes, Math.Max(2 * BufferedBytes, _provenBytes)));
         int capacity = _buffer!.Bytes.Length;
         if (capacity - _start >= target) return true;
-        if (capacity >= target && _buffer.IsExclusive)
+        if (capacity >= target && _buffer.IsExclusive && (target > BaseBytes || !MustReturnBuffer))
         {
             _buffer.Bytes.AsSpan(_start, BufferedBytes).CopyTo(_buffer.Bytes);
             _end = BufferedBytes;
@@ -136,7 +140,11 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
             MoveTo(ReceiveBuffer.Rent(BaseBytes, Budget));
             return true;
         }
-        if (ReceiveBuffer.TryRent(target, Budget) is not { } larger) return false;
+        // Those that wait come first.
+        bool mustQueue = capacity <= BaseBytes && !_hasWaited && Budget.HasWaiters;
+        ReceiveBuffer? larger = mustQueue ? null : _buffer.TryRentLarger(target, Budget);
+        _hasWaited = larger is null;
+        if (larger is null) return false;
         MoveTo(larger);
         return true;
     }

@@ -6,17 +6,32 @@ namespace KafkaCompatBroker.Network;
 /// Receive memory of all connections. A connection that wants a large buffer when none is left stops reading and is woken, oldest
 /// first, when memory returns: back-pressure instead of allocation.
 /// </summary>
-internal sealed class MemoryBudget(long bytesMax)
+internal sealed class MemoryBudget(long bytesMax, long overdraftBytes = 0)
 {
     private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
     private long _used;
+    private int _overdrafts;
 
     public long UsedBytes => Volatile.Read(ref _used);
 
-    public bool TryTake(long bytes)
+    public bool HasWaiters => !_waiting.IsEmpty;
+
+    public bool TryTake(long bytes) => TryTake(bytes, bytesMax);
+
+    /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="EndOverdraft"/> must follow.</summary>
+    public bool TryOverdraw(long bytes, bool hasOverdraft)
+    {
+        if ((Interlocked.Increment(ref _overdrafts) == 1 || hasOverdraft) && TryTake(bytes, bytesMax + overdraftBytes)) return true;
+        EndOverdraft();
+        return false;
+    }
+
+    public void EndOverdraft() => Interlocked.Decrement(ref _overdrafts);
+
+    private bool TryTake(long bytes, long limit)
     {
         long used = Volatile.Read(ref _used);
-        while (used + bytes <= bytesMax)
+        while (used + bytes <= limit)
         {
             long seen = Interlocked.CompareExchange(ref _used, used + bytes, used);
             if (seen == used) return true;

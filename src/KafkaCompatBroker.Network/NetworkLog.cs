@@ -49,6 +49,12 @@ internal static partial class NetworkLog
         + "such lines left out)")]
     public static partial void AddressRateReached(ILogger logger, IPAddress address, string listener, int limit, long suppressed);
 
+    [LoggerMessage(
+        12, LogLevel.Warning,
+        "Listener {Listener} refuses new connections until others close: the rest of the {Limit} file descriptors is kept for logs, other "
+        + "nodes and health checks. Look for a client that leaks connections, or raise the open-file limit")]
+    public static partial void DescriptorsShort(ILogger logger, string listener, long limit);
+
     // This and the next in Kafka's words, which operators search for.
     [LoggerMessage(
         19, LogLevel.Warning, "Failed authentication with {Remote} on listener {Listener}: {Reason} ({Suppressed} such lines left out)")]

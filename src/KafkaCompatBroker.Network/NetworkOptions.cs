@@ -9,6 +9,9 @@ public sealed record NetworkOptions
     /// <summary>Connections of all listeners together (<c>max.connections</c>); more wait in the listen backlog.</summary>
     public int ConnectionsMax { get; init; } = int.MaxValue;
 
+    /// <summary>The open-file limit of the process. Connections that would leave too few descriptors are closed at once.</summary>
+    public long DescriptorsMax { get; init; } = int.MaxValue;
+
     /// <summary>Connections from one address (<c>max.connections.per.ip</c>); more are closed at once.</summary>
     public int ConnectionsPerAddressMax { get; init; } = int.MaxValue;
 
@@ -46,6 +49,12 @@ public sealed record NetworkOptions
 
     /// <summary>Receive memory of all connections together (<c>queued.max.request.bytes</c>); when used up, reading stops.</summary>
     public long RequestMemoryBytesMax { get; init; } = 512L * 1024 * 1024;
+
+    /// <summary>
+    /// How far one frame at a time may exceed <see cref="RequestMemoryBytesMax"/>. Without it, half-read frames could fill a small budget
+    /// and wait for each other, and a frame larger than the budget could never be read.
+    /// </summary>
+    public long RequestOverdraftBytes { get; init; }
 
     /// <summary>Reading stops when one connection has this many requests without a response.</summary>
     public int RequestsInFlightMax { get; init; } = 128;

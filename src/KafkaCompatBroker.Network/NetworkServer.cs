@@ -37,7 +37,7 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new(new MemoryBudget(options.RequestMemoryBytesMax), new OutgoingBatchPool()),
+            options, new(new MemoryBudget(options.RequestMemoryBytesMax, options.RequestOverdraftBytes), new OutgoingBatchPool()),
             new(new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads)),
             metrics, events, NowMs);
         _limits.Released += RetryAccepts;

@@ -19,6 +19,9 @@ internal sealed class ReceiveBuffer
 
     public byte[] Bytes { get; }
 
+    /// <summary>Whether it was taken beyond the budget.</summary>
+    public bool IsOverdraft { get; private init; }
+
     /// <summary>No slot references the bytes, so they may be moved or overwritten.</summary>
     public bool IsExclusive => Volatile.Read(ref _references) == 1;
 
@@ -29,13 +32,24 @@ internal sealed class ReceiveBuffer
         return new ReceiveBuffer(array, budget);
     }
 
-    /// <summary>Null when the budget is used up.</summary>
-    public static ReceiveBuffer? TryRent(int bytes, MemoryBudget budget)
+    /// <summary>The successor of this buffer; null when the budget is used up.</summary>
+    public ReceiveBuffer? TryRentLarger(int bytes, MemoryBudget budget)
     {
-        if (!budget.TryTake(bytes)) return null;
-        byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
-        budget.Take(array.Length - bytes);
-        return new ReceiveBuffer(array, budget);
+        bool isOverdraft = !budget.TryTake(bytes);
+        if (isOverdraft && !budget.TryOverdraw(bytes, IsOverdraft)) return null;
+        try
+        {
+            byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
+            budget.Take(array.Length - bytes);
+            return new ReceiveBuffer(array, budget) { IsOverdraft = isOverdraft };
+        }
+        catch (OutOfMemoryException)
+        {
+            // A frame that the heap cannot hold costs only its own connection.
+            if (isOverdraft) budget.EndOverdraft();
+            budget.Give(bytes);
+            throw;
+        }
     }
 
     public void AddReference() => Interlocked.Increment(ref _references);
@@ -44,6 +58,7 @@ internal sealed class ReceiveBuffer
     {
         if (Interlocked.Decrement(ref _references) != 0) return;
         ArrayPool<byte>.Shared.Return(Bytes);
+        if (IsOverdraft) _budget.EndOverdraft();
         _budget.Give(Bytes.Length);
     }
 }

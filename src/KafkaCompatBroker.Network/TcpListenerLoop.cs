@@ -186,6 +186,16 @@ public sealed class TcpListenerLoop
             Drop(socket);
             return true;
         }
+        if (!DescriptorReserve.Admits(socket, _listener, _services.Options.DescriptorsMax))
+        {
+            _services.Events.OnDescriptorsShort(Name, _services.Options.DescriptorsMax);
+
+            // Connections that never authenticate must not lock the listener. The peer's next attempt gets the freed descriptor.
+            _ = _unauthenticated?.TryEvict(_services.NowMs());
+            Drop(socket);
+            return true;
+        }
+
         var origin = new ConnectionOrigin(_listener, (IPEndPoint)socket.LocalEndPoint!, remote) { Unauthenticated = _unauthenticated };
         if (_otherFraming is var (auxiliary, connections))
         {

@@ -131,6 +131,19 @@ public class LifetimeTests
     }
 
     [Fact]
+    public async Task Connections_that_would_take_reserved_descriptors_are_refused_with_one_warning()
+    {
+        await using var server = new TestServer(TestServer.Echo, new NetworkOptions { DescriptorsMax = 1 }, new ManualTime());
+        for (int count = 0; count < 3; count++)
+        {
+            using RawClient client = server.Connect();
+            Assert.True(client.IsClosedByServer());
+        }
+
+        Assert.Single(server.Log.Lines, static line => line.Text.Contains("refuses new connections", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Clients_cannot_use_up_the_connections_of_controllers_and_brokers()
     {
         var time = new ManualTime();

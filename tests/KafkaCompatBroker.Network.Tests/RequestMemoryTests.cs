@@ -1,0 +1,52 @@
+namespace KafkaCompatBroker.Network.Tests;
+
+/// <summary>Connections share too little memory.</summary>
+public class RequestMemoryTests
+{
+    private const int BudgetBytes = 2 << 20;
+
+    [Theory]
+    [InlineData(20, 1_000_000)]
+    [InlineData(2, 3 * BudgetBytes)]
+    public async Task Every_connection_is_served_without_a_timeout(int connections, int frameBytes)
+    {
+        await using var server = new TestServer(
+            static (connection, frame) => TestServer.Echo(connection, frame[..1]),
+            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes, RequestOverdraftBytes = 8 * BudgetBytes, WatchIntervalMs = 10 });
+        byte[] frame = RawClient.Frame(new byte[frameBytes]);
+        using var halfSent = new Barrier(connections);
+
+        await Task.WhenAll(Enumerable.Range(0, connections).Select(_ => Task.Factory.StartNew(
+            Send, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+
+        await UntilAsync(() => server.Network.ReceiveMemoryUsedBytes == 0);
+
+        void Send()
+        {
+            const int FirstBytes = 70_000;
+            using RawClient client = server.Connect();
+            client.Socket.SendBufferSize = 2 * FirstBytes;
+            client.Send(frame.AsSpan(..FirstBytes));
+            halfSent.SignalAndWait();
+            client.Send(frame.AsSpan(FirstBytes..));
+            client.Send(frame);
+            Assert.Equal([0, 0], [.. client.ReadFrame(), .. client.ReadFrame()]);
+        }
+    }
+
+    [Fact]
+    public void One_frame_at_a_time_exceeds_the_budget()
+    {
+        var budget = new MemoryBudget(0, overdraftBytes: 1024);
+        ReceiveBuffer one = ReceiveBuffer.Rent(16, budget);
+        ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
+
+        ReceiveBuffer larger = one.TryRentLarger(128, budget)!;
+        Assert.Null(other.TryRentLarger(128, budget));
+        Assert.Null(larger.TryRentLarger(1024, budget));
+        larger.TryRentLarger(256, budget)!.Release();
+        larger.Release();
+
+        Assert.NotNull(other.TryRentLarger(128, budget));
+    }
+}
