@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -10,6 +11,8 @@ public sealed record BrokerConfig
 {
     private const string BrokerRole = "broker";
     private const string ControllerRole = "controller";
+
+    private static readonly NetworkOptions Usual = new();
 
     private BrokerConfig(ConfigResolver resolver, ConfigValues values)
     {
@@ -162,6 +165,7 @@ public sealed record BrokerConfig
         Link = Link,
         UsesPortableTransport = Transport.IsPortable,
         FrameBytesMax = Values.Get(NetworkDefinitions.SocketRequestMaxBytes),
+        DescriptorsMax = ProcessLimits.DescriptorsMax,
         ConnectionsMax = values.Get(NetworkDefinitions.MaxConnections),
         ConnectionsPerAddressMax = values.Get(NetworkDefinitions.MaxConnectionsPerIp),
         ConnectionsPerAddressOverrides = Overrides(values, NetworkDefinitions.MaxConnectionsPerIpOverrides),
@@ -170,9 +174,13 @@ public sealed record BrokerConfig
         ListenBacklog = Values.Get(NetworkDefinitions.SocketListenBacklogSize),
         SendBufferBytes = SocketBuffer(NetworkDefinitions.SocketSendBufferBytes),
         ReceiveBufferBytes = SocketBuffer(NetworkDefinitions.SocketReceiveBufferBytes),
-        RequestMemoryBytesMax = Values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var limit
-            ? limit : new NetworkOptions().RequestMemoryBytesMax,
+        RequestMemoryBytesMax = GivenRequestMemoryBytes ?? ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax),
+        RequestOverdraftBytes = GivenRequestMemoryBytes is null
+            ? Usual.RequestMemoryBytesMax - ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax) : 0,
+        UnreadBytesMax = ProcessLimits.FitMemory(Usual.UnreadBytesMax),
     };
+
+    private long? GivenRequestMemoryBytes => Values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var limit ? limit : null;
 
     // Kafka's default of 100 KiB would only slow down a kernel that tunes buffer sizes itself, so a size is set only if the operator
     // configured one.

@@ -229,7 +229,7 @@ internal sealed class BrokerRole
         yield return NodeService.Of("log cleaner", StartCleaner, static () => { }) with { Metrics = [new FlushMetrics(logs)] };
 
         void StartCleaner() =>
-            logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver.BrokerValues(_host.Image.DynamicConfigsOf(NodeId))));
+            logs.StartCleaner(() => CleanerSettings.Of(_node.Config.Resolver, _host.Image.DynamicConfigsOf(NodeId)));
     }
 
     private NodeService[] RepairServices(PeerListener listener, ILogger logger)

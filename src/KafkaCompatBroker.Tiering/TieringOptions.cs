@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Tiering.Upkeep;
 using static KafkaCompatBroker.Configuration.PropertyValues;
 
@@ -11,10 +12,10 @@ public sealed record TieringOptions
 {
     private const int BlockBytesDefault = 2 * 1024 * 1024;
 
-    private static readonly AddedProperty<long> ReadMemory = new(
+    private static readonly AddedProperty<long?> ReadMemory = new(
         "tier.read.memory.bytes", static text => Number(text, 2 * BlockBytesDefault),
         "The memory for downloads and read-ahead of remote records, which consumers share; there is no disk cache")
-    { Default = "67108864" };
+    { DefaultNote = "64 MiB, or less with [little memory](cluster.md#memory)" };
 
     private static readonly AddedProperty<GarbagePolicy> GarbageAction = new(
         "tier.garbage", Choice<GarbagePolicy>, "What happens to objects of unknown topics: `report`, `delete` or `off`")
@@ -72,7 +73,8 @@ public sealed record TieringOptions
         {
             IntervalMs = values.Get(RemoteStorageDefinitions.RemoteLogManagerTaskIntervalMs),
             PendingReadsMax = values.Get(RemoteStorageDefinitions.RemoteLogReaderMaxPendingTasks),
-            ReadMemoryBytes = ReadMemory.Read(properties),
+            ReadMemoryBytes = ReadMemory.Read(properties)
+                ?? Math.Max(2 * BlockBytesDefault, ProcessLimits.FitMemory(defaults.ReadMemoryBytes)),
             Garbage = GarbageAction.Read(properties),
             GarbageIntervalMs = GarbageInterval.Read(properties),
             MetadataPartitions = (int?)OfTopic("num.partitions", 1, int.MaxValue) ?? defaults.MetadataPartitions,

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -11,7 +12,14 @@ internal static class CleanerSettings
     private const double LoadFactorLeast = 0.1;
     private const double LoadFactorMost = 0.95;
 
-    public static CleanerOptions Of(ConfigValues values) => new()
+    public static CleanerOptions Of(ConfigResolver resolver, DynamicBrokerConfigs dynamic)
+    {
+        CleanerOptions options = Of(resolver.BrokerValues(dynamic));
+        return resolver.IsSet(LogDefinitions.LogCleanerDedupeBufferSize.Name, dynamic)
+            ? options : options with { DedupeBufferBytes = ProcessLimits.FitMemory(options.DedupeBufferBytes) };
+    }
+
+    private static CleanerOptions Of(ConfigValues values) => new()
     {
         IsEnabled = values.Get(LogDefinitions.LogCleanerEnable),
         Threads = values.Get(LogDefinitions.LogCleanerThreads),

@@ -157,6 +157,10 @@ public sealed class ConfigResolver
         _static.GetValueOrDefault(name) ??
         ConfigDefinitions.Broker.Find(name)?.Default;
 
+    /// <summary>Whether a broker property has a value of its own, even if that equals the default.</summary>
+    public bool IsSet(string name, DynamicBrokerConfigs dynamic) =>
+        dynamic.OfBroker.ContainsKey(name) || dynamic.OfCluster.ContainsKey(name) || _static.ContainsKey(name);
+
     // broker.id is the older name of node.id (KIP-1232): whichever is set stands for both.
     private static Dictionary<string, string> WithBothIds(Dictionary<string, string> configs)
     {
