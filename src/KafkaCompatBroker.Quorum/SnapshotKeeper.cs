@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
 {
-    private readonly Dictionary<LogPosition, long?> _timestamps = [];
+    private (LogPosition? Id, long? TimestampMs) _oldest;
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;
     private bool _isRepairDue;
@@ -116,11 +116,7 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     {
         if (options.RetentionBytes >= 0 && log.SizeBytes + snapshots.Ids.Sum(snapshots.SizeBytes) > options.RetentionBytes) return true;
         if (options.RetentionMs < 0) return false;
-        if (!_timestamps.TryGetValue(oldest, out var timestampMs))
-        {
-            _timestamps[oldest] = timestampMs = snapshots.LastContainedTimestampMs(oldest);
-        }
-
-        return timestampMs is { } known && nowMs - known > options.RetentionMs;
+        if (_oldest.Id != oldest) _oldest = (oldest, snapshots.LastContainedTimestampMs(oldest));
+        return _oldest.TimestampMs is { } known && nowMs - known > options.RetentionMs;
     }
 }

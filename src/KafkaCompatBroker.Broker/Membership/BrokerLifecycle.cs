@@ -242,8 +242,9 @@ public sealed class BrokerLifecycle(
     private async Task PauseAsync(TimeSpan interval, CancellationToken token)
     {
         Task early = _early.Task;
-        Task first = directories.Failures is null ? early : Task.WhenAny(early, directories.Failures.Next);
-        await first.WaitAsync(interval, time, token).SuppressThrowing();
+
+        // The delay is one of the tasks, because a WhenAny that never completes stays attached to the long-lived ones.
+        await Task.WhenAny(early, directories.Failures?.Next ?? early, Task.Delay(interval, time, token).OnWorker()).WithoutHostPool();
         if (early.IsCompleted) Volatile.Write(ref _early, new());
         token.ThrowIfCancellationRequested();
     }

@@ -17,6 +17,7 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 {
     // Idle usage expires like Kafka's sensors; a client that returns later starts from zero.
     private const long ForgottenAfterMs = 3_600_000;
+    private const long UnchargedForgottenAfterMs = 60_000;
     private const int SweepCountMin = 1024;
 
     private readonly QuotaWindows _windows = Windows(values, ServerDefinitions.QuotaWindowNum, ServerDefinitions.QuotaWindowSizeSeconds);
@@ -76,8 +77,8 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         if (_usages.Count >= Volatile.Read(ref _sweepAtCount)) Sweep();
         return _usages.GetOrAdd(
             (kind, share),
-            static (key, windows) => new QuotaUsage(windows) { LastUsedMs = long.MaxValue },
-            kind == QuotaKind.ControllerMutation ? _mutationWindows : _windows);
+            static (key, start) => new QuotaUsage(start.Windows) { CreatedMs = start.NowMs, LastUsedMs = long.MaxValue },
+            (Windows: kind == QuotaKind.ControllerMutation ? _mutationWindows : _windows, NowMs));
     }
 
     // Removes expired usage and invalidates cached lookups, so that a connected client does not keep a usage that its other connections no
@@ -86,10 +87,12 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
     {
         lock (_changing)
         {
-            long beforeMs = NowMs - ForgottenAfterMs;
+            long nowMs = NowMs;
             foreach (((QuotaKind, QuotaShare) key, QuotaUsage usage) in _usages)
             {
-                if (usage.LastUsedMs < beforeMs) _usages.TryRemove(key, out _);
+                bool hasExpired = usage.LastUsedMs == long.MaxValue
+                    ? nowMs - usage.CreatedMs > UnchargedForgottenAfterMs : nowMs - usage.LastUsedMs > ForgottenAfterMs;
+                if (hasExpired) _usages.TryRemove(key, out _);
             }
 
             _sweepAtCount = Math.Max(SweepCountMin, _usages.Count * 2);

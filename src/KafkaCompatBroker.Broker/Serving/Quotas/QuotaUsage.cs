@@ -14,7 +14,9 @@ internal sealed class QuotaUsage(QuotaWindows windows)
     /// <summary>The token bucket of a controller mutation quota; only the controller uses it, one command at a time.</summary>
     public TokenBucket Tokens { get; } = new(windows);
 
-    /// <summary>When it was used last, in milliseconds.</summary>
+    public long CreatedMs { get; init; }
+
+    /// <summary>When it was used last, in milliseconds; the largest value before its first use.</summary>
     public long LastUsedMs
     {
         get => Volatile.Read(ref _lastUsedMs);

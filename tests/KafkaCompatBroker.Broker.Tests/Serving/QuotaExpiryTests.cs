@@ -1,0 +1,46 @@
+using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Broker.Serving.Quotas;
+using KafkaCompatBroker.Broker.Timing;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Quotas;
+using KafkaCompatBroker.Protocol.Messages;
+
+namespace KafkaCompatBroker.Broker.Tests.Serving;
+
+public sealed class QuotaExpiryTests
+{
+    [Fact]
+    public void The_usage_of_a_client_that_was_never_charged_is_forgotten()
+    {
+        SettableTime time = new();
+        ImageSource images = new();
+        using TimerQueue timers = new(time);
+        ConfigValues defaults = new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None);
+        ClientQuotas quotas = new(defaults, timers, time);
+        ClientQuotaRecord.EntityData everyClient = new() { EntityType = "client-id", EntityName = null };
+        images.Publish(new ClientQuotaRecord { Entity = [everyClient], Key = "producer_byte_rate", Value = 1 });
+        quotas.Follow(images.Publisher);
+        object first = UsageOf("first");
+        Assert.Same(first, UsageOf("first"));
+
+        for (; time.Seconds < 2_000; time.Seconds++) UsageOf($"client-{time.Seconds}");
+
+        Assert.NotSame(first, UsageOf("first"));
+
+        object UsageOf(string clientId)
+        {
+            ClientSession session = new(default);
+            quotas.OfForwarded(session, clientId);
+            return session.Limits![QuotaKind.Produce] is { } limit ? limit.Usage : throw new InvalidOperationException("No quota applies.");
+        }
+    }
+
+    private sealed class SettableTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1000;
+
+        public override long GetTimestamp() => Seconds * 1000;
+    }
+}
