@@ -18,21 +18,26 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
 
     /// <summary>Runs a query on the thread pool, not on the caller's thread, because it may have to read the log.</summary>
     public Task<ShardResult<TResponse>> ReadAsync<TResponse>(Action<TShard, ShardStep, Reply<TResponse>> query, MetadataImage image)
-        where TResponse : class => Workers.Run(() =>
+        where TResponse : class
     {
-        lock (_lock)
+        // Read before the wait, so that all queries that wait during one replay share the next.
+        long committedEnd = partition.HighWatermark;
+        return Workers.Run(() =>
         {
-            WaitingReply<TResponse> reply = new();
-            query(UpToDate(image), NewStep(), reply);
-            return new ShardResult<TResponse>(default, reply.Response);
-        }
-    });
+            lock (_lock)
+            {
+                WaitingReply<TResponse> reply = new();
+                query(ReplayedTo(committedEnd, image), NewStep(), reply);
+                return new ShardResult<TResponse>(default, reply.Response);
+            }
+        });
+    }
 
-    private TShard UpToDate(MetadataImage image)
+    private TShard ReplayedTo(long committedEnd, MetadataImage image)
     {
-        long highWatermark = partition.HighWatermark;
-        if (_shard is not null && _highWatermark == highWatermark) return _shard;
+        if (_shard is not null && _highWatermark >= committedEnd) return _shard;
 
+        long highWatermark = partition.HighWatermark;
         TShard shard = context.Create(index, leaderEpoch);
         new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);
         shard.Loaded(NewStep(), image);

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Testing;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Coordinators;
 
@@ -144,6 +145,37 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
 
         async Task<long> ReadAsync() => (await Runtime!.ReadAsync<Seen>("g", static (shard, step, reply) =>
             shard.Fetch(step, "g", reply)).WaitAsync(WaitTimeout)).Response!.Offset;
+    }
+
+    [Fact]
+    public async Task Queries_that_wait_together_share_a_replay_although_the_high_watermark_moves()
+    {
+        const int Queries = 5;
+        Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
+        await LeadAsync();
+        Host.Find(TopicId, 0, out Partition? partition);
+        for (int offset = 0; offset < Queries; offset++) _ = CommitAsync("g", offset);
+        await UntilAsync(() => partition!.Log.LogEndOffset == Queries);
+        using ManualResetEventSlim areWaiting = new();
+        int replays = 0;
+        int fetched = 0;
+        CommittedReads<OffsetsShard> reads = new(
+            new(Options(), (_, _) => Replay(), Timers, TimeProvider.System, Loads: null!, NullLogger.Instance), partition!, 0, 0);
+
+        Task[] queries = [.. Enumerable.Range(0, Queries).Select(_ => reads.ReadAsync<Seen>((_, _, _) => Fetch(), Images.Publisher.Image))];
+        areWaiting.Set();
+        await Task.WhenAll(queries).WaitAsync(WaitTimeout);
+
+        Assert.Equal(1, replays);
+
+        void Fetch() => partition!.FollowerFetched(new(Other, ++fetched, 0, 1), out _);
+
+        OffsetsShard Replay()
+        {
+            areWaiting.Wait();
+            replays++;
+            return new();
+        }
     }
 
     [Fact]

@@ -60,19 +60,20 @@ public abstract class CoordinatorTests : IDisposable
 
     private protected void Start()
     {
-        CoordinatorOptions options = new()
-        {
-            BrokerId = Local,
-            Log = CoordinatorLog.Group,
-            Topic = TopicName.GroupMetadata,
-            Codec = Codec,
-            CommitTimeoutMs = () => CommitTimeoutMs,
-            AppendLingerMs = AppendLingerMs,
-            OutlivesEpochs = OutlivesEpochs,
-        };
-        Runtime = new CoordinatorRuntime<OffsetsShard>(options, Create, Host, Timers, TimeProvider.System, NullLogger.Instance);
+        Runtime = new CoordinatorRuntime<OffsetsShard>(Options(), Create, Host, Timers, TimeProvider.System, NullLogger.Instance);
         Runtime.Follow(Images.Publisher);
     }
+
+    private protected CoordinatorOptions Options() => new()
+    {
+        BrokerId = Local,
+        Log = CoordinatorLog.Group,
+        Topic = TopicName.GroupMetadata,
+        Codec = Codec,
+        CommitTimeoutMs = () => CommitTimeoutMs,
+        AppendLingerMs = AppendLingerMs,
+        OutlivesEpochs = OutlivesEpochs,
+    };
 
     private OffsetsShard Create(int partition, int leaderEpoch)
     {
