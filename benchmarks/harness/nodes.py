@@ -61,6 +61,8 @@ class Node:
         self.home, self.id, self.port, self.work = pathlib.Path(home).resolve(), node_id, port, work
         self.address, self.data, self.file = f"127.0.0.1:{port}", work / "data", work / "server.properties"
         self.spawned_at = 0.0
+        # A command that runs the node's scripts, for example under a limit.
+        self.launcher: list[str] = []
         self.process: subprocess.Popen[bytes] | None = None
         self._earlier_log_length = 0
         work.mkdir(exist_ok=True)
@@ -129,7 +131,8 @@ class Node:
 
     def status_kib(self, field: str) -> int:
         lines = pathlib.Path(f"/proc/{self.pid}/status").read_text().splitlines()
-        return next(int(line.split()[1]) for line in lines if line.startswith(f"{field}:"))
+        # A process that is ending has no figures of memory any more.
+        return next((int(line.split()[1]) for line in lines if line.startswith(f"{field}:")), 0)
 
     def send_signal(self, number: signal.Signals) -> None:
         if self.process is not None and self.is_running:
@@ -161,8 +164,8 @@ class Node:
         # Without LOG_DIR, Apache's scripts write into their own folder. No node may look for credentials at the machine's metadata address.
         environment = dict(os.environ, LOG_DIR=str(self.work / "logs"), AWS_EC2_METADATA_DISABLED="true", **variables)
         with open(self.work / "output.log", "ab") as log:
-            return subprocess.Popen([str(home / "bin" / name), *map(str, arguments)], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                    env=environment, process_group=0)
+            return subprocess.Popen([*self.launcher, str(home / "bin" / name), *map(str, arguments)], stdin=subprocess.DEVNULL,
+                                    stdout=log, stderr=log, env=environment, process_group=0)
 
 
 class Cluster:

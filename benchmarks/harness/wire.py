@@ -15,7 +15,8 @@ def string(value: str) -> bytes:
 class Client:
     """One connection to one broker on loopback; any failure is an OSError."""
 
-    def __init__(self, port: int) -> None:
+    def __init__(self, port: int, client_id: str = "benchmark") -> None:
+        self.client_id = client_id
         self.socket = socket.create_connection(("127.0.0.1", port), 2)
         # A port of the ephemeral range on which nobody listens may connect to itself.
         if self.socket.getsockname() == self.socket.getpeername():
@@ -31,7 +32,7 @@ class Client:
         self.socket.close()
 
     def call(self, key: int, version: int, body: bytes, header_tail: bytes = b"") -> bytes:
-        request = struct.pack(">hhi", key, version, 1) + string("benchmark") + header_tail + body
+        request = struct.pack(">hhi", key, version, 1) + string(self.client_id) + header_tail + body
         self.socket.sendall(struct.pack(">i", len(request)) + request)
         return self._read(struct.unpack(">i", self._read(4))[0])[4:]
 
@@ -49,9 +50,9 @@ class Client:
         response = self.call(19, 2, struct.pack(">i", 1) + string(name) + struct.pack(">ihiii?", width, width, 0, 0, 10_000, False))
         return int(struct.unpack_from(">h", response, 4 + 4 + len(string(name)))[0])
 
-    def try_produce(self, topic: str) -> bool:
+    def try_produce(self, topic: str, batch: bytes = BATCH) -> bool:
         """Produce v3 of one record to partition 0, with acks=all."""
-        body = struct.pack(">hhii", -1, -1, 10_000, 1) + string(topic) + struct.pack(">iii", 1, 0, len(BATCH)) + BATCH
+        body = struct.pack(">hhii", -1, -1, 10_000, 1) + string(topic) + struct.pack(">iii", 1, 0, len(batch)) + batch
         return self.call(0, 3, body)[-22:-20] == bytes(2)
 
     def active_controller(self) -> int:
