@@ -55,7 +55,7 @@ class WatchedNode(Node):
 
     def __init__(self, node_id, voters, *properties, home=None, more_listeners=()):
         super().__init__(home or os.environ["BROKER_HOME"], node_id, FIRST_PORT + 10 * node_id, WORK / str(node_id))
-        self.program, self.http = self.home / "kafka-broker", self.port + 3
+        self.program, self.http = self.home / "kafka-broker", self.port + 2 + max(1, len(more_listeners))
         self.listen("PLAINTEXT", "CONTROLLER", *more_listeners)
         self.set(f"http.listener=127.0.0.1:{self.http}",
                  "controller.quorum.voters=" + ",".join(f"{voter}@127.0.0.1:{FIRST_PORT + 10 * voter + 1}" for voter in voters),
