@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 internal static class DescriptorReserve
 {
-    /// <summary>Above the share of clients, segments keep files open up to 85 %. The last 4 % are for files in brief use.</summary>
+    /// <summary>Above the share of clients, segments keep at most an eighth open. The last 4 % are for files in brief use.</summary>
     public static bool Admits(Socket socket, ListenerOptions listener, long descriptorsMax)
     {
         int percent = listener switch

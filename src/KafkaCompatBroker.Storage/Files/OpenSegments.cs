@@ -31,7 +31,10 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
         }
     }
 
-    /// <summary>Descriptors from this number on are left to other nodes and health checks. A new file gets the lowest free one.</summary>
+    /// <summary>
+    /// A file gets the lowest free descriptor. From this number on, which is below that at which clients are refused, segments keep
+    /// at most a quarter of their share.
+    /// </summary>
     public long FirstReserved { get; init; } = long.MaxValue;
 
     private bool IsShrunk => _time.MonotonicMs() < Volatile.Read(ref _shrunkUntilMs);
@@ -40,7 +43,7 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
     public static OpenSegments OfProcess(TimeProvider? time = null, ILogger? logger = null) =>
         new((int)Math.Clamp(NativeFile.OpenFilesMax() / 2, MostMin, int.MaxValue / 2), time, logger)
         {
-            FirstReserved = NativeFile.OpenFilesMax() * 85 / 100,
+            FirstReserved = NativeFile.OpenFilesMax() * 70 / 100,
         };
 
     /// <summary>
@@ -55,7 +58,7 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
             node = _open.AddLast(segment);
         }
 
-        if (descriptor >= FirstReserved) Shrink("the open-file limit is nearly reached", segment);
+        if (descriptor >= FirstReserved && Count > most / 4) Shrink("the open-file limit is nearly reached", segment);
         CloseDownTo(IsShrunk ? _shrunkMost : most, segment);
         return node;
     }
