@@ -167,7 +167,7 @@ internal sealed class BrokerRole
         publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
         _lifecycle.Follow(publisher);
         await _lifecycle.UnfenceAsync(token).WithoutHostPool();
-        _lifecycle.KeepAlive(TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.BrokerHeartbeatIntervalMs)));
+        _lifecycle.KeepAlive(Deadlines.Wait(_node.Config.Values.Get(ControllerDefinitions.BrokerHeartbeatIntervalMs)));
         _node.Stops.Add("broker lifecycle", async isClean =>
         {
             if (isClean && _node.Config.Values.Get(ServerDefinitions.ControlledShutdownEnable))
@@ -193,7 +193,7 @@ internal sealed class BrokerRole
 
     private BrokerLifecycle CreateLifecycle(ActiveController controller, ClusterView cluster)
     {
-        TimeSpan failureTimeout = TimeSpan.FromMilliseconds(_node.Config.Values.Get(LogDefinitions.LogDirFailureTimeoutMs));
+        TimeSpan failureTimeout = Deadlines.Span(_node.Config.Values.Get(LogDefinitions.LogDirFailureTimeoutMs));
         ReportedDirectories reported = new(
             () => _directories.IdsOf(cluster.BrokerValues().Get(LogDefinitions.CordonedLogDirs)),
             new DirectoryFailures(_directories.Logs, _node.Config.LogDirectories, failureTimeout, _node.Time, _node.Services.Fail));

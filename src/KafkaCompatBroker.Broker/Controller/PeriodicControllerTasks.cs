@@ -4,6 +4,7 @@ using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
@@ -51,7 +52,7 @@ internal sealed class PeriodicControllerTasks
 
         void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, int writesMax = WritesMax)
         {
-            TimeSpan interval = TimeSpan.FromMilliseconds(Math.Min(intervalMs, int.MaxValue));
+            TimeSpan interval = Deadlines.Wait(intervalMs);
             _tasks.Add((new RepeatedWork(static () => true, RunAsync, time), interval));
 
             async Task<TimeSpan> RunAsync(CancellationToken stopping)

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Timing;
@@ -43,7 +44,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
     public void Add(TimerEntry entry, long delayMs)
     {
         bool mustWake;
-        long dueMs = NowMs + Math.Max(delayMs, 0);
+        long dueMs = Deadlines.After(NowMs, Math.Max(delayMs, 0));
         lock (_lock)
         {
             if (entry.Position != TimerEntry.NotQueued) throw new InvalidOperationException("The entry has a deadline already.");

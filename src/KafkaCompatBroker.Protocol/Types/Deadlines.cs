@@ -5,4 +5,11 @@ public static class Deadlines
 {
     /// <summary>The time <paramref name="periodMs"/> after <paramref name="nowMs"/>, or the largest time if that is beyond it.</summary>
     public static long After(long nowMs, long periodMs) => long.CreateSaturating((Int128)nowMs + periodMs);
+
+    /// <summary>A period to compare with, from zero to the longest that a TimeSpan holds.</summary>
+    public static TimeSpan Span(long periodMs) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(periodMs, 0, long.MaxValue / TimeSpan.TicksPerMillisecond));
+
+    /// <summary>A period to wait for, from zero to the 24 days that every timer takes. A timer would take -1 as for ever.</summary>
+    public static TimeSpan Wait(long periodMs) => Span(Math.Min(periodMs, int.MaxValue));
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Threading;
@@ -76,9 +77,8 @@ internal sealed class IssuerEndpoint
             AllowAutoRedirect = fill is null,
             Proxy = _proxy,
         };
-        using HttpClient client = new(
-            handler)
-        { Timeout = _connectTimeout + _readTimeout, MaxResponseContentBufferSize = ResponseBytesMax };
+        TimeSpan timeout = Deadlines.Wait((long)(_connectTimeout + _readTimeout).TotalMilliseconds);
+        using HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
         for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
         {
             try
@@ -99,7 +99,7 @@ internal sealed class IssuerEndpoint
                 }
             }
 
-            await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), Workers.Time).WithoutHostPool();
+            await Task.Delay(Deadlines.Wait(pauseMs), Workers.Time).WithoutHostPool();
         }
     }
 

@@ -95,7 +95,7 @@ public sealed class KeptLogs
         }
         else
         {
-            stray = stray with { DeadlineMs = stray.KeptMs + Math.Min(_retentionMs, long.MaxValue - stray.KeptMs) };
+            stray = stray with { DeadlineMs = Deadlines.After(stray.KeptMs, _retentionMs) };
             LogLevel level = stray.Kind == StrayKind.Precaution ? LogLevel.Information : LogLevel.Warning;
             KeptLog.Kept(_environment.Logger, level, reason, bytes, path, _retentionMs);
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
@@ -82,7 +83,7 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
             Pass();
         }
 
-        Volatile.Write(ref _dueMs, _checkpoint.StartedMs + Math.Min(options.PeriodMs, long.MaxValue - _checkpoint.StartedMs));
+        Volatile.Write(ref _dueMs, Deadlines.After(_checkpoint.StartedMs, options.PeriodMs));
     }
 
     private void Pass()

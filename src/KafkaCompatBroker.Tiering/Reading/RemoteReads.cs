@@ -3,6 +3,7 @@ using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Remote;
@@ -78,7 +79,7 @@ public sealed class RemoteReads
     public CancellationTokenSource StartSearchTimeout(int requestedMs = 0)
     {
         long limitMs = requestedMs > 0 ? requestedMs : _context.Host.Values.Get(RemoteStorageDefinitions.RemoteListOffsetsRequestTimeoutMs);
-        return new CancellationTokenSource(TimeSpan.FromMilliseconds(Math.Min(limitMs, int.MaxValue)), _context.Time);
+        return new CancellationTokenSource(Deadlines.Wait(limitMs), _context.Time);
     }
 
     private async Task<(ErrorCode, T?)> RunAsync<T>(PartitionLog log, Func<Task<T>> read)

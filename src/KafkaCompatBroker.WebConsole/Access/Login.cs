@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
@@ -19,7 +20,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
         ISaslClient client = newClient();
         if (Exchange(sasl, client, refused) is not { } identity) return null;
         long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
-        long endsAtMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue;
+        long endsAtMs = lifetimeMs > 0 ? Deadlines.After(nowMs, lifetimeMs) : long.MaxValue;
         Principal user = new(Principal.UserType, identity.Name);
         return new(user, sasl, newClient, users, Math.Min(endsAtMs, identity.EndsAtMs ?? long.MaxValue));
     }
