@@ -30,7 +30,7 @@ public sealed class ByteRate(int windows, long windowMs)
 
     private void Forget(long nowMs)
     {
-        while (_windows.TryPeek(out Window? oldest) && nowMs - oldest.StartMs >= windows * windowMs)
+        while (_windows.TryPeek(out Window? oldest) && nowMs - oldest.StartMs >= (Int128)windows * windowMs)
         {
             _bytes -= oldest.Bytes;
             _windows.Dequeue();

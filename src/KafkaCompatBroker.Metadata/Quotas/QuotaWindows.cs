@@ -8,7 +8,7 @@ public readonly record struct QuotaWindows(int Count, long SizeMs)
     private const double MsPerSecond = 1000;
 
     /// <summary>The total length of all windows, in milliseconds.</summary>
-    public long SpanMs => Count * SizeMs;
+    public long SpanMs => long.CreateSaturating((Int128)Count * SizeMs);
 
     /// <summary>The longest throttle for request time, in milliseconds.</summary>
     public long RequestThrottleMsMax => SizeMs;

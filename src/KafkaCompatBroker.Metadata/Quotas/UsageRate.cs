@@ -9,7 +9,7 @@ public sealed class UsageRate
     private const double MsPerSecond = 1000;
 
     private readonly QuotaWindows _windows;
-    private readonly Window[] _kept;
+    private Window[] _kept;
     private int _count;
     private int _current;
 
@@ -18,7 +18,7 @@ public sealed class UsageRate
     public UsageRate(QuotaWindows windows)
     {
         _windows = windows;
-        _kept = new Window[windows.Count + 1];
+        _kept = new Window[2];
     }
 
     /// <summary>Counts usage.</summary>
@@ -29,6 +29,8 @@ public sealed class UsageRate
         if (_count == 0) _kept[_count++] = new Window(nowMs);
         if (nowMs - _kept[_current].StartedMs >= _windows.SizeMs)
         {
+            // The windows are allocated as they are used, because any number of them may be configured.
+            if (_current + 1 == _kept.Length) Array.Resize(ref _kept, (int)Math.Min(2L * _kept.Length, _windows.Count + 1L));
             _current = (_current + 1) % _kept.Length;
             _count = Math.Max(_count, _current + 1);
             _kept[_current] = new Window(nowMs);
@@ -74,7 +76,7 @@ public sealed class UsageRate
 
         long measuredMs = nowMs - oldestMs;
         long missing = _windows.Count - 1 - (measuredMs / _windows.SizeMs);
-        return Math.Max(1, measuredMs + (Math.Max(0, missing) * _windows.SizeMs));
+        return Math.Max(1, long.CreateSaturating(measuredMs + ((Int128)Math.Max(0, missing) * _windows.SizeMs)));
     }
 
     private struct Window(long nowMs)
