@@ -48,7 +48,7 @@ internal sealed class CleanerLane : IDisposable
         do
         {
             CleanerOptions options = _options();
-            if (options.IsEnabled && _cleaner.HasCompactedLogs) RunWorkers(options);
+            if (options.IsEnabled) RunWorkers(options);
         }
         while (BackOff());
     }
@@ -67,7 +67,8 @@ internal sealed class CleanerLane : IDisposable
     // Returns when every worker has ended or waits for a stalled directory.
     private void RunWorkers(CleanerOptions options)
     {
-        for (int count = CountRunningWorkers(); count < options.Threads; count++)
+        int threads = Math.Min(options.Threads, _cleaner.CountCompactedLogs());
+        for (int count = CountRunningWorkers(); count < threads; count++)
         {
             Thread worker = new(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" };
             if (!worker.TryStartDetached()) break;

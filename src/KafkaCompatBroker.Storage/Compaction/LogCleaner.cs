@@ -20,8 +20,8 @@ internal sealed class LogCleaner(
     private readonly HashSet<PartitionLog> _backedOff = [];
     private readonly ConcurrentDictionary<PartitionLog, bool> _taken = new();
 
-    /// <summary>Whether any log can need compaction.</summary>
-    public bool HasCompactedLogs => logs.Any(static entry => entry.Value.Config.IsCompacted);
+    /// <summary>How many logs can need compaction.</summary>
+    public int CountCompactedLogs() => logs.Count(static entry => entry.Value.Config.IsCompacted);
 
     /// <summary>The number of rounds in progress whose log directory has stalled.</summary>
     public int CountStalledRounds() => _taken.Count(static entry => entry.Key.Disk.IsStalled);
