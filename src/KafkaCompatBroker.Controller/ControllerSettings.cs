@@ -20,7 +20,7 @@ public sealed class ControllerSettings
         Resolver = resolver;
         ConfigValues values = resolver.BrokerValues(DynamicBrokerConfigs.None);
         DefaultPartitions = values.Get(ServerDefinitions.NumPartitions);
-        DefaultReplicationFactor = (short)values.Get(ReplicationDefinitions.DefaultReplicationFactor);
+        DefaultReplicationFactor = short.CreateSaturating(values.Get(ReplicationDefinitions.DefaultReplicationFactor));
         IsTopicDeletionEnabled = values.Get(ServerDefinitions.DeleteTopicEnable);
         SessionTimeoutMs = values.Get(ControllerDefinitions.BrokerSessionTimeoutMs);
         TokenSecret = values.Get(SecurityDefinitions.DelegationTokenSecretKey) is { Length: > 0 } key ? new TokenSecret(key) : null;

@@ -138,19 +138,19 @@ public sealed class TopicCreation(
             Internal(name, values.Get(GroupCoordinatorDefinitions.OffsetsTopicNumPartitions),
                 values.Get(GroupCoordinatorDefinitions.OffsetsTopicReplicationFactor),
             ("compression.type", "producer"), ("cleanup.policy", "compact"),
-            ("segment.bytes", values.Printed("offsets.topic.segment.bytes")!)),
+            SegmentBytes(values.Printed("offsets.topic.segment.bytes")!)),
         TopicName.TransactionState =>
             Internal(name, values.Get(TransactionDefinitions.TransactionStateLogNumPartitions),
                 values.Get(TransactionDefinitions.TransactionStateLogReplicationFactor),
             ("compression.type", "uncompressed"), ("cleanup.policy", "compact"),
-            ("segment.bytes", values.Printed("transaction.state.log.segment.bytes")!),
+            SegmentBytes(values.Printed("transaction.state.log.segment.bytes")!),
             ("min.insync.replicas", values.Printed("transaction.state.log.min.isr")!), ("unclean.leader.election.enable", "false")),
         TopicName.ShareGroupState =>
             Internal(
                 name, values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicNumPartitions),
                 values.Get(ShareAndStreamsDefinitions.ShareCoordinatorStateTopicReplicationFactor),
             ("compression.type", "producer"), ("cleanup.policy", "delete"), ("retention.ms", "-1"),
-            ("segment.bytes", values.Printed("share.coordinator.state.topic.segment.bytes")!),
+            SegmentBytes(values.Printed("share.coordinator.state.topic.segment.bytes")!),
             ("min.insync.replicas", values.Printed("share.coordinator.state.topic.min.isr")!)),
         _ when name == Registry?.Topic => Registry.DescribeTopic(cluster.Image.Brokers.Count),
         _ => new CreateTopicsRequest.CreatableTopic
@@ -158,9 +158,13 @@ public sealed class TopicCreation(
             Name = name,
             NumPartitions = IsSetHere("num.partitions") ? values.Get(ServerDefinitions.NumPartitions) : ControllerDefault,
             ReplicationFactor = IsSetHere("default.replication.factor")
-                ? (short)values.Get(ReplicationDefinitions.DefaultReplicationFactor) : ControllerDefault,
+                ? short.CreateSaturating(values.Get(ReplicationDefinitions.DefaultReplicationFactor)) : ControllerDefault,
         },
     };
+
+    // The broker's properties allow smaller sizes than segment.bytes does.
+    private static (string Name, string Value) SegmentBytes(string size) =>
+        (TopicDefinitions.SegmentBytes.Parse(size, out _) is null ? "segment.bytes" : "internal.segment.bytes", size);
 
     private static CreateTopicsRequest.CreatableTopic Internal(
         string name, int partitions, short replicationFactor, params (string Name, string Value)[] configs) => new()
