@@ -4,6 +4,9 @@ namespace KafkaCompatBroker.Replication;
 /// <param name="replicaId">Broker id of the follower.</param>
 public sealed class ReplicaProgress(int replicaId)
 {
+    // Not 0, which on the monotonic clock may be a moment ago.
+    private const long LongAgoMs = long.MinValue / 2;
+
     private long _lastFetchMs;
     private long _leaderEndAtLastFetch;
 
@@ -41,7 +44,7 @@ public sealed class ReplicaProgress(int replicaId)
         BrokerEpoch = -1;
         IsEligible = false;
         IsJoining = false;
-        LastCaughtUpMs = isInSync ? nowMs : 0;
+        LastCaughtUpMs = isInSync ? nowMs : LongAgoMs;
         _lastFetchMs = 0;
         _leaderEndAtLastFetch = -1;
     }

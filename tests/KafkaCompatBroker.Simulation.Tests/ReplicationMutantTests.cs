@@ -66,7 +66,8 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
     private static readonly Mutant[] OfBroker = Mutant.In("Broker",
     [
         new("truncates_to_the_high_watermark", "Partitions/Partition.cs", "if (isNewEpoch && _replica.IsLeader)",
-            "if (isNewEpoch && !_replica.IsLeader) { Log.TruncateTo(_replica.HighWatermark, nowMs); "
+            "if (isNewEpoch && !_replica.IsLeader) { "
+            + "Log.TruncateTo(_replica.HighWatermark, _context.Time.GetUtcNow().ToUnixTimeMilliseconds()); "
             + "_replica.Truncated(Log.LogStartOffset, Log.LogEndOffset); } else if (isNewEpoch)"),
         new("acknowledges_when_it_is_deposed", "Partitions/Partition.cs", "ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower",
             "ErrorCode.KafkaStorageError : ErrorCode.None"),

@@ -161,7 +161,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             {
                 TopicIdPartition id = new(topic.TopicId, result.PartitionIndex);
                 if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed)) continue;
-                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, result, time.GetUtcNow().ToUnixTimeMilliseconds()))
+                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, result, time.MonotonicMs()))
                 {
                     again = result.ErrorCode;
                     continue;

@@ -18,6 +18,9 @@ public sealed record LeaderContext(
     /// <summary>Has the controller raise leader epochs; null if there is no controller.</summary>
     public NumbersAhead? Ahead { get; init; }
 
+    /// <summary>Its monotonic clock measures the lag of followers.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>The context of a standalone broker.</summary>
     public static LeaderContext Standalone { get; } = new(static _ => true, static (_, _) => { }, UsualLagTimeMaxMs, static (_, _) => { });
 }

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Broker.Partitions;
@@ -176,7 +177,7 @@ public sealed class Partition
         EndedWaits ended;
         try
         {
-            lock (_lock) ended = LockedAssign(assignment, minInSyncReplicas, nowMs);
+            lock (_lock) ended = LockedAssign(assignment, minInSyncReplicas);
         }
         finally
         {
@@ -305,7 +306,7 @@ public sealed class Partition
         lock (_lock)
         {
             if (_state.Abandoned != ErrorCode.None) return;
-            proposal = _replica.ProposeIsrShrink(nowMs);
+            proposal = _replica.ProposeIsrShrink(_context.Time.MonotonicMs());
             _state.PublishLeaderOffsets();
             ready = _replica.TakeReady();
         }
@@ -488,9 +489,9 @@ public sealed class Partition
         DeletionWaits.Complete(deletions, result, -1);
     }
 
-    private EndedWaits LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas, long nowMs)
+    private EndedWaits LockedAssign(in PartitionAssignment assignment, int minInSyncReplicas)
     {
-        bool isNewEpoch = _replica.Assign(assignment, nowMs);
+        bool isNewEpoch = _replica.Assign(assignment, _context.Time.MonotonicMs());
         _replica.RequireInSync(minInSyncReplicas);
         if (isNewEpoch && _replica.IsLeader)
         {
@@ -523,7 +524,7 @@ public sealed class Partition
                 lock (_lock)
                 {
                     _state.Deferred = null;
-                    return LockedAssign(deferred.Assignment, _replica.MinInSyncReplicas, deferred.NowMs);
+                    return LockedAssign(deferred.Assignment, _replica.MinInSyncReplicas);
                 }
             }).Complete();
             deferred.SetResult();

@@ -462,7 +462,7 @@ public sealed class PartitionHost(
     }
 
     private LeaderContext Context =>
-        _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead };
+        _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead, Time = time };
 
     // Replicas are added and removed shortly before the image is updated.
     private ErrorCode LookupError(TopicImage? topic, HostedTopic? hosted, int index)

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -29,7 +30,7 @@ public sealed class ReplicationThrottle(ByteRate rate, TimeProvider time)
         }
     }
 
-    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs => time.MonotonicMs();
 
     /// <summary>Records transferred bytes, whether or not they were delayed.</summary>
     public void Count(long bytes)

@@ -46,7 +46,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         FetcherConnection? connection =
             parameters.IsFollower ? ConnectionOf(context) : _connections.GetValueOrDefault(context.ConnectionId);
         connection?.OnFetch(parameters);
-        FetchPlan plan = FetcherConnection.TakeOver(sessions.Plan(request, usesTopicIds, parameters.IsFollower, context.NowMs), connection);
+        FetchPlan plan =
+            FetcherConnection.TakeOver(sessions.Plan(request, usesTopicIds, parameters.IsFollower, parameters.NowMs), connection);
         if (plan.Error != ErrorCode.None) return new(new FetchResponse { ErrorCode = plan.Error });
 
         context.IsOfFollower = parameters.IsFollower;
@@ -119,7 +120,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         if (replicaId < 0 && context.Quota is { } quota) most = Math.Min(most, quota.FetchBytesMax);
         bool mustLead = replicaId >= 0 || (replicaId == ConsumerReplicaId && context.ApiVersion < AnyReplicaVersion);
         long replicaEpoch = request.ReplicaState.ReplicaEpoch;
-        return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, context.NowMs)
+        return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, delayed.Timers.NowMs)
         {
             ReplicaEpoch = replicaEpoch,
             HighWatermarkDelayMs = host.PrefersNearbyReplicas ? 0 : HighWatermarkDelayMs,

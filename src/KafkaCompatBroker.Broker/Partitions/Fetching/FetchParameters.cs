@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Fetching;
 /// <param name="MustLead">Whether only the leader may serve the fetch: true for followers, and for consumers older than KIP-392.</param>
 /// <param name="BytesMin">Respond once this many bytes are available.</param>
 /// <param name="BytesMax">The maximum bytes of all partitions together; the first batch may exceed it.</param>
-/// <param name="NowMs">When the request arrived, as Unix time in milliseconds.</param>
+/// <param name="NowMs">When the request arrived, by the monotonic clock.</param>
 public readonly record struct FetchParameters(int ReplicaId, ReadLimit Limit, bool MustLead, int BytesMin, int BytesMax, long NowMs)
 {
     public const int ConsumerId = -1;

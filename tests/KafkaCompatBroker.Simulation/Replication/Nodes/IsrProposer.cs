@@ -39,7 +39,7 @@ internal sealed class IsrProposer(BrokerProcess broker)
             broker.Tell($"hears {answer.ErrorCode} for {partition.Name}");
             broker.History.Note(Situation.ProposalOfOldPartitionEpoch, answer.ErrorCode == ErrorCode.InvalidUpdateVersion);
             broker.History.Note(Situation.ProposalOfIneligibleReplica, answer.ErrorCode == ErrorCode.IneligibleReplica);
-            if (!partition.HandleProposalResponse(proposal, answer, broker.WallMs)) return;
+            if (!partition.HandleProposalResponse(proposal, answer, broker.Timers.NowMs)) return;
         }
     }
 }
