@@ -45,8 +45,8 @@ internal sealed class PeriodicControllerTasks
             Add(seconds * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
         }
 
-        Add(values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), static (active, nowMs) =>
-            active.RemoveExpiredTokens(nowMs));
+        Add(values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), (active, _) =>
+            active.RemoveExpiredTokens(time.GetUtcNow().ToUnixTimeMilliseconds()));
         Add(values.Get(ControllerDefinitions.UncleanLeaderElectionIntervalMs), static (active, _) =>
             active.ElectUncleanLeaders(ElectionsMax));
 

@@ -67,23 +67,27 @@ public sealed class DescribeQuorumHandler(IQuorumView quorum, ClusterView cluste
             LeaderEpoch = described.Epoch,
             HighWatermark = described.HighWatermark,
             CurrentVoters =
-                described.Voters.ToArray(voter => Replica(voter, KeyOf(voter, described.VoterSet), described.LeaderId, context)),
-            Observers = described.Observers.ToArray(observer => Replica(observer, observer.Key, described.LeaderId, context)),
+                described.Voters.ToArray(voter => Replica(voter, KeyOf(voter, described.VoterSet), described, context)),
+            Observers = described.Observers.ToArray(observer => Replica(observer, observer.Key, described, context)),
         };
 
     // Voters of a static quorum have no directory id.
     private static ReplicaKey KeyOf(ReplicaProgress voter, VoterSet voters) => voters.TryGet(voter.Key.Id, out Voter? known)
         ? known.Key : voter.Key;
 
-    private static ReplicaState Replica(ReplicaProgress replica, ReplicaKey key, int leaderId, RequestContext context) => new()
+    private static ReplicaState Replica(ReplicaProgress replica, ReplicaKey key, QuorumDescription quorum, RequestContext context) => new()
     {
         ReplicaId = key.Id,
         ReplicaDirectoryId = context.ApiVersion >= FirstVersionWithDirectories
             ? new Uuid(key.DirectoryId.High, key.DirectoryId.Low) : Uuid.Zero,
         LogEndOffset = replica.EndOffset,
-        LastFetchTimestamp = replica.Key.Id == leaderId ? context.NowMs : replica.LastFetchMs,
-        LastCaughtUpTimestamp = replica.Key.Id == leaderId ? context.NowMs : replica.LastCaughtUpMs,
+        LastFetchTimestamp = WallClockMs(replica.LastFetchMs, quorum, context),
+        LastCaughtUpTimestamp = WallClockMs(replica.LastCaughtUpMs, quorum, context),
     };
+
+    // The quorum's clock does not follow a step of the wall clock. Its latest time is the leader's own, which is the present.
+    private static long WallClockMs(long quorumMs, QuorumDescription described, RequestContext context) => quorumMs < 0
+        ? quorumMs : context.NowMs - (described.Voters.Concat(described.Observers).Max(static replica => replica.LastFetchMs) - quorumMs);
 
     // In a dynamic quorum the recorded endpoints count, and a voter may have registered others. controller.quorum.voters has only one.
     private Node[] Nodes(QuorumDescription described) =>

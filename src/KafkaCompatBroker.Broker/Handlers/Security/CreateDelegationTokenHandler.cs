@@ -41,7 +41,7 @@ public sealed class CreateDelegationTokenHandler(ControllerShell controller)
 
         string requester = context.Principal.Text;
         CreateDelegationTokenResponse response = await controller.ExecuteAsync(
-            context, (active, nowMs) => active.CreateDelegationToken(request, owner.Text, requester, nowMs), token).WithoutHostPool();
+            context, (active, _) => active.CreateDelegationToken(request, owner.Text, requester, context.NowMs), token).WithoutHostPool();
         return Name(response, context, owner);
     }
 
