@@ -10,6 +10,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
 
@@ -78,6 +79,8 @@ internal interface IConsoleNode
     ILogger Logger { get; }
 
     long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    long MonotonicMs => Time.MonotonicMs();
 
     /// <summary>The inter-broker listener, for connections that this node opens and then hands over to a user.</summary>
     PeerListener ListenerFor(Principal user, IPAddress host);

@@ -51,7 +51,7 @@ internal sealed class TokenHolder
     {
         lock (_gate)
         {
-            if (_held is { IsCompletedSuccessfully: true, Result: var old } && NowMs >= old.DueMs)
+            if (_held is { IsCompletedSuccessfully: true, Result: var old } && IsDue(old))
             {
                 _held = Workers.Run(() => RenewAsync(old));
             }
@@ -59,6 +59,9 @@ internal sealed class TokenHolder
             return _held;
         }
     }
+
+    // A backoff that has more than its length left was set before the clock went back.
+    private bool IsDue(Held held) => NowMs >= held.DueMs || (held.Failure is not null && held.DueMs - NowMs > FailureBackoffMs);
 
     private async Task<Held> RenewAsync(Held old)
     {

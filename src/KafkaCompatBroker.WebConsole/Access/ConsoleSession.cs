@@ -25,7 +25,7 @@ internal sealed class ConsoleSession : IDisposable
     {
         _node = node;
         _login = login;
-        UsedAtMs = node.NowMs;
+        UsedAtMs = node.MonotonicMs;
         _endsAtMs = login is null ? long.MaxValue : UsedAtMs + LifetimeMs;
         Principal = principal;
         Host = host;
@@ -49,7 +49,7 @@ internal sealed class ConsoleSession : IDisposable
     /// <summary>Whether it has expired, or the listener no longer accepts its credentials.</summary>
     public bool HasEnded()
     {
-        if (_node.NowMs >= _endsAtMs) return true;
+        if (_node.MonotonicMs >= _endsAtMs) return true;
         if (_login is not { } login) return false;
         if (login.Renew(_node.NowMs) is not { } renewed) return true;
         _login = renewed;

@@ -78,7 +78,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
             return null;
         }
 
-        session.UsedAtMs = node.NowMs;
+        session.UsedAtMs = node.MonotonicMs;
         return session;
     }
 
@@ -142,7 +142,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         lock (_lock) sessions = [.. _sessions];
         foreach ((string key, ConsoleSession session) in sessions)
         {
-            if (node.NowMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
+            if (node.MonotonicMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
             else _ = session.Cache.GetOverviewAsync();
         }
     }

@@ -64,7 +64,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
         if (request.ClientCertificate is not { } certificate || tls is null) return null;
         Principal? user = tls.PrincipalOf(certificate);
         string key = KeyOf(service, request, header: null);
-        if (_remembered.TryGetValue(key, out var known) && node.NowMs < known.EndsAtMs) return user;
+        if (_remembered.TryGetValue(key, out var known) && node.MonotonicMs < known.EndsAtMs) return user;
         Remember(key, login: null);
         node.AuditAuthentication(service, request.RemoteAddress, user, user is null ? "no mapping rule names the certificate" : null);
         return user;
@@ -151,12 +151,12 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     }
 
     private Login? Recall(string key, List<ListenerIdentity> listeners) =>
-        _remembered.TryGetValue(key, out var known) && node.NowMs < known.EndsAtMs && known.Login is { } login
+        _remembered.TryGetValue(key, out var known) && node.MonotonicMs < known.EndsAtMs && known.Login is { } login
         && login.IsCurrent(node.NowMs) && listeners.Exists(listener => listener.Sasl == login.Sasl) ? login : null;
 
     private void Remember(string key, Login? login)
     {
         if (_remembered.Count >= RememberedMax) _remembered.Clear();
-        _remembered[key] = (login, node.NowMs + RememberedMs);
+        _remembered[key] = (login, node.MonotonicMs + RememberedMs);
     }
 }

@@ -24,11 +24,11 @@ internal sealed class OverviewCache(ClusterLink link, IConsoleNode node)
         lock (_lock)
         {
             MetadataImage image = node.Image;
-            bool isFresh = node.NowMs < _freshUntilMs && _topics == image.TopicsById;
+            bool isFresh = node.MonotonicMs < _freshUntilMs && _topics == image.TopicsById;
             if (_current is { IsFaulted: false } known && _acls == image.Acls && (isFresh || !known.IsCompleted)) return known;
             _acls = image.Acls;
             _topics = image.TopicsById;
-            _freshUntilMs = node.NowMs + FreshMs;
+            _freshUntilMs = node.MonotonicMs + FreshMs;
             return _current = Workers.Run(
                 async () => _last = new ClusterOverview(await ClusterSnapshot.TakeAsync(link, node.NowMs).WithoutHostPool(), _last));
         }

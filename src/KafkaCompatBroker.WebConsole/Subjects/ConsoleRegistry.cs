@@ -26,9 +26,9 @@ internal sealed class ConsoleRegistry(IConsoleNode node, IOwnRegistry? own) : ID
         if ((_remote ?? own?.For(user, request)) is not { } transport) return null;
         lock (_gate)
         {
-            if (node.NowMs >= _cache.EndsAtMs)
+            if (node.MonotonicMs >= _cache.EndsAtMs)
             {
-                _cache = (new(_remote ?? own!.Unrestricted, node.Time) { Work = node.SchemaWork }, node.NowMs + CachedMs);
+                _cache = (new(_remote ?? own!.Unrestricted, node.Time) { Work = node.SchemaWork }, node.MonotonicMs + CachedMs);
             }
 
             return new(transport, _cache.Client!, node.RightsOf(user, request.RemoteAddress), isRemote: _remote is not null);

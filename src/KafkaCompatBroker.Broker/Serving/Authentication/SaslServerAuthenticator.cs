@@ -255,7 +255,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         long lifetimeMs = listener.LifetimeMs(_mechanism!);
         if (identity.EndsAtMs is { } end)
         {
-            long leftMs = Math.Max(1, end - nowMs);
+            long leftMs = Math.Max(1, end - time.GetUtcNow().ToUnixTimeMilliseconds());
             lifetimeMs = lifetimeMs > 0 ? Math.Min(lifetimeMs, leftMs) : leftMs;
         }
 
@@ -293,5 +293,5 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
     private static ResponseFrame Frame(IMessage response, (short Version, int CorrelationId) head) =>
         new(ForwardedRequest.Encode(response, ApiKey.SaslAuthenticate, head.Version, head.CorrelationId));
 
-    private long NowMs() => time.GetUtcNow().ToUnixTimeMilliseconds();
+    private long NowMs() => time.MonotonicMs();
 }
