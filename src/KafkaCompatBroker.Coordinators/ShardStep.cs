@@ -56,4 +56,10 @@ public sealed class ShardStep(long nowMs, long wallClockMs)
 
     /// <summary>Requests an action outside the shard.</summary>
     public void AddEffect(ShardEffect effect) => (_effects ??= []).Add(effect);
+
+    /// <summary>
+    /// The distance to a stored time, for a pause between two pieces of work. A time ahead counts too: the clock was set back, or the
+    /// previous coordinator's was fast. Never use it to expire something.
+    /// </summary>
+    public long MsSince(long timestampMs) => Math.Abs(WallClockMs - timestampMs);
 }

@@ -205,7 +205,7 @@ internal sealed class LogFlusher
     public void FlushIfDue(Lock logLock, long offset, long flushMs, long nowMs)
     {
         long oldestMs = Volatile.Read(ref _oldestUnflushedMs);
-        if (oldestMs >= 0 && flushMs != long.MaxValue && nowMs - oldestMs >= flushMs)
+        if (oldestMs >= 0 && flushMs != long.MaxValue && Math.Abs(nowMs - oldestMs) >= flushMs)
         {
             FlushQuietly(logLock, offset);
 

@@ -138,7 +138,7 @@ internal sealed class ProducerLog(LogEnvironment environment, string directory)
     public void RemoveExpired(LogConfig config, long nowMs)
     {
         if (_expiredMs == 0) _expiredMs = nowMs;
-        if (nowMs - _expiredMs >= config.ProducerExpirationCheckMs)
+        if (Math.Abs(nowMs - _expiredMs) >= config.ProducerExpirationCheckMs)
         {
             _expiredMs = nowMs;
             States.RemoveExpired(nowMs, config.ProducerExpirationMs);

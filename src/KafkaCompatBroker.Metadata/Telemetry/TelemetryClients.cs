@@ -30,7 +30,7 @@ public sealed class TelemetryClients
         Known known = Find(image, client, nowMs);
         terms = known.Terms;
         bool mustResubscribe = known.LastError is ErrorCode.UnknownSubscriptionId or ErrorCode.UnsupportedCompressionType;
-        if (!mustResubscribe && nowMs - Math.Max(known.SubscribedMs, known.PushedMs) < terms.PushIntervalMs)
+        if (!mustResubscribe && Math.Abs(nowMs - Math.Max(known.SubscribedMs, known.PushedMs)) < terms.PushIntervalMs)
         {
             return ErrorCode.ThrottlingQuotaExceeded;
         }
@@ -66,7 +66,7 @@ public sealed class TelemetryClients
     {
         if (known.IsTerminating) return ErrorCode.InvalidRequest;
         // A client may push right after fetching its subscription, because it adds its own jitter.
-        bool isInTime = known.SubscribedMs > known.PushedMs || nowMs - known.PushedMs >= known.Terms.PushIntervalMs;
+        bool isInTime = known.SubscribedMs > known.PushedMs || Math.Abs(nowMs - known.PushedMs) >= known.Terms.PushIntervalMs;
         if (isInTime) known.PushedMs = nowMs;
         else if (!push.Terminating) return ErrorCode.ThrottlingQuotaExceeded;
         if (push.SubscriptionId != known.Terms.SubscriptionId) return ErrorCode.UnknownSubscriptionId;

@@ -335,7 +335,7 @@ internal sealed class Segment : IDisposable
         }
 
         Verified.Expire(nowMs, SizeBytes);
-        if (nowMs - LastUsedMs < idleMs) return;
+        if (Math.Abs(nowMs - LastUsedMs) < idleMs) return;
 
         _indexes.CloseIdleFiles();
         _file?.CloseDescriptor();

@@ -74,7 +74,7 @@ internal static class RegexSubscription
         if (group.Resolved.Count == 0) return true;
 
         ResolvedRegex last = group.Resolved.Values.MaxBy(static resolved => resolved.TimestampMs)!;
-        long ageMs = update.Step.WallClockMs - last.TimestampMs;
+        long ageMs = update.Step.MsSince(last.TimestampMs);
         if (ageMs <= ResolutionIntervalMs) return false;
         return isNew || regexes.Count != group.Resolved.Count || last.Version < update.Context.NewTopicsOffset
             || ageMs > update.Context.Table.Settings.ConsumerRegexRefreshIntervalMs;

@@ -17,7 +17,7 @@ internal static class TargetAssignment
         ConsumerGroup group = update.Group;
         ConsumerMember after = update.After;
         int intervalMs = update.Context.AssignmentIntervalMs(group.GroupId);
-        bool isDue = group.TargetTimestampMs == 0 || intervalMs == 0 || update.Step.WallClockMs >= group.TargetTimestampMs + intervalMs;
+        bool isDue = group.TargetTimestampMs == 0 || update.Step.MsSince(group.TargetTimestampMs) >= intervalMs;
         if (group.TargetEpoch >= update.Epoch || !isDue) return (group.TargetEpoch, group.TargetOf(after.MemberId, after.InstanceId));
 
         string? replacedId = group.StaticMember(after.InstanceId) is { } current && current.MemberId != after.MemberId

@@ -60,7 +60,7 @@ internal static class ShareUpdate
         ShareGroups context, ShardStep step, ShareGroup group, ShareMember after, int epoch)
     {
         bool isDue = group.TargetTimestampMs == 0
-            || step.WallClockMs >= group.TargetTimestampMs + context.AssignmentIntervalMs(group.GroupId);
+            || step.MsSince(group.TargetTimestampMs) >= context.AssignmentIntervalMs(group.GroupId);
         if (group.TargetEpoch >= epoch || !isDue) return (group.TargetEpoch, group.TargetOf(after.MemberId));
 
         MetadataImage image = context.Table.Image;

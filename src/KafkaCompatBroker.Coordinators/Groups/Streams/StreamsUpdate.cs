@@ -127,7 +127,7 @@ internal sealed class StreamsUpdate(
         }
 
         if (group.TargetEpoch >= _epoch) return (group.TargetEpoch, group.TargetOf(After));
-        if (group.TargetTimestampMs != 0 && step.WallClockMs < group.TargetTimestampMs + context.AssignmentIntervalMs(group.GroupId))
+        if (group.TargetTimestampMs != 0 && step.MsSince(group.TargetTimestampMs) < context.AssignmentIntervalMs(group.GroupId))
         {
             Statuses.Add(StreamsStatus.AssignmentDelayed.With("Assignment delayed due to the configured assignment interval."));
             return (group.TargetEpoch, group.TargetOf(After));
