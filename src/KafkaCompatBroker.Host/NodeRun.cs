@@ -28,7 +28,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         PrepareDirectories(new DataDirectories(config, properties), properties);
 
         // Not a FileStream, which tracks its own position and would overwrite what other processes append to the same file.
-        using var output = Console.OpenStandardOutput();
+        // On Unix the streams of Console share a lock, so a blocked one would block standard error too.
+        var output = OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardStream(descriptor: 1, ignoresErrors: true);
         using var log = new ConsoleLog(output, time, LogLevel.Trace)
         {
             JsonNodeId = config.Observation.IsLogJson ? config.NodeId : null,
@@ -38,7 +39,11 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
         if (otlp.Problem is { } problem) HostLog.ExportRefused(logger, problem);
-        AppDomain.CurrentDomain.UnhandledException += (_, crash) => HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
+        AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
+        {
+            HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
+            log.FlushAsync().Wait(ConsoleLog.ExitTimeout);
+        };
         foreach (var warning in findings.Warnings.Concat(IgnoredProperties.Warnings(properties))) HostLog.Ignored(logger, warning);
 
         await using (var server = await StartAsync(config, log, signals, topics, logger))

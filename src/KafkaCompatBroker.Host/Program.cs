@@ -27,7 +27,10 @@ internal static class Program
         }
         catch (Exception problem)
         {
-            Console.Error.WriteLine(OperatorMessage.Of(problem));
+            // A node that has failed must end even if nobody reads standard error.
+            Thread report = new(() => Console.Error.WriteLine(OperatorMessage.Of(problem))) { IsBackground = true };
+            report.Start();
+            report.Join(ConsoleLog.ExitTimeout);
             return Failure;
         }
     }

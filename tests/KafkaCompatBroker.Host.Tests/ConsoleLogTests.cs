@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;
@@ -11,7 +12,7 @@ public sealed class ConsoleLogTests
     private const string Hostile = "\"}\n[now] ERROR \u001b[2J\u202e\u2028";
 
     [Fact]
-    public void An_event_is_one_line_in_Kafkas_layout()
+    public async Task An_event_is_one_line_in_Kafkas_layout()
     {
         var output = new MemoryStream();
         using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information);
@@ -19,6 +20,7 @@ public sealed class ConsoleLogTests
         HostLog.Started(logger, 7);
         logger.LogDebug("hidden");
         logger.LogError(new IOException("first\nsecond"), "broken\r\nbadly");
+        await log.FlushAsync();
 
         var lines = Encoding.UTF8.GetString(output.ToArray()).Split('\n');
         Assert.Equal("[2026-11-21 01:02:03,004] INFO [KafkaRaftServer nodeId=7] Kafka Server started (kafka.server)", lines[0]);
@@ -43,10 +45,30 @@ public sealed class ConsoleLogTests
     }
 
     [Fact]
-    public void A_closed_output_does_not_stop_the_broker()
+    public async Task A_closed_output_does_not_stop_the_broker()
     {
         using var log = new ConsoleLog(new ClosedPipe(), new StoppedClock(), LogLevel.Information);
         HostLog.Started(log.CreateLogger("kafka.server"), 1);
+        await log.FlushAsync();
+    }
+
+    [Fact]
+    public async Task An_unread_output_blocks_only_the_audit_log_and_dropped_lines_are_counted()
+    {
+        const int Count = 2 * LineQueue.BytesMax / 1000;
+        var output = new UnreadPipe();
+        using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information);
+        var logger = log.CreateLogger("kafka.server");
+
+        await Task.Run(() => Parallel.For(0, Count, _ => HostLog.Ignored(logger, new('x', 1000)))).WaitAsync(TimeSpan.FromMinutes(1));
+        var audit = Task.Run(() => HostLog.Ignored(log.CreateLogger(AuditConfig.LoggerName), "audited"));
+        Assert.NotSame(audit, await Task.WhenAny(audit, Task.Delay(100)));
+        output.Reading.SetResult();
+        await audit;
+
+        var lines = Encoding.UTF8.GetString(output.ToArray()).TrimEnd().Split('\n');
+        Assert.Contains($"WARN {Count - (lines.Length - 2)} log lines were dropped", lines[^2], StringComparison.Ordinal);
+        Assert.Contains("audited", lines[^1], StringComparison.Ordinal);
     }
 
     private static string Write(int? jsonNodeId)
@@ -55,6 +77,7 @@ public sealed class ConsoleLogTests
         using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information) { JsonNodeId = jsonNodeId };
         var logger = log.CreateLogger("KafkaCompatBroker.Broker.BrokerServer");
         logger.LogWarning("{Group} at {Partition}", Hostile, new TopicPartition("orders", 3));
+        log.FlushAsync().Wait();
         return Encoding.UTF8.GetString(output.ToArray());
     }
 
@@ -63,6 +86,17 @@ public sealed class ConsoleLogTests
         public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
 
         public override DateTimeOffset GetUtcNow() => new(2026, 11, 21, 1, 2, 3, 4, TimeSpan.Zero);
+    }
+
+    private sealed class UnreadPipe : MemoryStream
+    {
+        public TaskCompletionSource Reading { get; } = new();
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            Reading.Task.Wait();
+            base.Write(buffer);
+        }
     }
 
     private sealed class ClosedPipe : MemoryStream

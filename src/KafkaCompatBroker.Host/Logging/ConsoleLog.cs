@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host.Logging;
@@ -7,15 +8,31 @@ namespace KafkaCompatBroker.Host.Logging;
 /// Writes one line per event to standard output, under the name of the matching Kafka logger. Thread-safe; each line is written whole. This
 /// is a custom factory because the standard one brings dependency injection and options, which cost more than the rest of startup.
 /// </summary>
-internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowest) : ILoggerFactory
+internal sealed class ConsoleLog : ILoggerFactory
 {
-    private readonly Lock _writing = new();
+    /// <summary>How long a process that ends waits for its last lines to be read.</summary>
+    public static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly TimeProvider _time;
+    private readonly LogLevel _lowest;
+    private readonly LineQueue _toOutput;
+    private readonly LineQueue? _toFile;
+
+    public ConsoleLog(Stream output, TimeProvider time, LogLevel lowest)
+    {
+        _time = time;
+        _lowest = lowest;
+        _toOutput = new(line => WriteTo(output, line), DescribeLoss);
+    }
 
     /// <summary>Makes the lines JSON, each with this id of the node; null for Kafka's layout.</summary>
     public int? JsonNodeId { get; init; }
 
     /// <summary>Gets the same lines; null without LOG_DIR.</summary>
-    public ServerLogFile? File { get; init; }
+    public ServerLogFile? File
+    {
+        init => _toFile = value is null ? null : new(line => WriteTo(value, line), DescribeLoss);
+    }
 
     /// <summary>Also receives the events of loggers that are created after it is set; null for none.</summary>
     public ILoggerFactory? Copy { get; set; }
@@ -23,34 +40,56 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
     public ILogger CreateLogger(string categoryName)
     {
         var name = KafkaLoggers.NameOf(categoryName);
-        return new NamedLogger(this, name, lowest, Copy?.CreateLogger(name));
+        return new NamedLogger(this, name, _lowest, Copy?.CreateLogger(name));
     }
 
     public void AddProvider(ILoggerProvider provider) => throw new InvalidOperationException("Events go to standard output only.");
 
-    public void Dispose() => output.Flush();
+    public void Dispose() => FlushAsync().Wait(ExitTimeout);
 
-    private void Write(LogLine line, object? state)
+    /// <summary>Completes when the lines that were logged so far are written.</summary>
+    public Task FlushAsync() => WriteAsync([]);
+
+    private Task WriteAsync(byte[] line) => Task.WhenAll(_toOutput.WriteAsync(line), _toFile?.WriteAsync(line) ?? Task.CompletedTask);
+
+    private void Write(LogLine line, object? state, bool isAudit)
     {
         var bytes = Format(line, state);
-        lock (_writing)
+        if (isAudit)
         {
-            var problem = File?.Append(bytes);
-            try
-            {
-                output.Write(bytes);
-                if (problem is not null) output.Write(Format(new LogLine(LogLevel.Warning, "kafka.Kafka$", default, problem, null), null));
-            }
-            catch (IOException)
-            {
-                // The reader of standard output is gone; the node keeps serving.
-            }
+            // The audit log calls from its own thread, behind its own queue, and must know what it loses.
+            WriteAsync(bytes).Wait();
+            return;
+        }
+
+        _toOutput.Add(bytes);
+        _toFile?.Add(bytes);
+    }
+
+    private static void WriteTo(Stream output, byte[] line)
+    {
+        try
+        {
+            output.Write(line.AsSpan());
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
+        {
+            // The reader of standard output is gone; the node keeps serving.
         }
     }
 
+    private void WriteTo(ServerLogFile file, byte[] line)
+    {
+        if (file.Append(line) is { } problem) _toOutput.Add(Warning(problem));
+    }
+
+    private byte[] DescribeLoss(long lines) => Warning($"{lines} log lines were dropped here, because they could not be written in time");
+
+    private byte[] Warning(string text) => Format(new LogLine(LogLevel.Warning, "kafka.Kafka$", default, text, null), null);
+
     private byte[] Format(LogLine line, object? state) => JsonNodeId is { } nodeId
-        ? line.ToJson(time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
-        : line.ToText(time.GetLocalNow());
+        ? line.ToJson(_time.GetUtcNow(), nodeId, state as IEnumerable<KeyValuePair<string, object?>> ?? [])
+        : line.ToText(_time.GetLocalNow());
 
     private sealed class NamedLogger(ConsoleLog log, string name, LogLevel lowest, ILogger? copy) : ILogger
     {
@@ -67,7 +106,7 @@ internal sealed class ConsoleLog(Stream output, TimeProvider time, LogLevel lowe
 
         private void Log(LogLine line, object? state)
         {
-            log.Write(line, state);
+            log.Write(line, state, isAudit: name == AuditConfig.LoggerName);
             copy?.Log(line.Level, line.Event, state, line.Cause, (_, _) => line.Message);
         }
     }
