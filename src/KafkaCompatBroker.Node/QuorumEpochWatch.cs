@@ -28,7 +28,7 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
 
     private async Task RunAsync(CancellationToken token)
     {
-        var fetchTimeout = TimeSpan.FromMilliseconds(node.Config.Values.Get(ControllerDefinitions.ControllerQuorumFetchTimeoutMs));
+        var fetchTimeout = Deadlines.Wait(node.Config.Values.Get(ControllerDefinitions.ControllerQuorumFetchTimeoutMs));
         for (int count = 0; count < Confirmations;)
         {
             await Task.Delay(fetchTimeout, node.Time, token).OnWorker().SuppressThrowing();

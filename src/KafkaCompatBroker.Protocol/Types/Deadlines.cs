@@ -10,6 +10,6 @@ public static class Deadlines
     public static TimeSpan Span(long periodMs) =>
         TimeSpan.FromMilliseconds(Math.Clamp(periodMs, 0, long.MaxValue / TimeSpan.TicksPerMillisecond));
 
-    /// <summary>A period to wait for, from zero to the 24 days that every timer takes. A timer would take -1 as for ever.</summary>
-    public static TimeSpan Wait(long periodMs) => Span(Math.Min(periodMs, int.MaxValue));
+    /// <summary>A wait of at most the 24 days that every timer takes. With 0 a loop would not yield, and -1 is for ever.</summary>
+    public static TimeSpan Wait(long periodMs) => Span(Math.Clamp(periodMs, 1, int.MaxValue));
 }

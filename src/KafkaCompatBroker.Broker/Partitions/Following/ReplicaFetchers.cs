@@ -42,7 +42,7 @@ public sealed class ReplicaFetchers
         _fetchersPerLeader = values.Get(ReplicationDefinitions.NumReplicaFetchers);
         FollowerLimits limits = new(
             cluster.NodeId,
-            values.Get(ReplicationDefinitions.ReplicaFetchMinBytes),
+            Math.Max(0, values.Get(ReplicationDefinitions.ReplicaFetchMinBytes)),
             values.Get(ReplicationDefinitions.ReplicaFetchMaxBytes),
             values.Get(ReplicationDefinitions.ReplicaFetchResponseMaxBytes),
             values.Get(ReplicationDefinitions.ReplicaFetchWaitMaxMs),

@@ -32,9 +32,9 @@ public sealed class RequestQuota
         _startedTicks = quotas.Time.GetTimestamp();
     }
 
-    /// <summary>The largest fetch size in bytes that is not certain to be throttled.</summary>
-    public int FetchBytesMax =>
-        _limits[QuotaKind.Fetch] is { } limit ? (int)Math.Min(int.MaxValue, _quotas.RateWindows.AtOnceMax(limit.PerSecond)) : int.MaxValue;
+    /// <summary>The largest fetch size in bytes that is not certain to be throttled. With 0, a share fetch would get no batch.</summary>
+    public int FetchBytesMax => _limits[QuotaKind.Fetch] is { } limit
+        ? (int)Math.Clamp(_quotas.RateWindows.AtOnceMax(limit.PerSecond), 1, int.MaxValue) : int.MaxValue;
 
     /// <summary>How long the client is throttled, in milliseconds; final when the request is settled.</summary>
     public int ThrottleMs => _throttleMs;
