@@ -235,6 +235,17 @@ public class LogStoreTests
     }
 
     [Fact]
+    public void Flush_ms_holds_after_the_clock_was_set_back()
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { FlushMs = 1_000 });
+        test.Append(Batches.Of("a"));
+
+        test.Log.Tick(TestLog.NowMs - 60_000, idleMs: 60_000);
+
+        Assert.Equal(1, test.Log.RecoveryPoint);
+    }
+
+    [Fact]
     public void Checkpoints_go_on_after_the_clock_was_set_back()
     {
         using var home = new TestDirectory();

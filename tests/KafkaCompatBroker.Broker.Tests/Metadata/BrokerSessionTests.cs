@@ -125,7 +125,7 @@ public sealed class BrokerSessionTests : IMetadataLog, IDisposable
         default);
 
     /// <summary>A wall clock that can be set without advancing monotonic time.</summary>
-    private sealed class SteppedTime : TimeProvider
+    internal sealed class SteppedTime : TimeProvider
     {
         private DateTimeOffset _now = DateTimeOffset.UnixEpoch.AddYears(50);
         private long _ticks;

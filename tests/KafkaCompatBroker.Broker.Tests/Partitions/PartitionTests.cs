@@ -163,6 +163,30 @@ public sealed class PartitionTests : IDisposable
     }
 
     [Fact]
+    public void A_step_of_the_wall_clock_takes_no_follower_out_of_the_ISR()
+    {
+        LeaderContext context = LeaderContext.Standalone with { LagTimeMaxMs = 3_600_000, Propose = static (_, _) => Assert.Fail() };
+        Partition partition = Open([Local, Follower], [Local, Follower], context: context);
+        Append(partition, Batches.Of("a"), 1, out _);
+
+        partition.MaybeShrinkIsr(nowMs: 86_400_000);
+    }
+
+    [Fact]
+    public void A_throttle_opens_again_after_the_wall_clock_was_set_back()
+    {
+        Metadata.BrokerSessionTests.SteppedTime time = new();
+        ReplicationThrottle throttle = new(new ByteRate(windows: 11, windowMs: 1_000), time) { BytesPerSecondMax = 1 };
+        throttle.Count(2);
+        Assert.True(throttle.IsExceeded);
+
+        time.Step(TimeSpan.FromDays(-1));
+        time.Pass(TimeSpan.FromSeconds(2));
+
+        Assert.False(throttle.IsExceeded);
+    }
+
+    [Fact]
     public void Acks_all_is_refused_below_min_ISR()
     {
         Partition partition = Open([Local, Follower], [Local], minInSyncReplicas: 2);
@@ -185,11 +209,11 @@ public sealed class PartitionTests : IDisposable
     private static AppendOutcome Append(Partition partition, byte[] batch, short acks, out PartitionView after) =>
         partition.Append(batch, acks, Batches.TimestampMs, allowsZstd: true, out after);
 
-    private Partition Open(int[] replicas, int[] isr, string topic = "t", int minInSyncReplicas = 1)
+    private Partition Open(int[] replicas, int[] isr, string topic = "t", int minInSyncReplicas = 1, LeaderContext? context = null)
     {
         TopicPartition name = new(topic, 0);
         PartitionLog log = _logs.GetOrCreate(name, new Uuid(1, (ulong)topic.GetHashCode(StringComparison.Ordinal)), LogConfig.Default);
-        Partition partition = new(name, log.TopicId, Local, log);
+        Partition partition = new(name, log.TopicId, Local, log, context);
         partition.Assign(new(Local, 0, 0, replicas, isr), minInSyncReplicas, 0);
         return partition;
     }

@@ -117,6 +117,15 @@ public sealed class ShareHeartbeatTests
     }
 
     [Fact]
+    public void An_assignment_is_due_after_the_clock_was_set_back()
+    {
+        _run.Settings = new() { ShareAssignmentIntervalMs = 1_000 };
+        Assert.Equal("2 []", Text(SendHeartbeat("a", 0, "t")));
+        _run.NowMs -= 60_000;
+        Assert.StartsWith("3 [0", Text(SendHeartbeat("a", 2)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_unsubscribed_topic_is_revoked_before_the_next_assignment_is_due()
     {
         SendHeartbeat("a", 0, "t");
