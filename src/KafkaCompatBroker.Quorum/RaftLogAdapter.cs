@@ -60,7 +60,7 @@ internal sealed class RaftLogAdapter(
         if (newest is not null) DeleteSnapshotsBelow(Math.Min(log.LogStartOffset, newest.Id.Offset));
         var voters = new List<(long, VoterSet)>();
         if (newest?.Voters is { } inSnapshot) voters.Add((newest.Id.Offset - 1, inSnapshot));
-        foreach (var batch in Scan(log.LogStartOffset))
+        foreach (var batch in Scan(Math.Max(log.LogStartOffset, newest?.Id.Offset ?? 0)))
         {
             if (batch.Voters is { } change && (voters.Count == 0 || change.Offset > voters[^1].Item1)) voters.Add(change);
         }
