@@ -69,7 +69,7 @@ internal sealed class RaftLogAdapter(
         return new RaftLogState(log.LogStartOffset, log.LogEndOffset, epochs, snapshots.Oldest, newest?.Id, voters)
         {
             SyncedEnd = synced.End,
-            MayGiveUpLoss = !Directory.EnumerateFiles(log.DirectoryPath, "*.cut").Any(),
+            MayGiveUpLoss = FileShortage.Retry(() => Directory.GetFiles(log.DirectoryPath, "*.cut")) is [],
             IsOlderOnPurpose = IsReplacedByOlder,
             IsWiped = IsWiped && log.LogEndOffset == 0,
             CandidateEpochMin = log.LogEndOffset == DoubtfulEndOffset ? EpochByClock : 0,

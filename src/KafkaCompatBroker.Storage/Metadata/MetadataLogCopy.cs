@@ -21,7 +21,7 @@ public static class MetadataLogCopy
             foreach (string name in store.FileNames(log.DirectoryPath))
             {
                 if (!SegmentName.TryParse(name, SegmentName.LogSuffix, out _) && !SnapshotName.TryParse(name, out _)) continue;
-                using SafeFileHandle file = SharedFile.OpenRead(Path.Combine(log.DirectoryPath, name));
+                using SafeFileHandle file = FileShortage.Retry(() => SharedFile.OpenRead(Path.Combine(log.DirectoryPath, name)));
                 files.CopyTo(name, (position, bytes) => RandomAccess.Read(file, bytes, position), 0, (int)RandomAccess.GetLength(file));
             }
 
