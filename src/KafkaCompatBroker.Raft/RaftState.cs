@@ -91,7 +91,7 @@ internal sealed class RaftState
     /// <summary>
     /// A random election timeout between the configured value and twice that, so that voters seldom start elections at the same time.
     /// </summary>
-    public int RandomElectionTimeoutMs() => Options.ElectionTimeoutMs + _random.Next(Options.ElectionTimeoutMs);
+    public int RandomElectionTimeoutMs() => int.CreateSaturating((long)Options.ElectionTimeoutMs + _random.Next(Options.ElectionTimeoutMs));
 
     /// <summary>
     /// The backoff of a candidate after a split vote. It starts short, because one of the two usually wins the second round.
@@ -100,7 +100,7 @@ internal sealed class RaftState
     {
         var mostMs = Math.Max(1, (int)Math.Min(Options.ElectionBackoffMaxMs, (long)ContestBackoffMs << _contests));
         if (_contests < ContestsMax) _contests++;
-        return (mostMs / 2) + RandomBackoffMs((mostMs + 1) / 2);
+        return (mostMs / 2) + RandomBackoffMs(mostMs - (mostMs / 2));
     }
 
     public int RandomBackoffMs(int mostMs) => mostMs <= 1 ? mostMs : 1 + _random.Next(mostMs);

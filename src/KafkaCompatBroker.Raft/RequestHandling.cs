@@ -197,7 +197,7 @@ internal sealed class RequestHandling(RaftState state)
             if (successors[i].Id != state.Options.Local.Id) continue;
             if (i == 0) return 0;
             var mostMs = (int)Math.Min(state.Options.ElectionBackoffMaxMs, (long)state.Options.RetryBackoffMs << Math.Min(i, 20));
-            return state.Options.RetryBackoffMs + state.RandomBackoffMs(mostMs);
+            return int.CreateSaturating((long)state.Options.RetryBackoffMs + state.RandomBackoffMs(mostMs));
         }
         return state.RandomElectionTimeoutMs();
     }

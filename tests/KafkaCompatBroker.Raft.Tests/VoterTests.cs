@@ -63,6 +63,25 @@ public sealed class VoterTests
     }
 
     [Fact]
+    public void The_largest_timeouts_begin_no_election_and_end_no_leadership_early()
+    {
+        const long LateMs = 2L * int.MaxValue;
+        RaftOptions options = new(Local) { ElectionTimeoutMs = int.MaxValue, FetchTimeoutMs = int.MaxValue };
+        RaftNode node = new(options, new(0, 0, [], null, null, []), new(1, -1, null), Voters, new Random(1), 0);
+        node.Tick(int.MaxValue - 1);
+        Assert.Equal(RoleKind.Unattached, node.Role);
+
+        node.Tick(LateMs);
+        while (Carry(node).OfType<RaftVoteRequest>().FirstOrDefault() is { } vote)
+        {
+            node.Step(new RaftVoteResponse(vote.CorrelationId, vote.Destination, 1, RaftError.None, vote.Epoch, -1, true), LateMs);
+        }
+
+        node.Tick(LateMs + int.MaxValue);
+        Assert.Equal(RoleKind.Leader, node.Role);
+    }
+
+    [Fact]
     public void A_candidate_has_voted_for_itself()
     {
         var node = Start(new QuorumStateRecord(1, -1, null));

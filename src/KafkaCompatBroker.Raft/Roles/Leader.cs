@@ -35,7 +35,7 @@ internal sealed class Leader : Role
     public long HighWatermark => _highWatermark;
 
     /// <summary>1.5 times the fetch timeout, so that the followers time out first.</summary>
-    private int CheckQuorumTimeoutMs => State.Options.FetchTimeoutMs * 3 / 2;
+    private long CheckQuorumTimeoutMs => State.Options.FetchTimeoutMs * 3L / 2;
 
     private bool IsAlone => State.Log.Voters.IsOnly(State.Options.Local);
 
