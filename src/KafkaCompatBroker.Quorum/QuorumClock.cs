@@ -7,4 +7,7 @@ internal sealed class QuorumClock(TimeProvider time)
     private readonly long _startTimestamp = time.GetTimestamp();
 
     public long NowMs => _startMs + (long)time.GetElapsedTime(_startTimestamp).TotalMilliseconds;
+
+    /// <summary>The wall clock, for the timestamps of records and for comparisons with them.</summary>
+    public long TimestampMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 }

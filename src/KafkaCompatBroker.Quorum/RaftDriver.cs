@@ -389,7 +389,7 @@ internal sealed class RaftDriver
         {
             _files.Log.HighWatermarkMoved(highWatermark);
             _feed.AdvanceTo(highWatermark);
-            Measures.Applied(_clock.NowMs - _feed.TimestampMs);
+            Measures.Applied(_clock.TimestampMs - _feed.TimestampMs);
         }
         AnnounceLeadership();
     }
@@ -483,7 +483,7 @@ internal sealed class RaftDriver
         if (_fullDisk.IsOutdated(leadership)) return;
         QuorumLog.QuorumLeadership(_logger, leadership.Epoch, leadership.LeaderId);
         // The previous leader died inside a transaction (KIP-868). Abort it, so that this leader's records do not become part of it.
-        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.NowMs));
+        if (isOwn && _feed.IsInTransaction) Propose(WaitingAppend.AbortTransaction(leadership.Epoch, _clock.TimestampMs));
         _machine.LeadershipChanged(leadership);
         if (isOwn) _leading.TrySetResult();
     }
@@ -502,7 +502,7 @@ internal sealed class RaftDriver
         if (nowMs >= _cleanMs || _hasReportedLoss != node.LostEnd.HasValue) ReportLoss(node);
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;
-        lock (_gate) _keeper.Clean(node, nowMs);
+        lock (_gate) _keeper.Clean(node, _clock.TimestampMs);
     }
 
     private void ReportLoss(RaftNode node)
@@ -518,7 +518,7 @@ internal sealed class RaftDriver
         lock (_gate)
         {
             _keeper.Written(_node, id, failure);
-            if (_node is { } node) _keeper.Clean(node, _clock.NowMs);
+            if (_node is { } node) _keeper.Clean(node, _clock.TimestampMs);
         }
     }
 
