@@ -27,6 +27,20 @@ public class ProducerStateTests
     }
 
     [Fact]
+    public void A_snapshot_shows_an_unreplicated_marker_of_a_copied_producer_however_old_it_is()
+    {
+        ProducerStates states = new();
+        ProducerBatch records = new() { ProducerId = 1L << 62, IsTransactional = true };
+        states.Apply(records);
+        states.Complete(states.Apply(records with { BaseOffset = 1, LastOffset = 1, Marker = new(IsAbort: false, 0) })!.Value);
+
+        states.RemoveExpired(nowMs: 10, expirationMs: 1);
+        states.Restore([.. states.Producers.Select(static entry => entry.ToRecord())], 2, nowMs: 10, expirationMs: 1);
+
+        Assert.True(states.HasCopiedMarkers);
+    }
+
+    [Fact]
     public void Gaps_in_sequence_are_refused_but_an_unknown_producer_may_start_anywhere()
     {
         using TestLog test = TestLog.Create();

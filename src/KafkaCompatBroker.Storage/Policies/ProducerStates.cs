@@ -37,9 +37,8 @@ public sealed class ProducerStates
 
     public IReadOnlyCollection<ProducerEntry> Producers => _producers.Values;
 
-    /// <summary>Whether a transaction that was copied from another cluster has ended here.</summary>
-    public bool HasCopiedMarkers =>
-        _producers.Values.Any(static entry => entry is { ProducerId: >= CopiedProducerIdMin, CoordinatorEpoch: >= 0 });
+    /// <summary>Whether the restored snapshot shows that a transaction which was copied from another cluster has ended here.</summary>
+    public bool HasCopiedMarkers { get; private set; }
 
     public bool Knows(long producerId) => _producers.ContainsKey(producerId);
 
@@ -216,7 +215,8 @@ public sealed class ProducerStates
     {
         foreach ((long producerId, ProducerEntry entry) in _producers)
         {
-            if (IsExpired(entry, nowMs, expirationMs))
+            // Copied records have old timestamps, and the next snapshot must still show their markers.
+            if (IsExpired(entry, nowMs, expirationMs) && (producerId < CopiedProducerIdMin || _unreplicated.Count == 0))
             {
                 _producers.Remove(producerId);
             }
@@ -237,6 +237,7 @@ public sealed class ProducerStates
         _guards.Clear();
         _ongoing.Clear();
         _unreplicated.Clear();
+        HasCopiedMarkers = false;
         EndOffset = endOffset;
     }
 
@@ -247,6 +248,7 @@ public sealed class ProducerStates
         foreach (ProducerRecord record in records)
         {
             ProducerEntry entry = ProducerEntry.Restore(record);
+            HasCopiedMarkers |= entry is { ProducerId: >= CopiedProducerIdMin, CoordinatorEpoch: >= 0 };
             if (IsExpired(entry, nowMs, expirationMs))
             {
                 continue;
