@@ -24,6 +24,8 @@ public sealed class BackupTests
         Point stored = read with { Topics = [new("t", default, [new(20, 30)])] };
 
         Assert.Equal(isFound, PurgedWork.Find(read, stored).Contains(new("t", 0)));
+        Assert.True(PurgedWork.IsPossible(read with { Groups = [] }, stored));
+        Assert.False(PurgedWork.IsPossible(read, read));
     }
 
     [Fact]

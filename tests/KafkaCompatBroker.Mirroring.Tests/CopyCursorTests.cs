@@ -127,6 +127,16 @@ public sealed class CopyCursorTests
     public void The_start_follows_the_source_without_new_records(bool follows, int? start) => Assert.Equal(
         start, Cursor(Batch(0, 4), new(0, 5), new() { FollowsStart = follows }).Take(Fetch(new(3, 5), Batch(0, 4)))?.Range.Start);
 
+    [Fact]
+    public void The_start_follows_only_as_far_as_it_may()
+    {
+        CopyCursor cursor = Cursor(Batch(0, 4), new(0, 5), new());
+
+        Assert.Null(cursor.Take(Fetch(new(3, 5), Batch(0, 4)), startMax: 0));
+        Assert.Equal(2, cursor.Take(default, startMax: 2)?.Range.Start);
+        Assert.Equal(3, cursor.Take(default, startMax: 4)?.Range.Start);
+    }
+
     private static (List<byte[]> Batches, LogRange Range) RandomLog(Random random)
     {
         List<byte[]> batches = [];

@@ -9,6 +9,11 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 /// </summary>
 public static class PurgedWork
 {
+    /// <summary>Whether the source has deleted any records meanwhile. A group that had no offset yet may have processed them.</summary>
+    public static bool IsPossible(Point read, Point stored) => read.Topics.Zip(stored.Topics)
+        .SelectMany(static topic => topic.First.Partitions.Zip(topic.Second.Partitions))
+        .Any(static partition => partition.Second.Problem is null && partition.Second.Start > partition.First.Start);
+
     /// <param name="read">The point as it was read from the source.</param>
     /// <param name="stored">The same point with what was stored.</param>
     public static HashSet<TopicPartition> Find(Point read, Point stored)

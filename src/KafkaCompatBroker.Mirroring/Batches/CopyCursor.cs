@@ -80,9 +80,11 @@ public sealed class CopyCursor
     /// <summary>Takes the response to a fetch at <see cref="FetchOffset"/>. Returns the next append, or null if there is none.</summary>
     /// <param name="fetched">The response.</param>
     /// <param name="mayHaveMissedDeletes">The topic is compacted, and the copy has been behind for longer than delete.retention.ms.</param>
+    /// <param name="startMax">Copied records from this offset on stay, although the source has deleted them.</param>
     /// <exception cref="CopyException">The first new batch cannot be copied, or the source does not continue the copy.</exception>
-    public Piece? Take(Fetched fetched, bool mayHaveMissedDeletes = false)
+    public Piece? Take(Fetched fetched, bool mayHaveMissedDeletes = false, long startMax = CopyRules.NoLimit)
     {
+        if (IsEmpty) startMax = CopyRules.NoLimit;
         _refusesGaps = mayHaveMissedDeletes && !IsEmpty;
         long expectedEnd = End;
         Memory<byte> batches;
@@ -106,7 +108,7 @@ public sealed class CopyCursor
 
         CheckProgress(expectedEnd, batches.Length);
         if (_rules.FollowsStart) _sourceStart = Math.Max(_sourceStart, fetched.Range.Start);
-        long start = Math.Min(_sourceStart, End);
+        long start = Math.Min(Math.Min(_sourceStart, startMax), End);
         if (batches.IsEmpty && start <= _start) return null;
         _start = Math.Max(_start, start);
         return new(expectedEnd, batches, new(_start, End));

@@ -20,14 +20,15 @@ internal sealed class BackupPass(
     private readonly Dictionary<TopicPartition, BackupLog> _logs = [];
     private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
     private readonly HashSet<TopicPartition> _replaced = [];
+    private HashSet<TopicPartition> _purged = [];
     private BackupDestination? _destination;
     private long? _firstPointMs;
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
     public HashSet<TopicPartition> Compacted { get; private set; } = [];
 
-    /// <summary>The partitions in which the last pass has found <see cref="PurgedWork"/>.</summary>
-    public HashSet<TopicPartition> Purged { get; private set; } = [];
+    /// <inheritdoc cref="PurgedWork.IsPossible"/>
+    public bool HasMetDeletions { get; private set; }
 
     /// <summary>Returns the point with its objects. A dry run only says what it would copy.</summary>
     public Point Run(Point point, Point? previous)
@@ -53,7 +54,8 @@ internal sealed class BackupPass(
         foreach (PartitionCopy copy in withGaps) _logs[copy.Key].NoteGap(_firstPointMs.Value);
         Compacted = [.. from copy in withGaps where copy.IsDone && TopicProperties.IsCompacted(copy.Topic.Properties) select copy.Key];
         Point stored = Finish(point);
-        Purged = PurgedWork.Find(point, stored);
+        _purged = PurgedWork.Find(point, stored);
+        HasMetDeletions = PurgedWork.IsPossible(point, stored);
         return stored;
     }
 
@@ -74,7 +76,7 @@ internal sealed class BackupPass(
 
     private string? FindRemoval(TopicPartition key) =>
         Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
-        : Purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
+        : _purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
             + "again, with a higher --bytes-per-second if that is set."
         : null;
 

@@ -36,7 +36,7 @@ internal sealed class BackupRun(ToolContext context, ClusterAccess cluster, Back
 
         // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. Likewise
         // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
-        for (int passes = 1; pass.Compacted.Count + pass.Purged.Count > 0 && passes < PassesMax; passes++)
+        for (int passes = 1; (pass.Compacted.Count > 0 || pass.HasMetDeletions) && passes < PassesMax; passes++)
         {
             report.HasProblems = false;
             point = pass.Run(ReadPoint(pattern, afterMs, point), point);

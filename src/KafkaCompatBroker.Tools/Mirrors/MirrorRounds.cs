@@ -111,7 +111,10 @@ internal sealed class MirrorRounds : IDisposable
             Dictionary<string, string?[]> problems = FindProblems(point);
             // A topic may have been promoted during the wait, and its groups may have gone on here.
             foreach (var stopped in Mirrors.Describe().Topics.Where(static note => note.IsStopped)) problems.Remove(stopped.Name);
-            Note(point, problems, SetOffsets(point.Groups, problems));
+            bool lacksRecords = Set.Refused.Count > 0 || Set.Topics.Any(static mirror => mirror.IsFailed)
+                || problems.Values.Any(static partitions => partitions.Any(static problem => problem is not null));
+            Note(point, problems, SetOffsets(point.Groups, problems, lacksRecords));
+            if (!lacksRecords) ReleaseStarts(point);
         }
 
         if (_isThoroughRound && (Set.Topics.Count > 0 || _report.IsDryRun)) CopySettings(isLast);
@@ -164,11 +167,9 @@ internal sealed class MirrorRounds : IDisposable
     /// While any partition is incomplete, all groups keep their earlier offsets, because any of them may have written its results there.
     /// Returns the groups that keep them, by the topics that they read.
     /// </summary>
-    private ILookup<string, string> SetOffsets(IEnumerable<PointGroup> groups, Dictionary<string, string?[]> problems)
+    private ILookup<string, string> SetOffsets(IEnumerable<PointGroup> groups, Dictionary<string, string?[]> problems, bool lacksRecords)
     {
         List<(string Topic, string Group)> held = [];
-        bool lacksRecords = Set.Topics.Any(static mirror => mirror.IsFailed)
-            || problems.Values.Any(static partitions => partitions.Any(static problem => problem is not null));
         foreach (PointGroup group in groups)
         {
             GroupOffset[] offsets = [.. group.Offsets.Where(offset => problems.ContainsKey(offset.Topic))];
@@ -177,6 +178,12 @@ internal sealed class MirrorRounds : IDisposable
             IReadOnlyList<GroupOffset> earlier = _applied.GetValueOrDefault(group.Id, []);
             if (offsets.Length == 0 || (!_isThoroughRound && offsets.SequenceEqual(earlier))) continue;
             PointGroup own = group with { Offsets = offsets };
+            if (lacksRecords && _isThoroughRound)
+            {
+                _report.Try(
+                    $"The offsets of the group {group.Id} may expire.", () => GroupCalls.Renew(_terms.Destination, own), isOptional: true);
+            }
+
             if (!lacksRecords && _report.Try(
                 $"The offsets of the group {group.Id} were not set.", () => GroupCalls.Apply(_terms.Destination, own, earlier)))
             {
@@ -192,6 +199,14 @@ internal sealed class MirrorRounds : IDisposable
         return held.ToLookup(static each => each.Topic, static each => each.Group);
     }
 
+    private void ReleaseStarts(Point point)
+    {
+        foreach (var (copy, read) in Join(point).SelectMany(static each => each.Mirror.Copies.Zip(each.Read.Partitions)))
+        {
+            copy.StartMax = Math.Max(copy.StartMax, read.Start);
+        }
+    }
+
     private void Note(Point point, Dictionary<string, string?[]> problems, ILookup<string, string> heldGroups)
     {
         List<AlterMirrorsRequest.TopicData> updates = [];
@@ -200,6 +215,7 @@ internal sealed class MirrorRounds : IDisposable
             string name = mirror.Note.Name;
             string detail = mirror.Problem ?? string.Join(' ', CopyReport.Lines(problems[name]));
             if (heldGroups.Contains(name)) detail += $" The offsets of these groups are held back: {string.Join(", ", heldGroups[name])}";
+            if (heldGroups.Contains(name) && Set.Refused.Count > 0) detail += $". No mirror was made of: {string.Join(", ", Set.Refused)}";
             if (point.Problems is [var first, ..]) detail += $" {first}";
             detail = detail[..Math.Min(detail.Length, DetailLengthMax)];
             bool isDue = detail == "" && (_isThoroughRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);

@@ -49,6 +49,15 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
 
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
+    /// <summary>The chosen topics whose mirrors could not be created.</summary>
+    public IReadOnlyCollection<string> Refused => _refused;
+
+    /// <summary>
+    /// Whether logs start later only with the offsets of a complete point. An application that purges what it has processed needs those
+    /// records here until its results and its offsets are here too.
+    /// </summary>
+    public bool HoldsStarts { get; set; }
+
     /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
     public int Stopped => _stopped.Count;
 
@@ -186,6 +195,7 @@ internal sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, LogCopi
                 {
                     Target = (note.Name, note.TopicId),
                     CompleteAtMs = Math.Max(note.CreatedAtMs, note.CompleteAtMs),
+                    StartMax = HoldsStarts ? 0 : CopyRules.NoLimit,
                 });
                 mirror.Copies.Add(added[^1]);
             }

@@ -82,6 +82,7 @@ internal static class MirrorTool
 
     private static void RunRounds(MirrorRounds rounds, CopyReport report, CopyPace pace)
     {
+        rounds.Set.HoldsStarts = true;
         PointTopic[]? first = rounds.FollowTopics();
         if (first.Length == 0 && report.HasProblems && rounds.Set.Topics.Count == 0) return;
         for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 }; first = null)

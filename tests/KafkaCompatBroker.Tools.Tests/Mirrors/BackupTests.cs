@@ -35,7 +35,7 @@ public sealed class BackupTests : IAsyncLifetime
         await _old.RunAsync("acls --add --deny-principal User:* --operation Describe --group shop");
         await _old.RunAsync("acls --add --deny-principal User:* --operation Describe --cluster");
 
-        await _old.FailsAsync($"{Backup} --topics orders", "the group shop cannot be read");
+        Assert.Contains("The group shop is not in this point", (await _old.RunAsync($"{Backup} --topics orders")).Errors);
     }
 
     [Fact]

@@ -106,6 +106,27 @@ public sealed class MirrorTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_topic_without_a_mirror_holds_back_offsets_and_log_starts_and_the_offsets_do_not_expire()
+    {
+        await _old.WriteAsync("orders", "billed", "purged");
+        await _old.CommitAsync("billing", "orders", 1);
+        await MirrorUntilAsync("consumer-groups --list", "billing");
+        await _new.UntilShownAsync("get-offsets --topic __consumer_offsets", ":0:1");
+        await Task.WhenAll(_old.Node.CreateTopicAsync("invoices"), _new.Node.CreateTopicAsync("invoices"));
+        await _old.CommitAsync("billing", "orders", 2);
+        string purge = _files.Write("purge.json", """{"partitions":[{"topic":"orders","partition":0,"offset":2}]}""");
+        await _old.RunAsync($"delete-records --offset-json-file {purge}");
+        await _old.WriteAsync("orders", "later");
+
+        await MirrorUntilAsync("mirror describe", "No mirror was made of: invoices");
+
+        Assert.Equal((1, "0=billed 1=purged 2=later"), (_new.Committed("billing", "orders"), _new.Read("orders")));
+        await _new.UntilShownAsync("get-offsets --topic __consumer_offsets", ":0:2");
+        await using ToolRun mirror = new(_new.Line($"mirror run {Source("topics.exclude=_.*,invoices")}"));
+        await _new.UntilShownAsync("get-offsets --topic orders --time earliest", "orders:0:2");
+    }
+
+    [Fact]
     public async Task A_topic_that_exists_is_neither_mirrored_nor_deleted()
     {
         await _new.Node.CreateTopicAsync("orders");

@@ -68,7 +68,7 @@ internal sealed class ClusterAccess : IDisposable
         }
         catch (ServerErrorException refusal)
         {
-            throw new ToolFailure(Explain(refusal.Code, refusal.Message, right));
+            throw new ToolFailure(Explain(refusal.Code, refusal.Message, right)) { Code = refusal.Code };
         }
     }
 

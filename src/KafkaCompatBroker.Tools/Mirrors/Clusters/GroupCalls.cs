@@ -18,7 +18,8 @@ internal static class GroupCalls
     /// The groups that the filter accepts and that have offsets. Offsets in an open transaction are not waited for: the committed ones
     /// before them can only repeat work.
     /// </summary>
-    public static List<PointGroup> ReadAll(ClusterAccess cluster, CopyFilter filter, IEnumerable<PointGroup> known, List<string> problems)
+    public static List<PointGroup> ReadAll(
+        ClusterAccess cluster, CopyFilter filter, IEnumerable<PointGroup> known, List<string> problems, Action<string> warn)
     {
         List<PointGroup> groups = [];
         foreach ((string id, bool isShare, int? coordinator) in FindAll(cluster, known).DistinctBy(static group => group.Id))
@@ -28,6 +29,10 @@ internal static class GroupCalls
             {
                 GroupOffset[] offsets = Read(cluster, id, isShare, coordinator);
                 if (offsets.Length > 0) groups.Add(new(id, isShare, offsets));
+            }
+            catch (ToolFailure refusal) when (coordinator is null && refusal.Code == ErrorCode.GroupAuthorizationFailed)
+            {
+                warn($"The group {id} is not in this point: it was deleted, or the user lacks DESCRIBE on it.");
             }
             catch (ToolFailure refusal)
             {
@@ -67,6 +72,20 @@ internal static class GroupCalls
     {
         GroupOffset[] ours = Read(cluster, group.Id, group.IsShareGroup);
         GroupOffset[] changes = earlier is null ? [.. group.Offsets.Except(ours)] : OffsetChanges.Plan(group.Offsets, earlier, ours);
+        return Commit(cluster, group, changes);
+    }
+
+    /// <summary>Commits once more what the destination has for the partitions of a group, so that it does not expire.</summary>
+    /// <exception cref="ToolFailure">The cluster refuses it.</exception>
+    public static void Renew(ClusterAccess cluster, PointGroup group)
+    {
+        if (group.IsShareGroup) return;
+        IEnumerable<TopicPartition> partitions = group.Offsets.Select(static offset => offset.Key());
+        Commit(cluster, group, [.. Read(cluster, group.Id, isShare: false).IntersectBy(partitions, static offset => offset.Key())]);
+    }
+
+    private static int Commit(ClusterAccess cluster, PointGroup group, GroupOffset[] changes)
+    {
         if (changes.Length == 0) return 0;
         return cluster.Needing($"READ on the group {group.Id} and on its topics", () => cluster.Admin.Retry("commitOffsets", () =>
         {

@@ -102,7 +102,7 @@ internal sealed class PointReader(ToolContext context, ClusterAccess source, Cop
         Dictionary<string, int> counts = topics.ToDictionary(static topic => topic.Name, static topic => topic.Partitions.Count);
         PointGroup[] groups =
         [
-            .. from each in GroupCalls.ReadAll(source, filter, KnownGroups, problems)
+            .. from each in GroupCalls.ReadAll(source, filter, KnownGroups, problems, report.Warn)
                let offsets = each.Offsets.Where(offset => (uint)offset.Partition < counts.GetValueOrDefault(offset.Topic)).ToArray()
                where offsets.Length > 0
                select each with { Offsets = offsets },

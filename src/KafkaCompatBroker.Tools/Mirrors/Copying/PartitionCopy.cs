@@ -36,6 +36,9 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     /// <summary>When the copy last had all of the source, or began.</summary>
     public long CompleteAtMs { get; set; }
 
+    /// <summary>How far the destination's log start offset may follow the source's.</summary>
+    public long StartMax { get; set; } = CopyRules.NoLimit;
+
     /// <summary>Where it is written while it is open, in a destination cluster.</summary>
     public LedPartition? TargetLeader { get; set; }
 
@@ -81,7 +84,7 @@ internal sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules
     public Piece? Take(Fetched fetched, long nowMs)
     {
         if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
-        Piece? piece = Cursor.Take(fetched, TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs));
+        Piece? piece = Cursor.Take(fetched, TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs), StartMax);
         HasMetGap |= Cursor.HasMetGap;
         return piece;
     }
