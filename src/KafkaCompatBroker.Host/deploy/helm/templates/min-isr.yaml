@@ -4,8 +4,8 @@
 {{- $stored := dig "data" "server.properties" "" (lookup "v1" "ConfigMap" .Release.Namespace (print $name "-config")) }}
 {{- $wanted := regexFind $pattern (include "kafka.serverProperties" .) }}
 {{- /* With a minimum of 2, topics that have two replicas would stop with either pod. */}}
-{{- $hasPairs := contains "default.replication.factor=2" $stored }}
-{{- $isSafe := or (not $hasPairs) (hasKey (.Values.properties | default dict) "min.insync.replicas") }}
+{{- $wasSingle := contains "default.replication.factor=1" $stored }}
+{{- $isSafe := or $wasSingle (hasKey (.Values.properties | default dict) "min.insync.replicas") }}
 {{- if and $stored $isSafe (ne $wanted (regexFind $pattern $stored)) }}
 apiVersion: batch/v1
 kind: Job
