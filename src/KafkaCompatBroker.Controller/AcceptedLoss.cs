@@ -10,7 +10,10 @@ namespace KafkaCompatBroker.Controller;
 /// </summary>
 public static class AcceptedLoss
 {
-    /// <summary>One lost record has raised an epoch by at most one, or has allocated one block of producer ids.</summary>
+    /// <summary>
+    /// One lost record has raised an epoch by at most one, or has allocated one block of producer ids. If it has skipped blocks, the
+    /// brokers report the ids that were used (<see cref="UsedNumbersCommand"/>).
+    /// </summary>
     public static IEnumerable<IMessage> Records(MetadataImage image, int undoneCount)
     {
         if (undoneCount == 0 || image.MetadataVersion == 0) yield break;
