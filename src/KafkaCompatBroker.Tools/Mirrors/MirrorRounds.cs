@@ -109,12 +109,18 @@ internal sealed class MirrorRounds : IDisposable
         {
             AwaitRecords(point);
             Dictionary<string, string?[]> problems = FindProblems(point);
+            bool hasNewMirror = Set.Topics.Any(mirror => mirror.Source is not null && !problems.ContainsKey(mirror.Note.Name));
+            if (hasNewMirror && isLast) _report.Problem("A topic got its mirror only now, so no offsets were set. Run the command again.");
+
             // A topic may have been promoted during the wait, and its groups may have gone on here.
             foreach (var stopped in Mirrors.Describe().Topics.Where(static note => note.IsStopped)) problems.Remove(stopped.Name);
-            bool lacksRecords = Set.Refused.Count > 0 || Set.Topics.Any(static mirror => mirror.IsFailed)
+            bool lacksRecords = hasNewMirror || Set.Refused.Count > 0 || Set.Topics.Any(static mirror => mirror.IsFailed)
                 || problems.Values.Any(static partitions => partitions.Any(static problem => problem is not null));
-            Note(point, problems, SetOffsets(point.Groups, problems, lacksRecords));
-            if (!lacksRecords) ReleaseStarts(point);
+            ILookup<string, string> held = SetOffsets(point.Groups, problems, lacksRecords);
+            Note(point, problems, held);
+
+            // A group that could not be read or set still has its earlier offset here, and needs the records from there on.
+            if (!lacksRecords && point.Problems.Count == 0) ReleaseStarts(Join(point).Where(each => !held.Contains(each.Read.Name)));
         }
 
         if (_isThoroughRound && (Set.Topics.Count > 0 || _report.IsDryRun)) CopySettings(isLast);
@@ -199,9 +205,9 @@ internal sealed class MirrorRounds : IDisposable
         return held.ToLookup(static each => each.Topic, static each => each.Group);
     }
 
-    private void ReleaseStarts(Point point)
+    private static void ReleaseStarts(IEnumerable<(MirroredTopic Mirror, PointTopic Read)> topics)
     {
-        foreach (var (copy, read) in Join(point).SelectMany(static each => each.Mirror.Copies.Zip(each.Read.Partitions)))
+        foreach (var (copy, read) in topics.SelectMany(static each => each.Mirror.Copies.Zip(each.Read.Partitions)))
         {
             copy.StartMax = Math.Max(copy.StartMax, read.Start);
         }
