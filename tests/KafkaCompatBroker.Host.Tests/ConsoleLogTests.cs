@@ -71,6 +71,22 @@ public sealed class ConsoleLogTests
         Assert.Contains("audited", lines[^1], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_unread_output_does_not_keep_audit_lines_from_the_file()
+    {
+        var folder = Directory.CreateTempSubdirectory();
+        var output = new UnreadPipe();
+        var file = new ServerLogFile(folder.FullName);
+        using (var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information) { File = file })
+        {
+            await Task.Run(() => HostLog.Ignored(log.CreateLogger(AuditConfig.LoggerName), "audited")).WaitAsync(TimeSpan.FromMinutes(1));
+            output.Reading.SetResult();
+        }
+
+        Assert.Contains("audited", await File.ReadAllTextAsync(Path.Combine(folder.FullName, "server.log")), StringComparison.Ordinal);
+        folder.Delete(recursive: true);
+    }
+
     private static string Write(int? jsonNodeId)
     {
         var output = new MemoryStream();

@@ -48,9 +48,7 @@ internal sealed class ConsoleLog : ILoggerFactory
     public void Dispose() => FlushAsync().Wait(ExitTimeout);
 
     /// <summary>Completes when the lines that were logged so far are written.</summary>
-    public Task FlushAsync() => WriteAsync([]);
-
-    private Task WriteAsync(byte[] line) => Task.WhenAll(_toOutput.WriteAsync(line), _toFile?.WriteAsync(line) ?? Task.CompletedTask);
+    public Task FlushAsync() => Task.WhenAll(_toOutput.WriteAsync([]), _toFile?.WriteAsync([]) ?? Task.CompletedTask);
 
     private void Write(LogLine line, object? state, bool isAudit)
     {
@@ -58,7 +56,8 @@ internal sealed class ConsoleLog : ILoggerFactory
         if (isAudit)
         {
             // The audit log calls from its own thread, behind its own queue, and must know what it loses.
-            WriteAsync(bytes).Wait();
+            if (_toFile is not null) _toOutput.Add(bytes);
+            (_toFile ?? _toOutput).WriteAsync(bytes).Wait();
             return;
         }
 
