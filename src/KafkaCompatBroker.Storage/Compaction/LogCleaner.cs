@@ -65,7 +65,7 @@ internal sealed class LogCleaner(
                 // A future log that already has a value must also receive the tombstone that deletes it.
                 if (!candidate.Config.IsCompacted || futures.Find(name) is not null
                     || candidate.IsOffline || candidate.Disk.IsStalled || _taken.ContainsKey(candidate) || candidate.Compactor.IsUncleanable
-                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown)
+                    || _backedOff.Contains(candidate) || candidate.Damage.IsKnown || candidate.Compactor.Backoff.IsWaiting(nowMs))
                 {
                     continue;
                 }
@@ -92,7 +92,7 @@ internal sealed class LogCleaner(
     private bool TryLook(PartitionLog log, long nowMs, out CompactionRange range)
     {
         CompactionRange found = default;
-        bool isGood = IsGood(log, () => found = log.Compactor.RangeAt(nowMs));
+        bool isGood = Attempt(log, () => found = log.Compactor.RangeAt(nowMs)) is null;
         range = found;
         return isGood;
     }
@@ -101,10 +101,12 @@ internal sealed class LogCleaner(
     private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long nowMs)
     {
         bool isDone = false;
-        return IsGood(log, () => isDone = Clean(log, range, options, nowMs)) && isDone;
+        Exception? trouble = Attempt(log, () => isDone = Clean(log, range, options, nowMs));
+        log.Compactor.Backoff.OnRoundEnded(trouble is OutOfMemoryException, nowMs);
+        return trouble is null && isDone;
     }
 
-    private bool IsGood(PartitionLog log, Action work)
+    private Exception? Attempt(PartitionLog log, Action work)
     {
         Exception? trouble = log.Environment.Attempt("compaction", log.DirectoryPath, work, static work => work());
         if (trouble is DiskFullException)
@@ -119,7 +121,7 @@ internal sealed class LogCleaner(
             log.Compactor.IsUncleanable = true;
         }
 
-        return trouble is null;
+        return trouble;
     }
 
     private bool Clean(PartitionLog log, in CompactionRange range, CleanerOptions options, long nowMs)

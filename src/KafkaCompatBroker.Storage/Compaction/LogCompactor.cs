@@ -16,6 +16,8 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
     /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
     public bool IsUncleanable { get; set; }
 
+    public MemoryBackoff Backoff { get; } = new();
+
     /// <summary>Held by a round, or by a repair: both write segments under the same temporary names.</summary>
     public Lock Rewriting { get; } = new();
 

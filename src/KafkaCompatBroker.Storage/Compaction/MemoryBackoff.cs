@@ -1,0 +1,23 @@
+namespace KafkaCompatBroker.Storage.Compaction;
+
+/// <summary>
+/// Spaces out the rounds of a log that run out of memory. The first failure may be chance, but a round that needs more than the heap has
+/// would fail again and again, and endanger the rest of the node each time.
+/// </summary>
+internal sealed class MemoryBackoff
+{
+    private const long DelayMsMin = 60_000;
+    private const long DelayMsMax = 3_600_000;
+
+    private long? _failedAtMs;
+    private long _delayMs;
+
+    /// <summary>A clock that steps back ends the delay.</summary>
+    public bool IsWaiting(long nowMs) => nowMs >= _failedAtMs && nowMs < _failedAtMs + _delayMs;
+
+    public void OnRoundEnded(bool isOutOfMemory, long nowMs)
+    {
+        _delayMs = isOutOfMemory && _failedAtMs is not null ? Math.Clamp(2 * _delayMs, DelayMsMin, DelayMsMax) : 0;
+        _failedAtMs = isOutOfMemory ? nowMs : null;
+    }
+}

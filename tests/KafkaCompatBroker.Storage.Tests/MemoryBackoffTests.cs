@@ -1,0 +1,23 @@
+using KafkaCompatBroker.Storage.Compaction;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+public class MemoryBackoffTests
+{
+    [Fact]
+    public void Rounds_that_run_out_of_memory_become_rarer_until_one_succeeds()
+    {
+        var backoff = new MemoryBackoff();
+        int[] rounds = [.. Enumerable.Range(0, 190).Where(Runs)];
+
+        Assert.Equal([0, 1, 2, 4, 8, 16, 32, 64, 124, 184, 185, 186, 187, 188, 189], rounds);
+
+        bool Runs(int minute)
+        {
+            if (backoff.IsWaiting(minute * 60_000L)) return false;
+
+            backoff.OnRoundEnded(isOutOfMemory: minute < 180, minute * 60_000L);
+            return true;
+        }
+    }
+}
