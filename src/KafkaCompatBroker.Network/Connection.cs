@@ -32,7 +32,7 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
         _services = services;
         _handler = handler;
         _transport = transport;
-        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Requests);
+        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Of(Listener));
         _responses = new ResponseQueue(transport, this, services.Memory.SendBuffers);
         _reader = new ConnectionReader(this, services, handler, transport, _frames, _responses);
         if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);

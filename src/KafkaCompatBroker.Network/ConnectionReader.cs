@@ -357,7 +357,7 @@ internal sealed class ConnectionReader(
             }
         }
         services.Metrics.ReadPauses.Add(1);
-        if (cause == PauseCause.Memory) services.Memory.Requests.Enqueue(this);
+        if (cause == PauseCause.Memory) services.Memory.Of(connection.Listener).Enqueue(this);
         return true;
     }
 

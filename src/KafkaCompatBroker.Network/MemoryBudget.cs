@@ -10,23 +10,31 @@ internal sealed class MemoryBudget(long bytesMax, long overdraftBytes = 0)
 {
     private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
     private long _used;
+    private long _overdrawn;
     private int _overdrafts;
 
     public long UsedBytes => Volatile.Read(ref _used);
 
     public bool HasWaiters => !_waiting.IsEmpty;
 
-    public bool TryTake(long bytes) => TryTake(bytes, bytesMax);
+    /// <summary>An overdraft does not count here: its sender may be slow, and all others would wait for it.</summary>
+    public bool TryTake(long bytes) => TryTake(bytes, bytesMax + Volatile.Read(ref _overdrawn));
 
     /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="EndOverdraft"/> must follow.</summary>
     public bool TryOverdraw(long bytes, bool hasOverdraft)
     {
         if ((Interlocked.Increment(ref _overdrafts) == 1 || hasOverdraft) && TryTake(bytes, bytesMax + overdraftBytes)) return true;
-        EndOverdraft();
+        EndOverdraft(0);
         return false;
     }
 
-    public void EndOverdraft() => Interlocked.Decrement(ref _overdrafts);
+    public void BeginOverdraft(long bytes) => Interlocked.Add(ref _overdrawn, bytes);
+
+    public void EndOverdraft(long bytes)
+    {
+        Interlocked.Add(ref _overdrawn, -bytes);
+        Interlocked.Decrement(ref _overdrafts);
+    }
 
     private bool TryTake(long bytes, long limit)
     {

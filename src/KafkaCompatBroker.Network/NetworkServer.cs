@@ -37,13 +37,15 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new(new MemoryBudget(options.RequestMemoryBytesMax, options.RequestOverdraftBytes), new OutgoingBatchPool()),
+            options, new(NewBudget(), NewBudget(), new OutgoingBatchPool()),
             new(new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads)),
             metrics, events, NowMs);
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
         _timer = time.CreateTimer(static server => ((NetworkServer)server!).CheckConnections(), this, interval, interval);
+
+        MemoryBudget NewBudget() => new(options.RequestMemoryBytesMax, options.RequestOverdraftBytes);
     }
 
     public IReadOnlyList<TcpListenerLoop> Listeners => ListenersNow();
@@ -180,6 +182,7 @@ public sealed class NetworkServer : IAsyncDisposable
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
         _services.Memory.Requests.WakeAll();
+        _services.Memory.ControllerRequests.WakeAll();
         foreach (TcpListenerLoop listener in ListenersNow()) listener.AdmitHandshakes(nowMs);
         RetryAccepts();
         Volatile.Write(ref _isChecking, 0);

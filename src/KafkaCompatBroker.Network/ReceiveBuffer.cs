@@ -41,12 +41,13 @@ internal sealed class ReceiveBuffer
         {
             byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
             budget.Take(array.Length - bytes);
+            if (isOverdraft) budget.BeginOverdraft(array.Length);
             return new ReceiveBuffer(array, budget) { IsOverdraft = isOverdraft };
         }
         catch (OutOfMemoryException)
         {
             // A frame that the heap cannot hold costs only its own connection.
-            if (isOverdraft) budget.EndOverdraft();
+            if (isOverdraft) budget.EndOverdraft(0);
             budget.Give(bytes);
             throw;
         }
@@ -58,7 +59,7 @@ internal sealed class ReceiveBuffer
     {
         if (Interlocked.Decrement(ref _references) != 0) return;
         ArrayPool<byte>.Shared.Return(Bytes);
-        if (IsOverdraft) _budget.EndOverdraft();
+        if (IsOverdraft) _budget.EndOverdraft(Bytes.Length);
         _budget.Give(Bytes.Length);
     }
 }

@@ -35,6 +35,17 @@ public class RequestMemoryTests
     }
 
     [Fact]
+    public void A_frame_beyond_the_budget_leaves_the_budget_to_the_others()
+    {
+        var budget = new MemoryBudget(256, overdraftBytes: 4096);
+        ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
+        Assert.True(ReceiveBuffer.Rent(16, budget).TryRentLarger(1000, budget)!.IsOverdraft);
+
+        Assert.NotNull(other.TryRentLarger(128, budget));
+        Assert.Null(other.TryRentLarger(128, budget));
+    }
+
+    [Fact]
     public void One_frame_at_a_time_exceeds_the_budget()
     {
         var budget = new MemoryBudget(0, overdraftBytes: 1024);
