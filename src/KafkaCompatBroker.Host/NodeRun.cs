@@ -5,6 +5,7 @@ using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
@@ -14,6 +15,8 @@ namespace KafkaCompatBroker.Host;
 internal sealed class NodeRun(HostOptions options, IDictionary environment, TimeProvider time, ServerLogFile? logFile)
 {
     public const string DefaultHttpListener = "127.0.0.1:9404";
+
+    private const int ShortageSecondsMax = 10;
 
     public async Task RunAsync()
     {
@@ -44,6 +47,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
             log.FlushAsync().Wait(ConsoleLog.ExitTimeout);
         };
+        _ = ExitIfShortAsync(signals, log, logger);
         foreach (var warning in findings.Warnings.Concat(IgnoredProperties.Warnings(properties))) HostLog.Ignored(logger, warning);
 
         await using (var server = await StartAsync(config, log, signals, topics, logger))
@@ -103,6 +107,20 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             HostLog.StartFailed(log.CreateLogger("kafka.Kafka$"), cause.Message);
             throw;
         }
+    }
+
+    // A controlled shutdown opens files, so it would wait as long as the shortage lasts. Ending without it is as safe as a kill.
+    private async Task ExitIfShortAsync(ShutdownSignals signals, ConsoleLog log, ILogger logger)
+    {
+        await signals.First;
+        for (int seconds = 0; seconds < ShortageSecondsMax; seconds += FileShortage.IsWaitedFor ? 1 : 0)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+        }
+
+        HostLog.CannotShutDown(logger);
+        await Task.WhenAny(log.FlushAsync(), Task.Delay(ConsoleLog.ExitTimeout, time));
+        Environment.Exit(1);
     }
 
     // After "dotnet run" the tools are deep in the build's output. The .NET tool has no scripts.

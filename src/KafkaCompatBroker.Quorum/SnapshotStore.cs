@@ -109,7 +109,7 @@ internal sealed class SnapshotStore
         _store.CreateDirectory(_directory);
         using var file = FileShortage.Retry(() => File.OpenHandle(
             PathOf(chunk.Snapshot) + ".part", chunk.Position == 0 ? FileMode.Create : FileMode.Open, FileAccess.Write));
-        RandomAccess.Write(file, chunk.Bytes.Span, chunk.Position);
+        FileShortage.Write(file, chunk.Bytes.Span, chunk.Position);
     }
 
     /// <summary>Durably installs a fetched snapshot. If it is incomplete or corrupt, deletes it and returns null.</summary>

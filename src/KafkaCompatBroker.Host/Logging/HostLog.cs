@@ -44,6 +44,10 @@ internal static partial class HostLog
     [LoggerMessage(97, LogLevel.Critical, "Exiting Kafka due to fatal exception during startup: {Reason}")]
     public static partial void StartFailed(ILogger logger, string reason);
 
+    [LoggerMessage(96, LogLevel.Critical,
+        "Exiting without a clean shutdown, because descriptors or memory are short. Raise the limit; the next start recovers the logs")]
+    public static partial void CannotShutDown(ILogger logger);
+
     [LoggerMessage(99, LogLevel.Critical, "Exiting Kafka due to fatal exception")]
     public static partial void Crashed(ILogger logger, Exception cause);
 }

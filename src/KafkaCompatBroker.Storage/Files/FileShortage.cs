@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
@@ -10,9 +12,31 @@ public static class FileShortage
 
     // It belongs to the call that a thread is in, so brokers in one process share nothing through it.
     private static readonly ThreadLocal<bool> MayNotWait = new();
+    private static readonly ThreadLocal<bool> Waits = new(trackAllValues: true);
+
+    /// <summary>Whether any thread of the process waits now.</summary>
+    public static bool IsWaitedFor => Waits.Values.Contains(true);
 
     /// <summary>Repeats a call until it does not fail for such a lack. It must be safe to repeat.</summary>
     public static T Retry<T>(Func<T> call) => Retry(null, call);
+
+    /// <summary>Repeats a write for which the kernel has no memory.</summary>
+    public static void Write(SafeFileHandle file, ReadOnlySpan<byte> content, long position)
+    {
+        try
+        {
+            RandomAccess.Write(file, content, position);
+        }
+        catch (IOException cause) when (FileErrors.IsShortage(cause))
+        {
+            byte[] copy = content.ToArray();
+            Retry(() =>
+            {
+                RandomAccess.Write(file, copy, position);
+                return true;
+            });
+        }
+    }
 
     /// <summary>Lets the calls of a fetch fail instead: it may itself hold the descriptors that it would wait for.</summary>
     public static T WithoutWaiting<T>(Func<T> read)
@@ -40,7 +64,11 @@ public static class FileShortage
             catch (IOException cause) when (FileErrors.IsShortage(cause) && (isFirst || !MayNotWait.Value))
             {
                 segments?.Shrink(cause.Message);
-                if (!isFirst) Thread.Sleep(RetryMs);
+                if (isFirst) continue;
+
+                Waits.Value = true;
+                Thread.Sleep(RetryMs);
+                Waits.Value = false;
             }
         }
     }

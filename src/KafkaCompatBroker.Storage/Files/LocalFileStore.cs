@@ -80,7 +80,7 @@ public sealed class LocalFileStore(string root) : IFileStore
         try
         {
             using var file = Open(path, FileMode.Create, FileAccess.Write, FileShare.Read | FileShare.Delete);
-            RandomAccess.Write(file, content, 0);
+            FileShortage.Write(file, content, 0);
             if (durable)
             {
                 NativeFile.FlushData(file, path);
@@ -97,7 +97,7 @@ public sealed class LocalFileStore(string root) : IFileStore
         try
         {
             using var file = Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            RandomAccess.Write(file, content, position);
+            FileShortage.Write(file, content, position);
             if (RandomAccess.GetLength(file) != position + content.Length)
             {
                 RandomAccess.SetLength(file, position + content.Length);
