@@ -12,6 +12,9 @@ public sealed record NetworkOptions
     /// <summary>The open-file limit of the process. Connections that would leave too few descriptors are closed at once.</summary>
     public long DescriptorsMax { get; init; } = int.MaxValue;
 
+    /// <summary>Called when a connection is closed for that reason, so that the next attempt may find a descriptor.</summary>
+    public Action? FreeDescriptors { get; init; }
+
     /// <summary>Connections from one address (<c>max.connections.per.ip</c>); more are closed at once.</summary>
     public int ConnectionsPerAddressMax { get; init; } = int.MaxValue;
 

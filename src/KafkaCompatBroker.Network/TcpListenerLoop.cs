@@ -189,6 +189,7 @@ public sealed class TcpListenerLoop
         if (!DescriptorReserve.Admits(socket, _listener, _services.Options.DescriptorsMax))
         {
             _services.Events.OnDescriptorsShort(Name, _services.Options.DescriptorsMax);
+            _services.Options.FreeDescriptors?.Invoke();
 
             // Connections that never authenticate must not lock the listener. The peer's next attempt gets the freed descriptor.
             _ = _unauthenticated?.TryEvict(_services.NowMs());

@@ -305,7 +305,8 @@ public sealed class BrokerServer : IAsyncDisposable
         NodeContext context, LogStore logs, ClusterView cluster, (IQuorumView View, QuorumEndpoints Endpoints) quorum,
         ClientQuotas quotas, (HandlerTable Brokers, HandlerTable Controllers) tables)
     {
-        NetworkServer network = new(_config.NetworkOptions(), _time, _observation.Meter, _loggers.CreateLogger<NetworkServer>());
+        NetworkOptions options = _config.NetworkOptions() with { FreeDescriptors = logs.CloseIdleFiles };
+        NetworkServer network = new(options, _time, _observation.Meter, _loggers.CreateLogger<NetworkServer>());
         _services.Stops.Add("network", isClean => network.StopAsync(isClean ? DrainTimeout : TimeSpan.Zero));
         _broker?.WatchDisks(network);
         new ConnectionQuotas(_config, _publisher, network).Start();

@@ -32,6 +32,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     internal DamageReports Damaged { get; } = new();
 
+    internal CopyBudget Copies { get; set; } = CopyBudget.OfProcess;
+
     /// <summary>Null outside a log store.</summary>
     internal KeptLogs? Kept { get; set; }
 

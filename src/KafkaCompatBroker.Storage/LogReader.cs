@@ -1,11 +1,12 @@
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>Reads of one log. Takes no lock: it sees the published segments and what each of them has published.</summary>
-internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null)
+internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null, CopyBudget? copies = null)
 {
     // Fewer bytes cost less when they are read together with the headers that lead to them.
     private const int SentFromFileMin = 16 * 1024;
@@ -35,7 +36,7 @@ internal sealed class LogReader(SegmentList segments, MissingBatches? missing = 
                 }
 
                 SegmentEnd end = all[at].End;
-                using var walk = new BatchWalk(all[at], end.SizeBytes) { OnlyCached = onlyCached };
+                using var walk = new BatchWalk(all[at], end.SizeBytes) { OnlyCached = onlyCached, Copies = isToSend ? copies : null };
                 isFound = TryRead(walk, end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
                 if (walk.IsCold)
                 {
@@ -155,17 +156,22 @@ internal sealed class LogReader(SegmentList segments, MissingBatches? missing = 
             if (segment.Damage != known) return TryRead(walk.At(0), end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
         }
 
-        if (isToSend && stop - start >= SentFromFileMin && walk.TryCache(start, stop - start)
+        slice = Take(walk, start, stop - start, atLeastOneBatch, isToSend) with { AvailableBytes = available, Segment = segment };
+        return true;
+    }
+
+    // A response holds its files and copies until the client has read it. When both are short, it gets the records of one partition.
+    private static LogSlice Take(BatchWalk walk, int start, int length, bool isNeeded, bool isToSend)
+    {
+        Segment segment = walk.Segment;
+        if (isToSend && length >= SentFromFileMin && (isNeeded || !segment.AreDescriptorsShort) && walk.TryCache(start, length)
             && segment.TryHold(out SafeFileHandle file, out SegmentLease held))
         {
-            slice = new LogSlice(ReadStatus.Ok, default, held, segment.BaseOffset, start) { File = file, Length = stop - start };
-        }
-        else if (stop > start && !walk.IsCold && walk.TryTake(start, stop - start, out ReadOnlyMemory<byte> bytes, out SegmentLease lease))
-        {
-            slice = new LogSlice(ReadStatus.Ok, bytes, lease, segment.BaseOffset, start);
+            return new LogSlice(ReadStatus.Ok, default, held, segment.BaseOffset, start) { File = file, Length = length };
         }
 
-        slice = slice with { AvailableBytes = available, Segment = segment };
-        return true;
+        return length > 0 && !walk.IsCold && (isNeeded || walk.Copies?.IsSpent != true)
+            && walk.TryTake(start, length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
+            ? new LogSlice(ReadStatus.Ok, bytes, lease, segment.BaseOffset, start) : LogSlice.Empty;
     }
 }

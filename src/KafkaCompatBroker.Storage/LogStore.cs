@@ -82,6 +82,9 @@ public sealed class LogStore : IDisposable
     /// <summary>How many of the logs that <see cref="Load"/> has found so far it is done with. Any thread.</summary>
     public (int Done, int All) LoadProgress => (Volatile.Read(ref _loadedCount), Volatile.Read(ref _foundCount));
 
+    /// <summary>Closes files of segments that were not used lately, when connections lack descriptors. Any thread.</summary>
+    public Action? CloseIdleFiles { get; private init; }
+
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>
@@ -106,7 +109,7 @@ public sealed class LogStore : IDisposable
                 directory.Open();
             }
 
-            return new LogStore(options, time, logger, directories);
+            return new LogStore(options, time, logger, directories) { CloseIdleFiles = () => open.MakeRoom() };
         }
         catch
         {

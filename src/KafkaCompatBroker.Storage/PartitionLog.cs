@@ -34,7 +34,7 @@ public sealed class PartitionLog : IDisposable
         _log = new LogState(environment, topicPartition, directory, config, loaded);
         var missing = new MissingBatches(_log);
         foreach ((Segment segment, long offset) in loaded.Missing) missing.NoteMissingFrom(segment, offset);
-        _reader = new LogReader(_log.Segments, missing);
+        _reader = new LogReader(_log.Segments, missing, _log.Environment.Copies);
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);

@@ -55,6 +55,27 @@ public class OpenSegmentsTests
         Assert.True(slice.File!.IsClosed);
     }
 
+    [Theory]
+    [InlineData(20_000)]
+    [InlineData(8_000)]
+    public void A_wide_response_holds_a_bounded_number_of_files_or_copies(int valueBytes)
+    {
+        using var home = new TestDirectory();
+        using LogStore store = Open(home, new OpenSegments(Most));
+        store.Directories[0].Environment.Copies = new CopyBudget(Most * valueBytes);
+        PartitionLog[] logs = [.. Enumerable.Range(0, 20).Select(index => Log(store, index))];
+        foreach (PartitionLog log in logs) Append(log, new string('a', valueBytes));
+
+        for (int round = 0; round < 2; round++)
+        {
+            LogSlice[] slices = [.. logs.Select(log => log.Read(0, 100_000, 1, atLeastOneBatch: log == logs[^1], isToSend: true))];
+            Assert.InRange(slices.Count(slice => slice.File is not null), 0, Most + 2);
+            Assert.InRange(slices.Count(slice => !slice.Memory.IsEmpty), 2, Most + 1);
+            Assert.NotEqual(0, slices[^1].Length);
+            foreach (LogSlice slice in slices) slice.Lease.Dispose();
+        }
+    }
+
     [Fact]
     public void Writers_and_readers_on_many_threads_share_few_descriptors()
     {

@@ -17,6 +17,7 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
     private readonly LinkedList<SegmentFile> _open = new();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private int _shrunkMost;
+    private long _sweptSecond;
     private long _shrunkUntilMs = long.MinValue;
 
     /// <summary>How many there are now.</summary>
@@ -36,6 +37,20 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
     /// at most a quarter of their share.
     /// </summary>
     public long FirstReserved { get; init; } = long.MaxValue;
+
+    /// <summary>Whether so many files are in use, as by responses that are not sent yet, that the limit cannot be kept.</summary>
+    public bool IsOverLimit
+    {
+        get
+        {
+            // Asked for each partition of a fetch, so the usual answer takes no lock, and the list is seldom searched.
+            if (_open.Count <= most) return false;
+
+            long second = _time.MonotonicMs() / 1000;
+            if (Interlocked.Exchange(ref _sweptSecond, second) != second) CloseDownTo(most, keep: null);
+            return Count > most;
+        }
+    }
 
     private bool IsShrunk => _time.MonotonicMs() < Volatile.Read(ref _shrunkUntilMs);
 
@@ -58,9 +73,15 @@ internal sealed class OpenSegments(int most, TimeProvider? time = null, ILogger?
             node = _open.AddLast(segment);
         }
 
-        if (descriptor >= FirstReserved && Count > most / 4) Shrink("the open-file limit is nearly reached", segment);
+        if (descriptor >= FirstReserved) MakeRoom(segment);
         CloseDownTo(IsShrunk ? _shrunkMost : most, segment);
         return node;
+    }
+
+    /// <summary>Gives descriptors up for connections, unless segments have only a small part of their share.</summary>
+    public void MakeRoom(SegmentFile? keep = null)
+    {
+        if (Count > most / 4) Shrink("the open-file limit is nearly reached", keep);
     }
 
     /// <summary>The segment closed its file. Called under the segment's gate.</summary>

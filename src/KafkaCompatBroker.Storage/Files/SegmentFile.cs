@@ -162,6 +162,9 @@ internal sealed class SegmentFile : ISegmentFile
         }
     }
 
+    /// <inheritdoc cref="OpenSegments.IsOverLimit"/>
+    public bool AreDescriptorsShort => _openSegments.IsOverLimit;
+
     /// <summary>Whether it was written or read since the last call.</summary>
     public bool TakeUsed() => Interlocked.Exchange(ref _isUsed, false);
 

@@ -28,6 +28,9 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     /// <summary>For a thread that serves sockets: the walk reads little, and only from the page cache.</summary>
     public bool OnlyCached { get; init; }
 
+    /// <summary>Counts the copy that <see cref="TryTake"/> hands over.</summary>
+    public CopyBudget? Copies { get; init; }
+
     /// <summary>A walk with <see cref="OnlyCached"/> has come to bytes that are not cached; what it found means nothing.</summary>
     public bool IsCold { get; private set; }
 
@@ -112,8 +115,8 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     /// <summary>Hands bytes over to the caller and ends the walk; false when the file is too short or is gone.</summary>
     public bool TryTake(int position, int length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
     {
-        // A caller that may wait gets a copy, because it may also wait while it holds a span of the bytes.
-        if (OnlyCached && segment.TryMap(position, length) is { } mapped)
+        // A caller that may wait gets a copy, because it may also wait while it holds a span of the bytes. A mapping holds its file.
+        if (OnlyCached && !segment.AreDescriptorsShort && segment.TryMap(position, length) is { } mapped)
         {
             bytes = mapped.Memory;
             lease = new SegmentLease(mapped.Dispose);
@@ -125,7 +128,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
         byte[] buffer = _buffer;
         bytes = isWhole ? buffer.AsMemory(position - _from, length) : default;
-        lease = isWhole ? new SegmentLease(() => ArrayPool<byte>.Shared.Return(buffer)) : SegmentLease.None;
+        lease = isWhole ? Lease(buffer, Copies) : SegmentLease.None;
         _buffer = isWhole ? [] : buffer;
         _filled = 0;
         return isWhole;
@@ -151,6 +154,16 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         Return();
         _buffer = [];
         _filled = 0;
+    }
+
+    private static SegmentLease Lease(byte[] buffer, CopyBudget? copies)
+    {
+        copies?.Take(buffer.Length);
+        return new SegmentLease(() =>
+        {
+            copies?.Give(buffer.Length);
+            ArrayPool<byte>.Shared.Return(buffer);
+        });
     }
 
     private ReadOnlySpan<byte> Window(int position, int length)

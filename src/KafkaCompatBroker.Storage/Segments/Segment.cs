@@ -278,6 +278,8 @@ internal sealed class Segment : IDisposable
         return NoteAccess(position, _file is { } file && file.TryReadCached(position, destination));
     }
 
+    public bool AreDescriptorsShort => _file is SegmentFile { AreDescriptorsShort: true };
+
     /// <inheritdoc cref="ISegmentFile.TryMap"/>
     public MappedBytes? TryMap(int position, int length) => _file?.TryMap(position, length, MappedContent.Records);
 

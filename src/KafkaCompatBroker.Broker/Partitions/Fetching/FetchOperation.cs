@@ -146,6 +146,20 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
 
     private void Read(ColdFetch? loaded, ParkedFetch? unchanged = null)
     {
+        try
+        {
+            ReadPartitions(loaded, unchanged);
+        }
+        catch
+        {
+            // No response will release the files and copies of the partitions that were read.
+            foreach (ref FetchRead read in Reads.AsSpan()) read.Clear();
+            throw;
+        }
+    }
+
+    private void ReadPartitions(ColdFetch? loaded, ParkedFetch? unchanged)
+    {
         long size = 0;
         long available = 0;
         _isSatisfied = _isCold = false;

@@ -1,0 +1,19 @@
+namespace KafkaCompatBroker.Storage.Files;
+
+/// <summary>
+/// Counts the records that were copied to the heap for responses that are not sent yet. The limits of a fetch bound one response, but not
+/// those of all consumers together. Thread-safe.
+/// </summary>
+internal sealed class CopyBudget(long bytesMax)
+{
+    private long _usedBytes;
+
+    /// <summary>Twice the bound of unread responses, so that clients which stop reading cannot keep it spent.</summary>
+    public static CopyBudget OfProcess { get; } = new(2 * ProcessLimits.FitMemory(256 * 1024 * 1024));
+
+    public bool IsSpent => Volatile.Read(ref _usedBytes) >= bytesMax;
+
+    public void Take(int bytes) => Interlocked.Add(ref _usedBytes, bytes);
+
+    public void Give(int bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+}
