@@ -187,6 +187,27 @@ public sealed class MirrorTests : IAsyncLifetime
         Assert.Contains("goes on at offset 2, and has 1 at the source", promoted.Errors);
     }
 
+    [Fact]
+    public async Task A_group_whose_offsets_cannot_be_set_holds_back_the_log_start()
+    {
+        await _old.WriteAsync("orders", "billed", "purged");
+        await _old.CommitAsync("billing", "orders", 1);
+        await MirrorUntilAsync("consumer-groups --list", "billing");
+        await _new.Node.CreateTopicAsync("local");
+        await using ToolRun member = new(_new.Line("console-consumer --topic local --group billing"));
+        await _new.UntilShownAsync("consumer-groups --describe --group billing --state", "Stable");
+        await _old.CommitAsync("billing", "orders", 2);
+        string purge = _files.Write("purge.json", """{"partitions":[{"topic":"orders","partition":0,"offset":2}]}""");
+        await _old.RunAsync($"delete-records --offset-json-file {purge}");
+
+        await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));
+        await _new.UntilShownAsync("mirror describe", "held back: billing");
+        await _old.WriteAsync("orders", "later");
+        await _new.UntilShownAsync("get-offsets --topic orders", "orders:0:3");
+
+        Assert.Equal((1, "0=billed 1=purged 2=later"), (_new.Committed("billing", "orders"), _new.Read("orders")));
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));
