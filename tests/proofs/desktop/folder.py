@@ -281,6 +281,8 @@ def kerberos(node):
 
 
 def main():
+    # A shell starts background jobs with SIGINT ignored, and the node would inherit that.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
     checks = [globals()[name] for name in sys.argv[2:]] or [tools, closed_pipe, compaction, retention, deletion, names, restarts, tls]
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
         os.chdir(directory)
