@@ -35,6 +35,27 @@ public class RequestMemoryTests
     }
 
     [Fact]
+    public async Task A_controller_listener_is_served_while_a_client_holds_the_budget()
+    {
+        await using var server = new TestServer(
+            static (connection, frame) => TestServer.Echo(connection, frame[..1]),
+            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes });
+        TcpListenerLoop quorum = server.Network.Bind(
+            new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = 0, IsOfController = true }, server.Handler);
+        quorum.Start();
+        using RawClient client = server.Connect(), voter = new(quorum.LocalEndPoint);
+        byte[] frame = RawClient.Frame(new byte[1_000_000]);
+        client.Send(frame.AsSpan(..^1));
+        await UntilAsync(() => server.Network.ReceiveMemoryUsedBytes >= frame.Length);
+
+        voter.Send(frame);
+
+        Assert.Equal([0], voter.ReadFrame());
+        client.Send(frame.AsSpan(^1..));
+        Assert.Equal([0], client.ReadFrame());
+    }
+
+    [Fact]
     public void A_frame_beyond_the_budget_leaves_the_budget_to_the_others()
     {
         var budget = new MemoryBudget(256, overdraftBytes: 4096);
