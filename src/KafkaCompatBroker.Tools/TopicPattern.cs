@@ -1,9 +1,10 @@
 using System.Text.RegularExpressions;
+using KafkaCompatBroker.Mirroring.Rules;
 
 namespace KafkaCompatBroker.Tools;
 
 /// <summary>Chooses topics as tools do: a regular expression for the whole name, in which a comma means "or".</summary>
-internal sealed class TopicPattern
+internal sealed class TopicPattern : ITopicSelection
 {
     private readonly string[] _names;
     private readonly Regex? _expression;

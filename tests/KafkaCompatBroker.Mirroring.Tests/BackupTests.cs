@@ -85,7 +85,9 @@ public sealed class BackupTests
         Assert.Equal([1], Old(completeUpToMs: 4, oldestMs: 2));
 
         IEnumerable<long> Old(long completeUpToMs, long oldestMs) => KeepRules
-            .OldPoints(points, key => new("c", 0, []) { Problems = key.TimeMs <= completeUpToMs ? [] : ["x"] }, oldestMs, static _ => false)
+            .OldPoints(
+                points, key => new("c", 0, []) { Problems = key.TimeMs <= completeUpToMs ? [] : [new(default, "x")] }, oldestMs,
+                static _ => false)
             .Select(static point => point.Key.TimeMs);
     }
 

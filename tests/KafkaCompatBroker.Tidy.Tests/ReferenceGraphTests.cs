@@ -30,6 +30,7 @@ public sealed class ReferenceGraphTests
         ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],
+        ["Copying"] = ["Client", "Mirroring", "ObjectStorage", "RegistryClient"],
         ["Broker"] =
         [
             "Protocol", "Network", "Storage", "Raft", "Controller", "Coordinators", "Replication", "Balancing", "Configuration", "Security",
@@ -38,7 +39,7 @@ public sealed class ReferenceGraphTests
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "RegistryClient"],
         ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Http", "RegistryClient"],
-        ["Tools"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Mirroring", "Storage", "RegistryClient", "Tiering"],
+        ["Tools"] = ["Balancing", "Client", "Coordinators", "Copying", "Diagnosis", "Storage", "RegistryClient", "Tiering"],
         ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["Aspire"] = [],

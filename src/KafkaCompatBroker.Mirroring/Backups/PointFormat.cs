@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -81,8 +82,17 @@ public static class PointFormat
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     GenerationMode = JsonSourceGenerationMode.Metadata,
     RespectNullableAnnotations = true,
-    Converters = [typeof(UuidConverter)])]
+    Converters = [typeof(UuidConverter), typeof(ProblemConverter)])]
 internal sealed partial class PointJson : JsonSerializerContext;
+
+internal sealed class ProblemConverter : JsonConverter<CopyProblem>
+{
+    public override CopyProblem Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        CopyProblem.Parse(reader.GetString() ?? "");
+
+    public override void Write(Utf8JsonWriter writer, CopyProblem value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.Text);
+}
 
 internal sealed class UuidConverter : JsonConverter<Uuid>
 {

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Batches;
 
@@ -6,6 +7,18 @@ namespace KafkaCompatBroker.Mirroring.Batches;
 public readonly record struct LogRange(long Start, long End)
 {
     public bool IsEmpty => Start >= End;
+}
+
+/// <summary>A partition at a source.</summary>
+/// <param name="Lane">Partitions with the same number are read together: those of one broker.</param>
+/// <param name="Range">Its start and end.</param>
+public sealed record SourceLog(int Lane, LogRange Range)
+{
+    /// <summary>In a source cluster: the epoch of its leader, which is the broker of the lane.</summary>
+    public int LeaderEpoch { get; init; }
+
+    /// <summary>In a source cluster: the id that the topic has now.</summary>
+    public Uuid TopicId { get; init; }
 }
 
 /// <summary>What the destination has of a partition.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.ObjectModel;
 using System.Text.Json.Serialization;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Points;
@@ -24,9 +25,19 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
     public IReadOnlyList<FormerTopic>? FormerTopics { get; init; }
 
     /// <summary>What could not be read, apart from partitions.</summary>
-    public IReadOnlyList<string> Problems { get; init; } = [];
+    public IReadOnlyList<CopyProblem> Problems { get; init; } = [];
 
     public IEnumerable<LogObject> AllObjects() => Topics.SelectMany(static topic => topic.AllObjects());
+
+    public long Bytes() => AllObjects().Sum(static stored => (long)stored.Bytes);
+
+    public string Summary() =>
+        $"{CopyReport.Count(Topics.Count, "topic")}, {CopyReport.Count(Groups.Count, "group")}, {CopyReport.Size(Bytes())}";
+
+    public Dictionary<TopicPartition, PointPartition> AllPartitions() =>
+        Topics.SelectMany(static topic => topic.Keys().Zip(topic.Partitions)).ToDictionary();
+
+    public IEnumerable<CopyProblem> AllProblems() => Problems.Concat(Topics.SelectMany(static topic => topic.Problems()));
 
     /// <summary>The topics that a later point does not have, or has only as new topics of the same names.</summary>
     public PointTopic[] TopicsLackingIn(Point later)
@@ -61,6 +72,10 @@ public sealed record PointTopic(string Name, Uuid Id, IReadOnlyList<PointPartiti
     public IEnumerable<LogObject> AllObjects() => Partitions.SelectMany(static partition => partition.Objects);
 
     public bool IsComplete() => Partitions.All(static partition => partition.Problem is null);
+
+    public IEnumerable<TopicPartition> Keys() => Partitions.Select((_, index) => new TopicPartition(Name, index));
+
+    public IEnumerable<CopyProblem> Problems() => CopyProblem.OfPartitions(Name, Partitions.Select(static each => each.Problem));
 
     /// <summary>Whether another name and id are this topic's. A source gets ids when it is upgraded to Kafka 2.8.</summary>
     public bool Continues(string name, Uuid id) => name == Name && (id == Id || id == Uuid.Zero);

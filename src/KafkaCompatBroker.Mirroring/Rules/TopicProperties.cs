@@ -1,5 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
 
 namespace KafkaCompatBroker.Mirroring.Rules;
 
@@ -68,6 +70,15 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     /// <summary>The source's properties that the copy does not get, although the operator has not asked for that.</summary>
     public IEnumerable<string> LeftOut(IReadOnlyDictionary<string, string> source) =>
         source.Keys.Where(name => filter.HasProperty(name) && !IsCopied(name) && !IsOverridden(name)).Order(StringComparer.Ordinal);
+
+    /// <summary>Says which properties of a topic its copy does not get.</summary>
+    public void Report(PointTopic source, CopyReport report)
+    {
+        if (string.Join(", ", LeftOut(source.Properties)) is { Length: > 0 } list)
+        {
+            report.Warn($"{source.Name}: these properties are not copied; --config sets them: {list}");
+        }
+    }
 
     /// <summary>What to set on a mirror that has <paramref name="ours"/>, or to remove where the value is null.</summary>
     public Dictionary<string, string?> Changes(IReadOnlyDictionary<string, string> source, IReadOnlyDictionary<string, string> ours)

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -24,13 +25,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
 
     public ClusterClient Cluster { get; } = Connect(context, given);
 
-    public static string Size(double bytes) => bytes switch
-    {
-        >= 1e12 => $"{bytes / 1e12:0.0} TB",
-        >= 1e9 => $"{bytes / 1e9:0.0} GB",
-        >= 1e6 => $"{bytes / 1e6:0.0} MB",
-        _ => $"{bytes / 1e3:0.0} kB",
-    };
+    public static string Size(double bytes) => CopyReport.Size(bytes);
 
     /// <summary>The time is left out where it would mislead: while nothing is being copied, and when it is shorter than a round.</summary>
     public static string Progress(DescribeBalanceResponse status) =>

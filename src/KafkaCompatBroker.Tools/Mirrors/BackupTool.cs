@@ -1,12 +1,15 @@
+using System.Security.Cryptography;
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Copying.Lanes;
+using KafkaCompatBroker.Copying.Stores;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Tools.CommandLine;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
-using KafkaCompatBroker.Tools.Mirrors.Copying;
-using KafkaCompatBroker.Tools.Mirrors.Stores;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
@@ -31,13 +34,13 @@ internal static class BackupTool
     {
         ["list", .. var rest] => Inspect(
             context, CopyOptions.Parse("kafka-broker backup list shows the points.", rest, CopyOptions.From, CopyOptions.StoreConfig),
-            static (inspection, _) => inspection.List()),
+            (store, report, _) => List(context, store, report)),
         ["verify", .. var rest] => Inspect(
             context,
             CopyOptions.Parse(
                 "kafka-broker backup verify checks every batch of the newest point, without a cluster.", rest, CopyOptions.From,
                 CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Rate),
-            static (inspection, given) => inspection.Verify(CopyOptions.Time(given), CopyOptions.Pace(given))),
+            (store, report, given) => Verify(context, store, report, given)),
         ["forget-time", .. var rest] => ForgetTime(
             context,
             CopyOptions.Parse("kafka-broker backup forget-time ends the metric and its alert.", rest, CopyOptions.Server, Option.Config)),
@@ -53,14 +56,20 @@ internal static class BackupTool
         if (givenUp is not null && keepMs is null) throw given.Missing(Keep.Name);
         TopicPattern? pattern = CopyOptions.Pattern(given);
         CopyPace pace = CopyOptions.Pace(given);
-        using BackupStore store = BackupStore.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
+        using BackupStore store = StoreOptions.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
         using ClusterAccess cluster = CopyOptions.Cluster(context, given);
         if (given.Has(Record.Name) && !cluster.Serves(ApiKey.AlterMirrors))
         {
             throw new ToolFailure($"--{Record.Name}: Apache Kafka and older releases cannot note the time of a backup.");
         }
 
-        BackupRun run = new(context, cluster, store, report, pace) { IsForced = given.Has(Force.Name) };
+        BackupRun run = new(cluster, store, report, new(cluster.Properties))
+        {
+            Name = RandomNumberGenerator.GetHexString(12, lowercase: true),
+            IsForced = given.Has(Force.Name),
+            StartCopier = logs =>
+                new LogCopier(new ClusterSource(cluster, isEndless: false), new BackupDestination(store, logs), pace, report),
+        };
         BackupExpiry expiry = new(store, report, givenUp);
         Point point;
         Point? previous;
@@ -84,13 +93,37 @@ internal static class BackupTool
         if (keepMs is not null) expiry.Run(context.NowMs - keepMs.Value, point.Selection, previous);
     });
 
-    private static int Inspect(ToolContext context, GivenOptions given, Action<BackupInspection, GivenOptions> command) =>
+    private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, CopyReport, GivenOptions> command) =>
         CopyOptions.Run(context, given, report =>
         {
             using BackupStore store =
-                BackupStore.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
-            command(new(context, store, report), given);
+                StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
+            command(store, report, given);
         });
+
+    private static void List(ToolContext context, IBackupStore store, CopyReport report)
+    {
+        TextTable table = new(new("POINT", 24), new("TOPICS", 7), new("GROUPS", 7), new("SIZE", 10), new("STATE", 0));
+        foreach (PointKey key in new PointChoice(store).Keys)
+        {
+            Point? point = null;
+            report.Try("A point cannot be read.", () => point = store.Read(key));
+            table.Add(
+                CopyReport.Time(key.TimeMs), TextTable.Cell(point?.Topics.Count), TextTable.Cell(point?.Groups.Count),
+                point is null ? TextTable.Unknown : CopyReport.Size(point.Bytes()), point is null ? "unreadable" : StateOf(point));
+        }
+
+        table.Write(context);
+    }
+
+    private static string StateOf(Point point) =>
+        (point.IsComplete() ? "complete" : "incomplete") + (point.Selection is null ? "" : $", of --topics {point.Selection}");
+
+    private static void Verify(ToolContext context, IBackupStore store, CopyReport report, GivenOptions given)
+    {
+        CopyPace pace = CopyOptions.Pace(given);
+        new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop)).Run(CopyOptions.Time(given));
+    }
 
     private static int ForgetTime(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {

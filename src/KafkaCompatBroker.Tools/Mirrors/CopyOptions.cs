@@ -1,9 +1,12 @@
 using System.Globalization;
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
-using KafkaCompatBroker.Tools.Mirrors.Copying;
+using KafkaCompatBroker.Tools.Records;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
@@ -32,7 +35,7 @@ internal static class CopyOptions
     /// <summary>Runs a command that a test may end, and that a signal simply kills: every step of it can be repeated.</summary>
     public static int Run(ToolContext context, GivenOptions given, Action<CopyReport> command)
     {
-        CopyReport report = new(context, given.Has(DryRun.Name), () => context.Stop.IsCancellationRequested);
+        ToolReport report = new(context, given.Has(DryRun.Name), () => context.Stop.IsCancellationRequested);
         try
         {
             command(report);
@@ -47,7 +50,15 @@ internal static class CopyOptions
     public static ClusterAccess Cluster(ToolContext context, GivenOptions given)
     {
         string servers = given.Value(Server.Name) ?? "localhost:9092";
-        return new(context, "the cluster", servers, ClientProperties.Read(context, given.Value(Option.Config.Name)));
+        return Cluster(context, "the cluster", servers, ClientProperties.Read(context, given.Value(Option.Config.Name)));
+    }
+
+    public static ClusterAccess Cluster(ToolContext context, string name, string servers, Dictionary<string, string> properties)
+    {
+        properties.TryAdd("client.id", "kafka-broker-copy");
+        return new(
+            name, ClientProperties.Settings(context, servers, properties), properties,
+            properties.ContainsKey(ISchemaRegistry.UrlProperty) ? new RegistryProperties(properties).OpenTransport(context) : null);
     }
 
     public static TopicPattern? Pattern(GivenOptions given) => given.Value(Topics.Name) is { } text ? new(text) : null;
@@ -79,14 +90,5 @@ internal static class CopyOptions
         }
 
         return overrides;
-    }
-
-    /// <summary>Says which properties of a topic its copy does not get.</summary>
-    public static void SayLeftOut(CopyReport report, string topic, IEnumerable<string> names)
-    {
-        if (string.Join(", ", names) is { Length: > 0 } list)
-        {
-            report.Warn($"{topic}: these properties are not copied; --config sets them: {list}");
-        }
     }
 }

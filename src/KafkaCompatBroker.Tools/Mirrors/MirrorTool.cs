@@ -1,12 +1,13 @@
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Metadata.Image;
-using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Mirrors;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
-using KafkaCompatBroker.Tools.Mirrors.Copying;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
@@ -14,9 +15,6 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <summary>kafka-broker mirror run, describe, promote and stop.</summary>
 internal static class MirrorTool
 {
-    private const int RoundMs = 5_000;
-    private const int SayEveryMs = 60_000;
-
     private const string About = """
         kafka-broker mirror keeps a copy of another cluster's topics in this one, at the same offsets. Each command has its own --help:
             run         copies until it is ended
@@ -58,18 +56,20 @@ internal static class MirrorTool
     {
         if (given.Has(Force.Name) && !given.Has(Recover.Name)) throw given.Missing(Recover.Name);
         using StopSignals signals = new(context.Stop);
-        CopyReport report = new(context, given.Has(CopyOptions.DryRun.Name), () => signals.HaveCome);
+        ToolReport report = new(context, given.Has(CopyOptions.DryRun.Name), () => signals.HaveCome);
+        MirrorRun? run = null;
         try
         {
-            WithRounds(context, given, report, (rounds, terms, pace) =>
+            WithRounds(context, given, report, (rounds, terms, copier) =>
             {
                 if (!terms.Filter.HasPrincipals) report.Say("ACLs are not copied, because the source's file has no acls.principals.");
                 foreach (string topic in given.Items(Recover.Name))
                 {
-                    new MirrorRecovery(context, rounds, terms, report).Run(topic, given.Has(Force.Name));
+                    new MirrorRecovery(rounds, terms, report).Run(topic, cause => given.Has(Force.Name) || Ask(context, topic, cause));
                 }
 
-                RunRounds(rounds, report, pace);
+                run = new(rounds, copier, report);
+                run.Run();
             });
         }
         catch (OperationCanceledException) when (signals.HaveCome)
@@ -77,51 +77,24 @@ internal static class MirrorTool
             report.Say("Ended. The topics stay mirrors, and the next run continues them.");
         }
 
-        return report.ExitCode;
+        return run is null ? report.ExitCode : run.IsHealthy ? 0 : 1;
     }
 
-    private static void RunRounds(MirrorRounds rounds, CopyReport report, CopyPace pace)
+    private static bool Ask(ToolContext context, string topic, string cause)
     {
-        rounds.Set.HoldsStarts = true;
-        PointTopic[]? first = rounds.FollowTopics();
-        if (first.Length == 0 && report.HasProblems && rounds.Set.Topics.Count == 0) return;
-        for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 }; first = null)
-        {
-            long beganMs = report.NowMs;
-            if (first is null) report.HasProblems = false;
-            report.Try("The mirror will try again.", () => rounds.Apply(rounds.Reader.Read(first ?? rounds.FollowTopics())));
-            if (report.IsDryRun) return;
-            if (report.HasProblems) sayAtMs = 0;
-            if (!report.HasProblems && report.NowMs >= sayAtMs)
-            {
-                report.Say(
-                    $"All records and offsets that {CopyReport.Count(rounds.Set.Topics.Count, "topic")} had at {CopyReport.Time(beganMs)} "
-                    + $"were copied within {report.NowMs - beganMs} ms. {BalanceClient.Size(pace.Bytes)} so far.");
-                sayAtMs = report.NowMs + SayEveryMs;
-            }
-
-            report.Pause((int)Math.Clamp(beganMs + RoundMs - report.NowMs, 0, RoundMs));
-        }
-
-        report.Say("All mirrors of this source have been promoted or stopped.");
+        context.Say($"{topic}: {cause}\nThe copy may have records that the source has lost. Type the topic's name to delete the copy:");
+        using StreamReader input = new(context.Input, leaveOpen: true);
+        return input.ReadLine()?.Trim() == topic;
     }
 
     private static int Promote(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
         long deadlineMs = given.Int(Timeout.Name) is { } seconds ? context.NowMs + (seconds * 1000L) : long.MaxValue;
-        WithRounds(context, given, report, (rounds, terms, _) =>
-        {
-            if (!rounds.Mirrors.Describe().Topics.Any(note => note.SourceClusterId == terms.Source.Id))
-            {
-                throw new ToolFailure($"No topic here is a mirror of the cluster {terms.Source.Id}. Begin with kafka-broker mirror run.");
-            }
-
-            new Promotion(rounds, terms, report).Run(deadlineMs);
-        });
+        WithRounds(context, given, report, (rounds, terms, _) => new Promotion(rounds, terms, report).Run(deadlineMs));
     });
 
     private static void WithRounds(
-        ToolContext context, GivenOptions given, CopyReport report, Action<MirrorRounds, MirrorTerms, CopyPace> command)
+        ToolContext context, GivenOptions given, CopyReport report, Action<MirrorRounds, MirrorTerms, ICopier> command)
     {
         string file = given.Required(Source.Name);
         Dictionary<string, string> properties = ClientProperties.Read(context, file);
@@ -130,14 +103,14 @@ internal static class MirrorTool
         TopicProperties topicProperties = new(filter, CopyOptions.Overrides(given));
         CopyPace pace = CopyOptions.Pace(given);
         using ClusterAccess destination = CopyOptions.Cluster(context, given);
-        using ClusterAccess source = new(context, "the source", servers, properties);
+        using ClusterAccess source = CopyOptions.Cluster(context, "the source", servers, properties);
         MirrorTerms terms = new(source, destination, filter, topicProperties)
         {
             Pattern = CopyOptions.Pattern(given),
             ReplicationFactor = CopyOptions.ReplicationFactor(given) ?? -1,
         };
-        using MirrorRounds rounds = new(context, terms, report, pace);
-        command(rounds, terms, pace);
+        using LogCopier copier = new(new ClusterSource(source, isEndless: true), new ClusterDestination(destination), pace, report);
+        command(new(terms, report, copier), terms, copier);
     }
 
     private static int Describe(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
@@ -172,23 +145,6 @@ internal static class MirrorTool
     {
         TopicPattern pattern = new(given.Required(CopyOptions.Topics.Name));
         using ClusterAccess cluster = CopyOptions.Cluster(context, given);
-        MirrorTopics mirrors = new(cluster, report);
-        MirrorData[] notes = Array.FindAll(mirrors.Describe().Topics, note => pattern.Matches(note.Name));
-        if (notes.Length == 0) throw new ToolFailure("No copied topic matches --topics. kafka-broker mirror describe lists them.");
-        foreach (string name in pattern.Unmatched(notes.ToArray(static note => note.Name))) report.Problem($"{name} is no copied topic.");
-
-        // A restore can still be completed, so only its exact name gives that up.
-        MirrorData[] restores = Array.FindAll(notes, note => note is { IsStopped: false, SourceKind: not (sbyte)MirrorSourceKind.Cluster }
-            && !given.Items(CopyOptions.Topics.Name).Contains(note.Name));
-        foreach (MirrorData note in restores) report.Warn($"{note.Name} is being restored, and is stopped only by its exact name.");
-        notes = [.. notes.Except(restores)];
-        HashSet<string> stopped = [.. mirrors.Stop(notes)];
-        foreach (MirrorData note in notes.Where(note => stopped.Contains(note.Name)))
-        {
-            string holds = note.IsStopped ? "It was stopped before."
-                : note.CompleteAtMs < 0 ? "It was never noted as complete."
-                : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
-            report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
-        }
+        Failover.Run(cluster, pattern, given.Items(CopyOptions.Topics.Name), report);
     });
 }

@@ -1,6 +1,6 @@
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Tools.Balance;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
@@ -26,7 +26,7 @@ internal static class RestoreRoom
             long roomBytes = Math.Max(0, best.UsableBytes - Math.Min(best.TotalBytes / 10, MarginBytesMax));
             if (roomBytes >= neededBytes) continue;
             throw new ToolFailure(
-                $"The copy needs about {BalanceClient.Size(neededBytes)} on broker {broker}, which has {BalanceClient.Size(roomBytes)} "
+                $"The copy needs about {CopyReport.Size(neededBytes)} on broker {broker}, which has {CopyReport.Size(roomBytes)} "
                 + "to spare. A disk that fills deletes the kept logs, so make room first. --force takes that risk.");
         }
     }

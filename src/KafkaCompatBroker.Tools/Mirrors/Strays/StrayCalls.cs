@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using static KafkaCompatBroker.Protocol.Messages.DescribeStraysResponse;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;

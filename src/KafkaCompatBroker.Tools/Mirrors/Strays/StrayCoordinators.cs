@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordinators.Groups.Offsets;
 using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;

@@ -1,10 +1,10 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Copying.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Balance;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;
@@ -20,7 +20,7 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
         StrayCopy[] restored = Compare(plan.Topic.Copies, note, static copy => copy.Range.Start);
         if (restored.Length == 0) return;
         AwaitFlush(note.Name, note.TopicId);
-        string size = BalanceClient.Size(restored.Sum(static copy => copy.Bytes));
+        string size = CopyReport.Size(restored.Sum(static copy => copy.Bytes));
         report.Change(
             $"{CopyReport.Count(restored.Length, "stray log")} of {plan.Topic.Name} with {size}, now compared and synced.", "discard",
             () => calls.Discard(restored));

@@ -1,6 +1,6 @@
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Balance;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;
 
@@ -24,7 +24,7 @@ internal static class StrayList
                 table.Add(
                     topic.Name, topic.Id, kind, Runs(alike.Select(static copy => copy.Name.Partition)),
                     string.Join(',', alike.Select(static copy => copy.Broker).Distinct().Order()), Offsets(first),
-                    TextTable.CellUnlessNegative(first.LastEpoch), BalanceClient.Size(alike.Max(static copy => copy.Bytes)),
+                    TextTable.CellUnlessNegative(first.LastEpoch), CopyReport.Size(alike.Max(static copy => copy.Bytes)),
                     alike.Min(static copy => copy.DeadlineMs) is { } deadlineMs ? Time(deadlineMs) : "you decide");
             }
         }

@@ -1,11 +1,12 @@
+using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using static KafkaCompatBroker.Tools.Mirrors.RestoreOptions;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
@@ -18,7 +19,7 @@ namespace KafkaCompatBroker.Tools.Mirrors.Strays;
 internal sealed record StrayPlan(StrayTopic Topic, IReadOnlyList<StrayPartition?> Partitions, MirrorData? Note);
 
 /// <summary>kafka-broker restore --stray: lists stray logs, restores them as topics, or discards them.</summary>
-internal sealed class StrayRestore(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report, RestoreTerms terms)
+internal sealed class StrayRestore(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report, RestoreTarget target)
 {
     private const string Listing = "kafka-broker restore --stray";
 
@@ -29,6 +30,8 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
     private readonly MetadataResponse.MetadataResponseTopic[] _live = cluster.ListTopics();
     private readonly string? _id = given.Value(Id.Name);
 
+    private RestoreTerms Terms => target.Terms;
+
     private HashSet<Uuid> LiveIds => [.. _live.Select(static topic => topic.TopicId)];
 
     public static string WayOut(StrayCopy copy) =>
@@ -37,9 +40,9 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
     public void Run()
     {
         StraySurvey survey = _calls.Survey();
-        terms.RequireAll([.. terms.FindBrokersDown(), .. FindOtherAbsences(survey)], isForcedComplete: given.Has(Discard.Name));
+        target.RequireAll([.. target.FindBrokersDown(), .. FindOtherAbsences(survey)], isForcedComplete: given.Has(Discard.Name));
         string[] names = given.Items(CopyOptions.Topics.Name);
-        Func<string, bool> isWanted = given.Has(Discard.Name) ? names.Contains : terms.Pattern is null ? static _ => true : terms.IsWanted;
+        Func<string, bool> isWanted = given.Has(Discard.Name) ? names.Contains : Terms.Pattern is null ? static _ => true : Terms.IsWanted;
         foreach (string name in survey.Denied.Where(isWanted)) report.Problem($"{name}: {LacksRead(name)}");
         StrayTopic[] all = StrayTopic.Group(survey.Copies);
         StrayTopic[] wanted = Array.FindAll(all, topic => isWanted(topic.Name));
@@ -53,7 +56,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             throw new ToolFailure($"No topic of --topics has the id {_id}. {Listing} lists them.");
         }
 
-        if (terms.Pattern is null) List(all, survey.Denied);
+        if (Terms.Pattern is null) List(all, survey.Denied);
         else if (given.Has(Discard.Name)) DiscardNamed(wanted, names);
         else Restore(Choose(wanted, names), all, survey.Denied);
     }
@@ -104,7 +107,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             }
 
             if (!given.Has(Force.Name) && !AreCopiesSafe(topic)) continue;
-            string size = BalanceClient.Size(topic.Copies.Sum(static copy => copy.Bytes));
+            string size = CopyReport.Size(topic.Copies.Sum(static copy => copy.Bytes));
             report.Change(
                 $"{topic.Name} ({topic.Id}): {CopyReport.Count(topic.Copies.Count, "stray log")} with {size}", "discard",
                 () => _calls.Discard(topic.Copies));
@@ -116,7 +119,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
     {
         StrayDiscard discard = new(cluster, report, _calls);
         MirrorData[] notes = Array.FindAll(
-            terms.Mirrors.Describe().Topics,
+            target.Mirrors.Describe().Topics,
             note => note.SourceKind == (sbyte)MirrorSourceKind.StrayLogs && note.SourceTopicId == topic.TopicId
                 && note.SourceTopic == topic.Name);
         if (Array.Find(notes, static note => !note.IsStopped) is { } begun)
@@ -146,11 +149,11 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         // A command that is repeated finds no stray logs of the topics that it has finished.
         string[] found = wanted.ToArray(static topic => topic.Name);
         MirrorData[] finished = Array.FindAll(
-            terms.Mirrors.Describe().Topics,
-            note => note is { SourceKind: (sbyte)MirrorSourceKind.StrayLogs, IsStopped: true } && terms.IsWanted(note.SourceTopic)
-                && note.Name == (terms.NewName ?? note.SourceTopic) && !found.Contains(note.SourceTopic));
+            target.Mirrors.Describe().Topics,
+            note => note is { SourceKind: (sbyte)MirrorSourceKind.StrayLogs, IsStopped: true } && Terms.IsWanted(note.SourceTopic)
+                && note.Name == (Terms.NewName ?? note.SourceTopic) && !found.Contains(note.SourceTopic));
         foreach (MirrorData note in finished) report.Say($"{note.Name} has already been restored, and its stray logs are gone.");
-        terms.RequireTopics([.. found, .. finished.Select(static note => note.SourceTopic)]);
+        Terms.RequireTopics([.. found, .. finished.Select(static note => note.SourceTopic)], "--stray", report);
         List<StrayTopic> chosen = [];
         foreach (IGrouping<string, StrayTopic> same in wanted.GroupBy(static topic => topic.Name))
         {
@@ -177,7 +180,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
 
     private void Restore(StrayTopic[] chosen, StrayTopic[] all, IReadOnlySet<string> denied)
     {
-        Dictionary<string, MirrorData> notes = terms.Mirrors.Describe().Topics.ToDictionary(static note => note.Name);
+        Dictionary<string, MirrorData> notes = target.Mirrors.Describe().Topics.ToDictionary(static note => note.Name);
         chosen = Array.FindAll(chosen, topic => NoteOf(topic, notes) is not null || IsNameFree(topic, notes));
         if (chosen.Length == 0) return;
         StrayTopic[] needGroups = Array.FindAll(
@@ -216,12 +219,12 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
     }
 
     private MirrorData? NoteOf(StrayTopic topic, Dictionary<string, MirrorData> notes) =>
-        notes.GetValueOrDefault(terms.NewName ?? topic.Name) is { SourceKind: (sbyte)MirrorSourceKind.StrayLogs } note
+        notes.GetValueOrDefault(Terms.NewName ?? topic.Name) is { SourceKind: (sbyte)MirrorSourceKind.StrayLogs } note
         && note.SourceTopicId == topic.TopicId && note.SourceTopic == topic.Name && note.Detail == OptionsOf(topic) ? note : null;
 
     private bool IsNameFree(StrayTopic topic, Dictionary<string, MirrorData> notes)
     {
-        string name = terms.NewName ?? topic.Name;
+        string name = Terms.NewName ?? topic.Name;
         if (Array.Find(_live, live => live.Name == name) is not { } existing) return true;
         string beside = $"Restore the stray logs beside it with --topics {topic.Name} --as NAME";
         report.Problem(
@@ -252,22 +255,19 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         foreach (IGrouping<string, StrayPlan> alike in plans.GroupBy(static plan => OptionsOf(plan.Topic)))
         {
             PointTopic[] topics = alike.ToArray(static plan => plan.Topic.ToPointTopic(plan.Partitions));
-            foreach (PointTopic topic in report.IsDryRun ? topics : [])
-            {
-                report.Problems(topic.Name, topic.Partitions.Select(static partition => partition.Problem));
-            }
+            foreach (PointTopic topic in report.IsDryRun ? topics : []) report.Problems(topic.Problems());
 
-            RestoreOrigin origin = new(MirrorSourceKind.StrayLogs, alike.Key, CopyOptions.ReplicationFactor(given) ?? -1)
+            RestoreOrigin origin = new(MirrorSourceKind.StrayLogs, alike.Key)
             {
                 PlacementOf = topic => space.PlacementOf(alike.First(plan => plan.Topic.Name == topic.Name)),
             };
-            terms.Restore(new(cluster.Id, report.NowMs, topics) { Groups = groups }, source, origin);
+            target.RunFrom(source).Run(new(cluster.Id, report.NowMs, topics) { Groups = groups }, origin);
         }
     }
 
     private void SayWhatIsLeftOut(StrayPlan plan)
     {
-        if (plan.Topic.Name.Length > UncutNameLengthMax && terms.NewName is null)
+        if (plan.Topic.Name.Length > UncutNameLengthMax && Terms.NewName is null)
         {
             report.Warn($"The name {plan.Topic.Name} may have lost its end in the name of a directory. --as gives the topic another.");
         }
@@ -292,7 +292,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
     private void Finish(StrayPlan[] plans)
     {
         StrayDiscard discard = new(cluster, report, _calls);
-        Dictionary<string, MirrorData> notes = terms.Mirrors.Describe().Topics.ToDictionary(static note => note.Name);
+        Dictionary<string, MirrorData> notes = target.Mirrors.Describe().Topics.ToDictionary(static note => note.Name);
         foreach (StrayPlan plan in plans)
         {
             if (plan.Note is { IsStopped: true } earlier) report.Say($"{earlier.Name} has already been restored, and stays as it is.");

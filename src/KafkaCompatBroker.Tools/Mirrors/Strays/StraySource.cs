@@ -1,7 +1,8 @@
+using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Mirrors.Copying;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;
 

@@ -1,9 +1,9 @@
+using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Tools.Balance;
-using KafkaCompatBroker.Tools.Mirrors.Clusters;
 using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsRequest;
 
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;
@@ -35,8 +35,8 @@ internal sealed class StraySpace(ClusterAccess cluster, StrayCalls calls, short?
         TopicSize[] sizes = plans.ToArray(plan =>
             new TopicSize(plan.Partitions.ToArray(static log => log?.Bytes ?? 0), FactorOf(plan)) { Placement = PlacementOf(plan) });
         return StrayRoom.FindShortage(sizes, brokers) is not { } shortage ? null
-            : $"The copy needs about {BalanceClient.Size(shortage.NeededBytes)} on broker {shortage.Broker}, which has "
-                + $"{BalanceClient.Size(shortage.SpareBytes)} to spare.";
+            : $"The copy needs about {CopyReport.Size(shortage.NeededBytes)} on broker {shortage.Broker}, which has "
+                + $"{CopyReport.Size(shortage.SpareBytes)} to spare.";
     }
 
     /// <summary>Beside its stray logs, a topic takes the room that discarding them gives back. Null if the controller places it.</summary>
@@ -56,8 +56,7 @@ internal sealed class StraySpace(ClusterAccess cluster, StrayCalls calls, short?
         const int UsualFactor = 3;
         int[] brokers = cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(static broker => broker.NodeId);
         return brokers.Length == 1 ? 1 : int.TryParse(
-            ConfigCalls
-                .Describe(cluster, ConfigResourceType.Broker, [$"{brokers[0]}"], static (name, _) => name == DefaultFactor)
+            cluster.Settings.Describe(ConfigResourceType.Broker, [$"{brokers[0]}"], static (name, _) => name == DefaultFactor)
                 .Values.First().Properties.GetValueOrDefault(DefaultFactor),
             out int factor) ? factor : UsualFactor;
     }

@@ -1,0 +1,79 @@
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Copying.Clusters;
+
+/// <summary>Reads and changes the properties of topics, groups and brokers.</summary>
+internal static class ConfigCalls
+{
+    private const int ResourcesPerRequest = 200;
+    private const sbyte Set = 0;
+    private const sbyte Delete = 1;
+
+    public static Dictionary<string, DescribedProperties> Describe(
+        ClusterAccess cluster, ConfigResourceType type, IEnumerable<string> names, Func<string, string, bool>? alsoDefault = null)
+    {
+        Dictionary<string, DescribedProperties> found = [];
+        foreach (string[] some in names.Chunk(type == ConfigResourceType.Broker ? 1 : ResourcesPerRequest))
+        {
+            DescribeConfigsRequest request = new()
+            {
+                Resources = some.ToArray(name => new DescribeConfigsRequest.DescribeConfigsResource
+                {
+                    ResourceType = (sbyte)type,
+                    ResourceName = name,
+                    ConfigurationKeys = null,
+                }),
+            };
+            DescribeConfigsResponse response = type == ConfigResourceType.Broker && int.TryParse(some[0], out int broker)
+                ? cluster.Admin.CallBroker<DescribeConfigsRequest, DescribeConfigsResponse>("describeConfigs", broker, request)
+                : cluster.Admin.Call<DescribeConfigsRequest, DescribeConfigsResponse>("describeConfigs", request);
+            foreach (string name in some) found[name] = new([], $"At {cluster.Name}: the properties of {name} were not returned.");
+            foreach (DescribeConfigsResponse.DescribeConfigsResult result in response.Results)
+            {
+                Dictionary<string, string> properties = [];
+                foreach (DescribeConfigsResponse.DescribeConfigsResourceResult config in result.Configs)
+                {
+                    bool isOwn = (ConfigSource)config.ConfigSource == OwnSource(type, result.ResourceName);
+                    string value = config.Value ?? "";
+                    if (isOwn || alsoDefault?.Invoke(config.Name, value) == true) properties[config.Name] = value;
+                }
+
+                found[result.ResourceName] = new(properties, result.ErrorCode == ErrorCode.None ? null
+                    : cluster.Explain(result.ErrorCode, result.ErrorMessage, $"DESCRIBE_CONFIGS on {Called(type, result.ResourceName)}"));
+            }
+        }
+
+        return found;
+    }
+
+    public static void Alter(ClusterAccess cluster, ConfigResourceType type, string name, Dictionary<string, string?> changes)
+    {
+        IncrementalAlterConfigsRequest.AlterableConfig[] configs = changes.ToArray(static change =>
+            new IncrementalAlterConfigsRequest.AlterableConfig
+            {
+                Name = change.Key,
+                Value = change.Value,
+                ConfigOperation = change.Value is null ? Delete : Set,
+            });
+        cluster.Needing(
+            $"ALTER_CONFIGS on {Called(type, name)}",
+            () => cluster.Admin.Call<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+                "incrementalAlterConfigs",
+                new() { Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = configs }] },
+                static response => response.Responses.Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
+    }
+
+    private static string Called(ConfigResourceType type, string name) =>
+        type == ConfigResourceType.Topic ? $"the topic {name}" : type == ConfigResourceType.Group ? $"the group {name}" : "the cluster";
+
+    private static ConfigSource OwnSource(ConfigResourceType type, string name) => type switch
+    {
+        ConfigResourceType.Topic => ConfigSource.DynamicTopic,
+        ConfigResourceType.Group => ConfigSource.Group,
+        _ => name.Length == 0 ? ConfigSource.DynamicDefaultBroker : ConfigSource.DynamicBroker,
+    };
+}

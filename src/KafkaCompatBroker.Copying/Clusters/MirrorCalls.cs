@@ -1,0 +1,43 @@
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Copying.Clusters;
+
+/// <summary>The requests that create, describe, stop and delete copied topics.</summary>
+internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
+{
+    public bool AreServed() => cluster.Serves(ApiKey.AlterMirrors);
+
+    public int CountBrokers() => cluster.Admin.Describe(withFenced: true).Brokers.Length;
+
+    public DescribeMirrorsResponse Describe() => cluster.Needing(
+        "DESCRIBE on the cluster",
+        () => cluster.Admin.Call<DescribeMirrorsRequest, DescribeMirrorsResponse>(
+            "describeMirrors", new(), static response => (response.ErrorCode, response.ErrorMessage)));
+
+    public AlterMirrorsResponse Send(AlterMirrorsRequest request)
+    {
+        request.TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs;
+        return cluster.Needing("ALTER on the cluster", () => cluster.Admin.Call<AlterMirrorsRequest, AlterMirrorsResponse>(
+            "alterMirrors", request, static response => (response.ErrorCode, response.ErrorMessage)));
+    }
+
+    /// <summary>Such a leader refuses AppendMirrored. A user who may not send that has to rely on the controller's response.</summary>
+    public TopicPartition[] FindWritable(IReadOnlyCollection<TopicPartition> partitions) =>
+    [
+        .. from led in cluster.LeadersOf(partitions).GroupBy(static partition => partition.Leader)
+           let probes = led.ToArray(static partition => new MirroredAppend(partition, null))
+           from result in MirroredAppend.SendAsync(cluster, probes).GetAwaiter().GetResult()
+           where result.Error == ErrorCode.PolicyViolation || ClusterAccess.IsDenied(result.Error)
+           select result.Partition,
+    ];
+
+    public void DeleteTopic(MirrorData note) =>
+        cluster.Needing($"DELETE on the topic {note.Name}", () => cluster.Admin.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
+            "deleteTopics",
+            new() { Topics = [new() { TopicId = note.TopicId }], TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs },
+            static response => response.Responses.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicId)
+                .Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
+}

@@ -1,0 +1,151 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Copying.Clusters;
+
+/// <summary>The requests for properties, ACLs, quotas and users.</summary>
+internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
+{
+    private const int AclsPerRequest = 1_000;
+    private const short ListsGroupsVersion = 1;
+
+    public Dictionary<string, DescribedProperties> Describe(
+        ConfigResourceType type, IEnumerable<string> names, Func<string, string, bool>? alsoDefault = null) =>
+        ConfigCalls.Describe(cluster, type, names, alsoDefault);
+
+    public void Alter(ConfigResourceType type, string name, Dictionary<string, string?> changes) =>
+        ConfigCalls.Alter(cluster, type, name, changes);
+
+    public Acl[]? ReadAcls()
+    {
+        DescribeAclsResponse response = cluster.Admin.Call<DescribeAclsRequest, DescribeAclsResponse>("describeAcls", new()
+        {
+            ResourceTypeFilter = (sbyte)AclResourceType.Any,
+            ResourceNameFilter = null,
+            PatternTypeFilter = (sbyte)AclPatternType.Any,
+            PrincipalFilter = null,
+            HostFilter = null,
+            Operation = (sbyte)AclOperation.Any,
+            PermissionType = (sbyte)AclPermission.Any,
+        });
+        if (response.ErrorCode == ErrorCode.SecurityDisabled) return null;
+        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE on the cluster");
+        return
+        [
+            .. from resource in response.Resources
+               from acl in resource.Acls
+               select new Acl(
+                   (AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType, acl.Principal,
+                   acl.Host, (AclOperation)acl.Operation, (AclPermission)acl.PermissionType),
+        ];
+    }
+
+    public Quota[] ReadQuotas()
+    {
+        if (!cluster.Serves(ApiKey.DescribeClientQuotas)) return [];
+        var response = cluster.Admin.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>("describeClientQuotas", new());
+        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE_CONFIGS on the cluster");
+        return
+        [
+            .. from entry in response.Entries ?? []
+               let entity = entry.Entity.ToArray(static part => new QuotaEntityPart(part.EntityType) { Name = part.EntityName })
+               from value in entry.Values
+               select new Quota(entity, value.Key, value.Value),
+        ];
+    }
+
+    public string[] ReadScramUsers()
+    {
+        if (!cluster.Serves(ApiKey.DescribeUserScramCredentials)) return [];
+        var response = cluster.Admin.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
+            "describeUserScramCredentials", new() { Users = null });
+        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE on the cluster");
+        return [.. response.Results.Select(static result => result.User).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Kafka 4.1 is the first that lists the groups with properties. Share groups need theirs before they exist.</summary>
+    public NamedProperties[] ReadGroupProperties(CopyFilter filter)
+    {
+        if (!cluster.Serves(ApiKey.ListConfigResources)) return [];
+        if (cluster.Admin.Retry("apiVersions", () => cluster.Admin.Any().VersionOf(ApiKey.ListConfigResources)) < ListsGroupsVersion)
+        {
+            return [];
+        }
+
+        var response = cluster.Admin.Call<ListConfigResourcesRequest, ListConfigResourcesResponse>(
+            "listConfigResources", new() { ResourceTypes = [(sbyte)ConfigResourceType.Group] });
+        Check([(response.ErrorCode, null)], "DESCRIBE_CONFIGS on the cluster");
+        return ReadProperties(
+            ConfigResourceType.Group, response.ConfigResources.Select(static group => group.ResourceName).Where(filter.HasGroup));
+    }
+
+    public NamedProperties[] ReadBrokerProperties() => ReadProperties(
+        ConfigResourceType.Broker, cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => $"{broker.NodeId}").Prepend(""));
+
+    public NamedProperties[] ReadProperties(ConfigResourceType type, IEnumerable<string> names) =>
+    [
+        .. from each in ConfigCalls.Describe(cluster, type, names).OrderBy(static each => each.Key, StringComparer.Ordinal)
+           let properties = each.Value.Problem is { } problem ? throw new CommandFailure(problem) : each.Value.Properties
+           where properties.Count > 0
+           select new NamedProperties(each.Key, properties),
+    ];
+
+    public void Apply(AclStep step)
+    {
+        foreach (Acl[] some in step.Acls.Chunk(AclsPerRequest)) Check(step.IsRemoval ? Remove(some) : Add(some), "ALTER on the cluster");
+    }
+
+    public void Set(Quota quota)
+    {
+        AlterClientQuotasRequest.EntityData[] entity =
+            quota.Entity.ToArray(static part => new AlterClientQuotasRequest.EntityData { EntityType = part.Type, EntityName = part.Name });
+        var response = cluster.Admin.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
+            "alterClientQuotas", new() { Entries = [new() { Entity = entity, Ops = [new() { Key = quota.Name, Value = quota.Value }] }] });
+        Check(response.Entries.Select(static entry => (entry.ErrorCode, entry.ErrorMessage)), "ALTER_CONFIGS on the cluster");
+    }
+
+    private IEnumerable<(ErrorCode, string?)> Add(Acl[] acls)
+    {
+        CreateAclsRequest.AclCreation[] creations = acls.ToArray(static acl => new CreateAclsRequest.AclCreation
+        {
+            ResourceType = (sbyte)acl.ResourceType,
+            ResourceName = acl.ResourceName,
+            ResourcePatternType = (sbyte)acl.PatternType,
+            Principal = acl.Principal,
+            Host = acl.Host,
+            Operation = (sbyte)acl.Operation,
+            PermissionType = (sbyte)acl.Permission,
+        });
+        return cluster.Admin.Call<CreateAclsRequest, CreateAclsResponse>("createAcls", new() { Creations = creations })
+            .Results.Select(static result => (result.ErrorCode, result.ErrorMessage));
+    }
+
+    private IEnumerable<(ErrorCode, string?)> Remove(Acl[] acls)
+    {
+        DeleteAclsRequest.DeleteAclsFilter[] filters = acls.ToArray(static acl => new DeleteAclsRequest.DeleteAclsFilter
+        {
+            ResourceTypeFilter = (sbyte)acl.ResourceType,
+            ResourceNameFilter = acl.ResourceName,
+            PatternTypeFilter = (sbyte)acl.PatternType,
+            PrincipalFilter = acl.Principal,
+            HostFilter = acl.Host,
+            Operation = (sbyte)acl.Operation,
+            PermissionType = (sbyte)acl.Permission,
+        });
+        return cluster.Admin.Call<DeleteAclsRequest, DeleteAclsResponse>("deleteAcls", new() { Filters = filters })
+            .FilterResults.Select(static result => (result.ErrorCode, result.ErrorMessage));
+    }
+
+    private void Check(IEnumerable<(ErrorCode Error, string? Message)> results, string right)
+    {
+        (ErrorCode error, string? message) = results.FirstOrDefault(static result => result.Error != ErrorCode.None);
+        if (error == ErrorCode.None) return;
+        throw new CommandFailure(cluster.Explain(error, message, right)) { IsDenied = ClusterAccess.IsDenied(error) };
+    }
+}

@@ -1,0 +1,90 @@
+using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Copying.Lanes;
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.ObjectStorage.Objects;
+
+namespace KafkaCompatBroker.Copying.Stores;
+
+/// <summary>
+/// Reads the objects that the partitions of a point name. No byte is used before its object's checksum has been verified.
+/// </summary>
+public sealed class BackupSource(BackupStore store) : ILogSource
+{
+    private const int ObjectsPerRead = 32;
+
+    private int _located;
+
+    public int Lanes => 3;
+
+    public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies) =>
+        copies.ToDictionary(static copy => copy, copy => new SourceLog(_located++ % Lanes, new(Stored(copy).Start, Stored(copy).End)));
+
+    public LaneReader OpenLane(int lane, int bytesMax) => (copies, frame) => Read(Choose(copies, bytesMax), frame);
+
+    private static PointPartition Stored(PartitionCopy copy) => copy.Topic.Partitions[copy.Index];
+
+    /// <summary>The next objects of the first partitions. A partition that has none left is there with none.</summary>
+    private static List<(PartitionCopy Copy, List<LogObject> Objects)> Choose(IReadOnlyList<PartitionCopy> copies, int bytesMax)
+    {
+        List<(PartitionCopy, List<LogObject>)> chosen = [];
+        long bytes = 0;
+        int count = 0;
+        foreach (PartitionCopy copy in copies)
+        {
+            List<LogObject> own = [];
+            foreach (LogObject stored in Stored(copy).Objects.SkipWhile(stored => stored.NextOffset <= copy.Cursor.FetchOffset))
+            {
+                if (count > 0 && (bytes + stored.Bytes > bytesMax || count == ObjectsPerRead)) return chosen;
+                if (own.Count == 0) chosen.Add((copy, own));
+                own.Add(stored);
+                bytes += stored.Bytes;
+                count++;
+            }
+
+            if (own.Count == 0) chosen.Add((copy, own));
+        }
+
+        return chosen;
+    }
+
+    private Dictionary<PartitionCopy, Fetched> Read(List<(PartitionCopy Copy, List<LogObject> Objects)> chosen, ReusedFrame frame)
+    {
+        Memory<byte> room = frame.Room(chosen.Sum(static each => each.Objects.Sum(static stored => stored.Bytes)));
+        List<Task<Fetched>> reads = [];
+        foreach ((PartitionCopy copy, List<LogObject> objects) in chosen)
+        {
+            int bytes = objects.Sum(static stored => stored.Bytes);
+            reads.Add(ReadAsync(copy, objects, room[..bytes]));
+            room = room[bytes..];
+        }
+
+        return chosen.Select(static each => each.Copy).Zip(Task.WhenAll(reads).GetAwaiter().GetResult()).ToDictionary();
+    }
+
+    /// <summary>The objects before a bad one are still restored. That fails the partition when it comes first.</summary>
+    private async Task<Fetched> ReadAsync(PartitionCopy copy, List<LogObject> objects, Memory<byte> room)
+    {
+        if (objects.Count == 0) return new(default, copy.Source.Range, IsGapToEnd: true);
+        int position = 0;
+        string?[] problems = await Task.WhenAll(objects.Select(stored => CheckAsync(stored, room[position..(position += stored.Bytes)])));
+        if (problems[0] is { } problem) copy.Fail(new(problem));
+        int good = objects.TakeWhile((_, i) => problems[i] is null).Sum(static stored => stored.Bytes);
+
+        // With --exact, the last object goes on after the end of the copy.
+        return new(room[..good], copy.Source.Range with { End = Math.Max(copy.Source.Range.End, objects[^1].NextOffset) });
+    }
+
+    private async Task<string?> CheckAsync(LogObject stored, Memory<byte> room)
+    {
+        try
+        {
+            return LogObjects.FindDamage(stored, (await store.ReadAsync(stored, room)).Span);
+        }
+        catch (IOException failure) when (failure is LostObjectException or ObjectStoreException { Error: not ObjectStoreError.Retriable })
+        {
+            return failure.Message;
+        }
+    }
+}

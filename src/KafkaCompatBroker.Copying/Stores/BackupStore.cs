@@ -1,0 +1,65 @@
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.ObjectStorage.Objects;
+
+namespace KafkaCompatBroker.Copying.Stores;
+
+/// <summary>The directory, or the prefix in a bucket, that holds the backups of one cluster. Thread-safe.</summary>
+public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupStore, IDisposable
+{
+    private const int PointBytesMax = 1024 * 1024 * 1024;
+
+    public string Location => prefix.Length == 0 ? objects.Location : $"{objects.Location}/{prefix.TrimEnd('/')}";
+
+    public IEnumerable<ListedObject> List(string folder) =>
+        objects.ListAsync(prefix + folder, default).ToBlockingEnumerable()
+            .Select(each => new ListedObject(each.Key[prefix.Length..], each.SizeBytes, each.ModifiedMs));
+
+    public Point Read(PointKey point)
+    {
+        try
+        {
+            return PointFormat.Read(objects.ReadAllAsync(prefix + point.Key, PointBytesMax, default).GetAwaiter().GetResult());
+        }
+        catch (FormatException problem)
+        {
+            throw new LostObjectException($"The object {point.Key} {problem.Message}");
+        }
+        catch (ObjectStoreException lost) when (lost.Error is ObjectStoreError.Corrupt or ObjectStoreError.NotFound)
+        {
+            throw new LostObjectException(lost.Message);
+        }
+        catch (NotSupportedException problem)
+        {
+            throw new CommandFailure($"The object {point.Key} {problem.Message}. Use a later release.");
+        }
+    }
+
+    public void Write(Point point, string run) => objects.PutVerifiedAsync(
+        prefix + BackupKeys.OfPoint(point.TimeMs, run), new MemoryContent(PointFormat.Write(point)), default).GetAwaiter().GetResult();
+
+    public Task WriteAsync(LogObject stored, ReadOnlyMemory<byte> bytes) =>
+        objects.PutAsync(prefix + stored.Key, new MemoryContent(bytes), default);
+
+    public async Task<Memory<byte>> ReadAsync(LogObject stored, Memory<byte> room)
+    {
+        try
+        {
+            return room[..await objects.ReadOnceAsync(prefix + stored.Key, 0, room, default)];
+        }
+        catch (ObjectStoreException missing) when (missing.Error == ObjectStoreError.NotFound)
+        {
+            throw new LostObjectException($"The object {stored.Key} is missing.");
+        }
+    }
+
+    public Memory<byte> Read(LogObject stored, Memory<byte> room) => ReadAsync(stored, room).GetAwaiter().GetResult();
+
+    public void Delete(string key) => objects.DeleteAsync(prefix + key, default).GetAwaiter().GetResult();
+
+    /// <summary>What killed runs have left in a directory. In a bucket an object is written with one request.</summary>
+    public IEnumerable<ListedObject> ListUnfinished() => objects is DirectoryStore ? List(DirectoryStore.Unfinished + "/") : [];
+
+    public void Dispose() => objects.Dispose();
+}

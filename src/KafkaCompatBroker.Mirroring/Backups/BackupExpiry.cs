@@ -1,0 +1,72 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>backup --keep: deletes old points, and only then the objects that no point names.</summary>
+/// <param name="store">The store.</param>
+/// <param name="report">Gets what is deleted, and what is kept beyond its age.</param>
+/// <param name="givenUp">The topics of --expire-topics, or null.</param>
+public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSelection? givenUp)
+{
+    /// <param name="oldestMs">The time of the oldest point to keep.</param>
+    /// <param name="selection">The --topics of this run. Points with another one are not deleted.</param>
+    /// <param name="previous">The point that this run continued. Its objects stay, because another run may be continuing it too.</param>
+    public void Run(long oldestMs, string? selection, Point? previous)
+    {
+        PointKey[] points = store.ListPoints();
+        PointKey[] own = Array.FindAll(points, key => TryRead(key) is not { } point || point.Selection == selection);
+        OldPoint[] old = KeepRules.OldPoints(own, TryRead, oldestMs, name => givenUp?.Matches(name) == true);
+        foreach (OldPoint kept in old.Where(static point => point.Uncovered.Count > 0))
+        {
+            report.Warn(
+                $"The point {CopyReport.Time(kept.Key.TimeMs)} is kept, because it is the last backup of these topics; --expire-topics "
+                + $"gives them up: {string.Join(", ", kept.Uncovered)}");
+        }
+
+        PointKey[] expired = [.. old.Where(static point => point.Uncovered.Count == 0).Select(static point => point.Key)];
+        foreach (PointKey point in expired) Delete(point.Key);
+        HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
+        foreach (PointKey key in points.Except(expired))
+        {
+            if (TryRead(key) is not { } point)
+            {
+                report.Problem(
+                    $"No object is deleted while {key.Key} cannot be read, because it may name them. Delete it if it is damaged.");
+                return;
+            }
+
+            named.UnionWith(point.AllObjects().Select(static stored => stored.Key));
+        }
+
+        ListedObject[] unnamed =
+        [
+            .. store.List(BackupKeys.Logs).Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs)),
+            .. store.ListUnfinished().Where(file => report.NowMs - file.ModifiedMs > KeepRules.UnnamedAgeMs),
+        ];
+        foreach (ListedObject stored in unnamed) Delete(stored.Key);
+        if (expired.Length + unnamed.Length == 0) return;
+        report.Say(
+            $"{(report.IsDryRun ? "Would delete" : "Deleted")} {CopyReport.Count(expired.Length, "point")} and "
+            + $"{CopyReport.Count(unnamed.Length, "object")} of {CopyReport.Size(unnamed.Sum(static stored => stored.SizeBytes))}.");
+    }
+
+    private Point? TryRead(PointKey key)
+    {
+        try
+        {
+            return store.Read(key);
+        }
+        catch (LostObjectException lost)
+        {
+            report.Warn(lost.Message);
+            return null;
+        }
+    }
+
+    private void Delete(string key)
+    {
+        if (!report.IsDryRun) store.Delete(key);
+    }
+}

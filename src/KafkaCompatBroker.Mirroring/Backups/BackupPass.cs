@@ -1,0 +1,161 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>
+/// Stores the records that a point has beyond an earlier one. A backup does that once, or again if some were removed meanwhile.
+/// </summary>
+internal sealed class BackupPass(
+    ICluster cluster, IBackupStore store, CopyReport report, Func<BackupLogs, ICopier> startCopier, string run)
+{
+    private readonly BackupLogs _logs = new(store, run, report);
+    private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
+    private readonly HashSet<TopicPartition> _replaced = [];
+    private HashSet<TopicPartition> _purged = [];
+    private long? _firstPointMs;
+
+    /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
+    public HashSet<TopicPartition> Compacted { get; private set; } = [];
+
+    /// <inheritdoc cref="PurgedWork.IsPossible"/>
+    public bool HasMetDeletions { get; private set; }
+
+    /// <summary>What all passes have copied.</summary>
+    public long Bytes { get; private set; }
+
+    /// <summary>Returns the point with its objects. A dry run only says what it would copy.</summary>
+    public Point Run(Point point, Point? previous)
+    {
+        _firstPointMs ??= point.TimeMs;
+        _copies.Clear();
+        Dictionary<string, PointTopic> earlier = previous?.Topics.ToDictionary(static topic => topic.Name) ?? [];
+        point = point with { Topics = point.Topics.ToArray(topic => Prepare(topic, earlier.GetValueOrDefault(topic.Name), point.TimeMs)) };
+        RestartLogs(point);
+        if (report.IsDryRun)
+        {
+            long offsets =
+                _copies.Values.Sum(copy => Math.Max(0, copy.Rules.Limit - Math.Max(_logs[copy.Key].Copied.Range.End, StartOf(copy))));
+            report.Say($"Would copy {CopyReport.Count(offsets, "offset")} of {CopyReport.Count(point.Topics.Count, "topic")}.");
+            return point;
+        }
+
+        Copy();
+
+        // The topic may have been compacted only for an erasure.
+        PartitionCopy[] withGaps = [.. _copies.Values.Where(static copy => copy.HasMetGap)];
+        foreach (PartitionCopy copy in withGaps) _logs[copy.Key].NoteGap(_firstPointMs.Value);
+        Compacted = [.. from copy in withGaps where copy.IsDone && TopicProperties.IsCompacted(copy.Topic.Properties) select copy.Key];
+        Point stored = Finish(point);
+        _purged = PurgedWork.Find(point, stored);
+        HasMetDeletions = PurgedWork.IsPossible(point, stored);
+        return stored;
+    }
+
+    /// <summary>The point of the last pass, with what all passes have found.</summary>
+    public Point Conclude(Point point) => point with
+    {
+        Topics = point.Topics.ToArray(topic =>
+        {
+            PointPartition[] partitions = topic.Partitions.ToArray((partition, index) => partition with
+            {
+                IsReplaced = _replaced.Contains(new(topic.Name, index)),
+                Problem = partition.Problem ?? FindRemoval(new(topic.Name, index)),
+            });
+            return topic with { Partitions = partitions };
+        }),
+    };
+
+    private string? FindRemoval(TopicPartition key) =>
+        Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
+        : _purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
+            + "again, with a higher --bytes-per-second if that is set."
+        : null;
+
+    private static long StartOf(PartitionCopy copy) => copy.Topic.Partitions[copy.Index].Start;
+
+    /// <summary>Makes the logs and the copies of a topic. One that cannot be read keeps its earlier properties.</summary>
+    private PointTopic Prepare(PointTopic topic, PointTopic? earlier, long timeMs)
+    {
+        if (earlier is not null && !topic.Continues(earlier.Name, earlier.Id))
+        {
+            report.Warn($"{topic.Name} was deleted and created again. Earlier points keep the earlier topic.");
+            earlier = null;
+        }
+
+        foreach ((int index, PointPartition partition) in topic.Partitions.Index())
+        {
+            PointPartition? stored = earlier?.Partitions.ElementAtOrDefault(index);
+            _logs[new(topic.Name, index)] = new(stored);
+            if (partition.Problem is not null) continue;
+            _copies[new(topic.Name, index)] =
+                new(topic, index, new() { Limit = partition.End }) { CompleteAtMs = stored?.CompleteAtMs ?? timeMs };
+        }
+
+        return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
+    }
+
+    /// <summary>Begins new copies where objects are lost, too big or too many, or may have keys that were erased.</summary>
+    private void RestartLogs(Point point)
+    {
+        Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
+        Dictionary<TopicPartition, long> sizes = cluster.Topics.ReadSizes(
+            from copy in _copies.Values
+            where _logs[copy.Key].Objects.Count > 1 && TopicProperties.IsCompacted(copy.Topic.Properties)
+            select copy.Key);
+        foreach (PartitionCopy copy in _copies.Values)
+        {
+            BackupLog log = _logs[copy.Key];
+            LogObject? missing = findMissing(log.Objects);
+            if (missing is not null)
+            {
+                report.Warn($"{copy.Key} is copied anew, because the object {missing.Key} is missing or has another size.");
+            }
+
+            bool isWasteful = (sizes.TryGetValue(copy.Key, out long bytes) && log.IsWorthRestarting(bytes))
+                || (log.IsFragmented && copy.Rules.Limit > log.Copied.Range.End);
+            if (missing is null && !isWasteful && !log.MayLackTombstones) continue;
+            log.TryRestart(isReplaced: false);
+            copy.CompleteAtMs = point.TimeMs;
+        }
+    }
+
+    /// <summary>Lists the store, and returns a search for the first object that it lacks.</summary>
+    private Func<IEnumerable<LogObject>, LogObject?> ListObjects()
+    {
+        Dictionary<string, long> sizes = store.List(BackupKeys.Logs).ToDictionary(static each => each.Key, static each => each.SizeBytes);
+        return objects => objects.FirstOrDefault(stored => sizes.GetValueOrDefault(stored.Key) != stored.Bytes);
+    }
+
+    private void Copy()
+    {
+        using ICopier copier = startCopier(_logs);
+        copier.Add(_copies.Values);
+        new CopyWait(report, copier, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
+            .Run(cluster.TimeoutMs);
+        Bytes = copier.Bytes;
+    }
+
+    /// <summary>The point with the objects of this run, each of which a listing has shown.</summary>
+    private Point Finish(Point point)
+    {
+        Func<IEnumerable<LogObject>, LogObject?> findMissing = ListObjects();
+        return point with { Topics = point.Topics.ToArray(FinishTopic) };
+
+        PointTopic FinishTopic(PointTopic topic)
+        {
+            PointPartition[] partitions = topic.Partitions.ToArray((read, index) =>
+            {
+                TopicPartition key = new(topic.Name, index);
+                PointPartition stored = _logs[key].Finish(read.Problem ?? CopyWait.FindProblem(_copies[key], read.End), point.TimeMs);
+                if (stored.IsReplaced) _replaced.Add(key);
+                return findMissing(stored.Objects) is { } lost ? stored with { Problem = $"The object {lost.Key} is missing." } : stored;
+            });
+            return topic with { Partitions = partitions };
+        }
+    }
+}

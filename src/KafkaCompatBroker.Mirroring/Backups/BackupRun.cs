@@ -1,0 +1,152 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>One backup. It continues the newest point and writes its own last, so a run that dies leaves only unnamed objects.</summary>
+public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport report, CopyFilter filter)
+{
+    private const int PassesMax = 5;
+
+    /// <summary>Letters and digits that no other run has.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>Starts a copier from the cluster to the store.</summary>
+    public required Func<BackupLogs, ICopier> StartCopier { get; init; }
+
+    /// <summary>Whether a point is added although the cluster has none of the topics of the previous one.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary>Returns the new point, and the one that it continues.</summary>
+    public (Point Point, Point? Previous) Run(ITopicSelection? pattern)
+    {
+        PointKey[] keys = store.ListPoints();
+        Point? previous = ReadPrevious(keys, pattern?.ToString());
+        long afterMs = keys.LastOrDefault()?.TimeMs ?? 0;
+        Point point = ReadPoint(pattern, afterMs, previous);
+        if (previous is not null) RequireSameCluster(previous, point);
+        BackupPass pass = new(cluster, store, report, StartCopier, Name);
+
+        // The copy may take hours, so what cannot be read is named first. A later pass may still read it.
+        foreach (CopyProblem problem in report.IsDryRun ? [] : point.AllProblems()) report.Warn($"So far: {problem.Text}");
+        point = pass.Run(point, previous);
+        if (report.IsDryRun)
+        {
+            report.Problems(point.AllProblems());
+            return (point, previous);
+        }
+
+        // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. Likewise
+        // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
+        for (int passes = 1; (pass.Compacted.Count > 0 || pass.HasMetDeletions) && passes < PassesMax; passes++)
+        {
+            point = pass.Run(ReadPoint(pattern, afterMs, point), point);
+        }
+
+        point = pass.Conclude(point) with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, filter) };
+        report.Problems(point.AllProblems());
+        store.Write(point, Name);
+        report.Say(
+            $"{(point.IsComplete() ? "Point" : "INCOMPLETE point")} {CopyReport.Time(point.TimeMs)}: {point.Summary()}, "
+            + $"{CopyReport.Size(pass.Bytes)} of it new.");
+        return (point, previous);
+    }
+
+    private void RequireSameCluster(Point previous, Point point)
+    {
+        if (previous.Selection != point.Selection) return;
+        PointTopic[] gone = previous.TopicsLackingIn(point);
+        if (PointSuccession.HasLostAllTopics(previous, point) && !IsForced)
+        {
+            throw new CommandFailure(
+                $"The cluster has none of the topics of the point {CopyReport.Time(previous.TimeMs)}: it is new or restored, or the user "
+                + "lacks DESCRIBE on them. Nothing was written or deleted. Use another place, or add --force if they were deleted.");
+        }
+
+        foreach (string name in gone.Select(static topic => topic.Name).Except(point.Topics.Select(static topic => topic.Name)))
+        {
+            report.Warn($"{name} is not in this point: it was deleted, is left out, or the user lacks DESCRIBE on it.");
+        }
+    }
+
+    /// <summary>The newest point of the same --topics, or else the newest of all.</summary>
+    private Point? ReadPrevious(PointKey[] keys, string? selection)
+    {
+        Point? newest = null;
+        foreach (PointKey key in keys.AsEnumerable().Reverse())
+        {
+            try
+            {
+                Point point = store.Read(key);
+                if (point.ClusterId != cluster.Id)
+                {
+                    throw new CommandFailure(
+                        $"{store.Location} has the backups of the cluster {point.ClusterId}, and this is {cluster.Id}. Use another place.");
+                }
+
+                if (point.Selection == selection) return point;
+                newest ??= point;
+            }
+            catch (LostObjectException lost)
+            {
+                report.Warn($"{lost.Message} This backup continues an earlier point.");
+            }
+        }
+
+        return newest;
+    }
+
+    private Point ReadPoint(ITopicSelection? pattern, long afterMs, Point? earlier)
+    {
+        PointReader reader = new(cluster, report, filter, pattern) { KnownGroups = earlier?.Groups ?? [] };
+        PointTopic[] topics = reader.ReadTopics();
+        if (pattern is not null && topics.Length == 0)
+        {
+            throw new CommandFailure("No topic matches --topics, or the user lacks DESCRIBE on it.");
+        }
+
+        List<CopyProblem> problems =
+        [
+            .. from name in pattern?.Unmatched(topics.ToArray(static topic => topic.Name)) ?? []
+               select new CopyProblem(
+                   ProblemKind.Records, $"The topic {name} of --topics does not exist, is left out, or the user lacks DESCRIBE on it."),
+        ];
+        ClusterSettings settings = pattern is null ? ReadSettings(problems) : new();
+        Point point = reader.Read(topics);
+        Subject[] subjects = cluster.Registry is not { } registry ? [] : Read("schemas", registry.ReadAll, problems);
+        problems.AddRange(point.Problems);
+        return point with
+        {
+            TimeMs = Math.Max(point.TimeMs, afterMs + 1),
+            Selection = pattern?.ToString(),
+            Settings = settings,
+            Subjects = subjects,
+            Problems = problems,
+        };
+    }
+
+    private ClusterSettings ReadSettings(List<CopyProblem> problems)
+    {
+        ISettingCalls calls = cluster.Settings;
+        return new()
+        {
+            Acls = AclChanges.Chosen(Read("ACLs", () => calls.ReadAcls() ?? [], problems), filter),
+            Quotas = Read("quotas", calls.ReadQuotas, problems),
+            GroupProperties = Read("properties of groups", () => calls.ReadGroupProperties(filter), problems),
+            BrokerProperties = Read("properties of brokers", calls.ReadBrokerProperties, problems),
+            ScramUsers = Read("names of users", calls.ReadScramUsers, problems),
+        };
+    }
+
+    private T[] Read<T>(string what, Func<T[]> read, List<CopyProblem> problems)
+    {
+        T[] found = [];
+        if (report.Attempt(() => found = read()) is not { } cause) return found;
+        problems.Add(new(ProblemKind.Settings, $"The {what} were not read. {cause}"));
+        return [];
+    }
+}

@@ -1,0 +1,43 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>An object that a listing shows.</summary>
+public readonly record struct ListedObject(string Key, long SizeBytes, long ModifiedMs);
+
+/// <summary>The store works, and an object is missing or damaged.</summary>
+public sealed class LostObjectException(string message) : IOException(message);
+
+/// <summary>The place that holds the backups of one cluster. A store that fails throws an <see cref="IOException"/>.</summary>
+public interface IBackupStore
+{
+    string Location { get; }
+
+    IEnumerable<ListedObject> List(string folder);
+
+    /// <summary>The files that killed runs have left.</summary>
+    IEnumerable<ListedObject> ListUnfinished();
+
+    /// <summary>Oldest first.</summary>
+    PointKey[] ListPoints() => BackupKeys.PointsAmong(List(BackupKeys.Points).Select(static each => each.Key));
+
+    /// <exception cref="LostObjectException">It is missing or damaged.</exception>
+    /// <exception cref="CommandFailure">A later release wrote it.</exception>
+    Point Read(PointKey point);
+
+    /// <summary>Fills memory from the beginning of an object, and returns the part that was read. The caller checks it.</summary>
+    /// <exception cref="LostObjectException">It is missing.</exception>
+    Memory<byte> Read(LogObject stored, Memory<byte> room);
+
+    /// <exception cref="LostObjectException">It is missing or damaged.</exception>
+    byte[] ReadVerified(LogObject stored)
+    {
+        byte[] bytes = new byte[stored.Bytes];
+        return LogObjects.FindDamage(stored, Read(stored, bytes).Span) is { } damage ? throw new LostObjectException(damage) : bytes;
+    }
+
+    void Write(Point point, string run);
+
+    void Delete(string key);
+}

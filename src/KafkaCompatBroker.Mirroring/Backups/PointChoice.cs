@@ -1,0 +1,34 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+
+namespace KafkaCompatBroker.Mirroring.Backups;
+
+/// <summary>Chooses among the points of a store.</summary>
+public sealed class PointChoice(IBackupStore store)
+{
+    /// <summary>Oldest first. There is at least one.</summary>
+    public PointKey[] Keys { get; } =
+        store.ListPoints() is [_, ..] keys ? keys : throw new CommandFailure($"{store.Location} has no backup.");
+
+    public PointKey Newest(long? atMs) => Array.FindLast(Keys, point => point.TimeMs <= (atMs ?? long.MaxValue))
+        ?? throw new CommandFailure($"The oldest point in {store.Location} is of {CopyReport.Time(Keys[0].TimeMs)}.");
+
+    /// <summary>The newest point up to a time, but not one that has left out what is wanted while an older one may have it.</summary>
+    /// <param name="atMs">The time of --at, or null.</param>
+    /// <param name="selection">The value of --topics; null if the whole cluster is wanted.</param>
+    /// <param name="isWanted">Narrows the selection.</param>
+    public PointKey Choose(long? atMs, ITopicSelection? selection = null, Func<string, bool>? isWanted = null)
+    {
+        PointKey newest = Newest(atMs);
+        return Array.FindLast(Keys, key => key.TimeMs <= newest.TimeMs && Covers(store.Read(key))) ?? newest;
+
+        bool Covers(Point point)
+        {
+            if (selection is null) return point.Selection is null;
+            isWanted ??= selection.Matches;
+            string[] found = [.. point.Topics.Select(static topic => topic.Name).Where(isWanted)];
+            return !PointSuccession.MayLeaveOut(point, isWanted) || (found.Length > 0 && !selection.Unmatched(found).Any());
+        }
+    }
+}

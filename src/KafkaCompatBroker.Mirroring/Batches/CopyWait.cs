@@ -1,0 +1,83 @@
+using KafkaCompatBroker.Mirroring.Reports;
+
+namespace KafkaCompatBroker.Mirroring.Batches;
+
+/// <summary>Waits until partitions have been copied up to the ends of a point, and shows the progress with the time left.</summary>
+/// <param name="report">Ends the wait after a signal.</param>
+/// <param name="copier">Has the copied bytes.</param>
+/// <param name="targets">Each partition with its start and end in the point.</param>
+public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(PartitionCopy Copy, LogRange Range)> targets)
+{
+    private const int PollMs = 10;
+
+    private readonly List<(PartitionCopy Copy, LogRange Range)> _waiting = [.. targets];
+    private readonly Dictionary<PartitionCopy, long> _seenEnds = [];
+    private readonly long _beganMs = report.NowMs;
+    private readonly long _beganBytes = copier.Bytes;
+    private long _doneOffsets;
+
+    /// <summary>Why a partition lacks records below an offset; null if it lacks none.</summary>
+    public static string? FindProblem(PartitionCopy copy, long end) =>
+        HasReached(copy, end) ? null : copy.Problem ?? $"The source returns no records at offset {Math.Max(0, copy.End)}.";
+
+    /// <summary>
+    /// Returns true when each partition has arrived or failed, or none has moved for a while. Returns false at the deadline.
+    /// </summary>
+    public bool Run(int idleTimeoutMs, long deadlineMs = long.MaxValue)
+    {
+        long movedAtMs = report.NowMs;
+        long lastLeft = -1;
+        for (long left = Measure(); _waiting.Count > 0; left = Measure())
+        {
+            long nowMs = report.NowMs;
+            if (left + _waiting.Count != lastLeft || copier.IsThrottled)
+            {
+                movedAtMs = nowMs;
+                lastLeft = left + _waiting.Count;
+            }
+
+            if (nowMs - movedAtMs > idleTimeoutMs) break;
+            if (nowMs >= deadlineMs) return false;
+            report.ShowProgress(() => Progress(left));
+            report.Pause(PollMs + (_waiting.Count / 100));
+        }
+
+        report.ShowProgress(null);
+        return true;
+    }
+
+    private static bool HasReached(PartitionCopy copy, long end) =>
+        copy.Rules.Limit == CopyRules.NoLimit ? copy.End >= end && copy.NeedsNewCopy is null : copy.IsDone;
+
+    /// <summary>Drops the partitions that need no more waiting, and returns the offsets that the others lack.</summary>
+    private long Measure()
+    {
+        long left = 0;
+        _waiting.RemoveAll(each =>
+        {
+            (PartitionCopy copy, LogRange range) = each;
+            long end = Math.Clamp(copy.End, range.Start, range.End);
+            if (copy.End >= 0)
+            {
+                _doneOffsets += end - _seenEnds.GetValueOrDefault(copy, end);
+                _seenEnds[copy] = end;
+            }
+
+            if (HasReached(copy, range.End) || copy.IsFailed || copy.IsRemoved) return true;
+            left += range.End - end;
+            return false;
+        });
+        return left;
+    }
+
+    private string Progress(long left)
+    {
+        long elapsedMs = Math.Max(1, report.NowMs - _beganMs);
+        long bytes = copier.Bytes - _beganBytes;
+        string time = _doneOffsets > 0 ? $", about {CopyReport.Span(1000 + (long)((double)left / _doneOffsets * elapsedMs))}" : "";
+        string? problem = _waiting.Select(static each => each.Copy.Problem is { } text ? $" {each.Copy.Key}: {text}" : null)
+            .FirstOrDefault(static text => text is not null);
+        return $"{CopyReport.Size(bytes)} copied, {CopyReport.Size(bytes * 1000.0 / elapsedMs)}/s. "
+            + $"Left: {CopyReport.Count(left, "offset")} in {CopyReport.Count(_waiting.Count, "partition")}{time}.{problem}";
+    }
+}

@@ -1,0 +1,39 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Clusters;
+
+/// <summary>A topic in the metadata. The problem says why its records cannot be read.</summary>
+public sealed record ListedTopic(string Name, Uuid Id, int Partitions, int ReplicationFactor, string? Problem)
+{
+    public int OfflinePartitions { get; init; }
+
+    /// <summary>The sum over all partitions, which rises with every election.</summary>
+    public long LeaderEpochs { get; init; }
+}
+
+public enum OffsetKind
+{
+    LogStart,
+    HighWatermark,
+    LastStable,
+}
+
+/// <summary>A transaction that has records in a partition from an offset on, and no marker.</summary>
+public sealed record OpenTransaction(TopicPartition Partition, long Offset, long ProducerId, short ProducerEpoch, int CoordinatorEpoch);
+
+/// <summary>Reads the topics and logs of a cluster.</summary>
+public interface ITopicCalls
+{
+    /// <summary>All topics that the user may describe.</summary>
+    ListedTopic[] List();
+
+    /// <summary>Asks once. Every partition gets a result.</summary>
+    Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind);
+
+    /// <summary>Asks once. A partition whose leader does not tell is left out.</summary>
+    Dictionary<TopicPartition, OpenTransaction[]> FindOpenTransactions(IReadOnlyCollection<TopicPartition> partitions);
+
+    /// <summary>The bytes of the largest replica of each partition. A user without DESCRIBE on the cluster gets none.</summary>
+    Dictionary<TopicPartition, long> ReadSizes(IEnumerable<TopicPartition> partitions);
+}

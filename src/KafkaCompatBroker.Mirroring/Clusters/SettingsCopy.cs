@@ -1,0 +1,75 @@
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+
+namespace KafkaCompatBroker.Mirroring.Clusters;
+
+/// <summary>Gives a destination the ACLs, quotas and properties of groups of a source.</summary>
+public sealed class SettingsCopy(ICluster destination, CopyReport report)
+{
+    private readonly ISettingCalls _calls = destination.Settings;
+
+    /// <summary>A quota that the destination has keeps its value.</summary>
+    public void AddQuotas(IReadOnlyList<Quota> quotas)
+    {
+        if (quotas.Count == 0) return;
+        foreach (Quota quota in quotas.ExceptBy(_calls.ReadQuotas().Select(static own => $"{own}"), static quota => $"{quota}"))
+        {
+            report.Change($"the quota {quota} to {quota.Value}", "set", () => _calls.Set(quota));
+        }
+    }
+
+    /// <summary>A property that a group has at the destination keeps its value.</summary>
+    public void AddGroupProperties(IReadOnlyList<NamedProperties> groups)
+    {
+        ILookup<string, string> present = _calls.ReadProperties(ConfigResourceType.Group, groups.Select(static group => group.Name))
+            .SelectMany(static group => group.Properties.Keys.Select(name => (Group: group.Name, Name: name)))
+            .ToLookup(static each => each.Group, static each => each.Name);
+        foreach (NamedProperties group in groups)
+        {
+            Dictionary<string, string?> missing = [];
+            foreach ((string name, string value) in group.Properties.ExceptBy(present[group.Name], static property => property.Key))
+            {
+                if (ConfigDefinitions.Group.Find(name) is not null) missing[name] = value;
+                else report.Warn($"The property {name} of the group {group.Name} is unknown here.");
+            }
+
+            if (missing.Count == 0) continue;
+            report.Change(
+                $"{string.Join(", ", missing.Keys)} of the group {group.Name}", "set",
+                () => _calls.Alter(ConfigResourceType.Group, group.Name, missing));
+        }
+    }
+
+    /// <param name="plan">Gives the steps from the destination's ACLs.</param>
+    public void ChangeAcls(Func<Acl[], AclStep[]> plan)
+    {
+        Acl[]? ours = _calls.ReadAcls();
+        AclStep[] steps = plan(ours ?? []);
+        if (steps.Length == 0) return;
+        if (ours is null)
+        {
+            throw new CommandFailure($"The source has ACLs, but {destination.Name} has no authorizer. Set authorizer.class.name.");
+        }
+
+        // The new ACLs may take this right away.
+        string[] users = _calls.ReadScramUsers();
+        foreach (AclStep step in steps)
+        {
+            report.Change($"these ACLs: {string.Join("; ", step.Acls)}", step.IsRemoval ? "remove" : "add", () => _calls.Apply(step));
+        }
+
+        string[] unknown =
+        [
+            .. steps.Where(static step => !step.IsRemoval).SelectMany(static step => step.Acls).Select(static acl => acl.Principal)
+                .Except([AclNames.AnyUser, .. users.Select(static user => $"User:{user}")]),
+        ];
+        if (unknown.Length > 0)
+        {
+            report.Say($"Passwords are not copied. These principals have no SCRAM user here: {string.Join(", ", unknown)}");
+        }
+    }
+}

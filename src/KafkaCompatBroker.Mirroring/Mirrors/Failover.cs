@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Mirrors;
+
+/// <summary>mirror stop: makes copied topics writable now, without their source.</summary>
+public static class Failover
+{
+    /// <param name="cluster">The destination.</param>
+    /// <param name="pattern">The value of --topics.</param>
+    /// <param name="names">Its entries as they were written.</param>
+    /// <param name="report">Gets what each topic has.</param>
+    public static void Run(ICluster cluster, ITopicSelection pattern, string[] names, CopyReport report)
+    {
+        MirrorTopics mirrors = new(cluster, report);
+        MirrorData[] notes = Array.FindAll(mirrors.Describe().Topics, note => pattern.Matches(note.Name));
+        if (notes.Length == 0) throw new CommandFailure("No copied topic matches --topics. kafka-broker mirror describe lists them.");
+        foreach (string name in pattern.Unmatched(notes.ToArray(static note => note.Name))) report.Problem($"{name} is no copied topic.");
+
+        // A restore can still be completed, so only its exact name gives that up.
+        MirrorData[] restores = Array.FindAll(notes, note => note is { IsStopped: false, SourceKind: not (sbyte)MirrorSourceKind.Cluster }
+            && !names.Contains(note.Name));
+        foreach (MirrorData note in restores) report.Warn($"{note.Name} is being restored, and is stopped only by its exact name.");
+        notes = [.. notes.Except(restores)];
+        HashSet<string> stopped = [.. mirrors.Stop(notes)];
+        foreach (MirrorData note in notes.Where(note => stopped.Contains(note.Name)))
+        {
+            string holds = note.IsStopped ? "It was stopped before."
+                : note.CompleteAtMs < 0 ? "It was never noted as complete."
+                : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
+            report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
+        }
+    }
+}

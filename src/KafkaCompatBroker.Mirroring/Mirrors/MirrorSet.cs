@@ -1,0 +1,226 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Mirrors;
+
+/// <summary>The two clusters of a mirror, and what is copied between them.</summary>
+public sealed record MirrorTerms(ICluster Source, ICluster Destination, CopyFilter Filter, TopicProperties Properties)
+{
+    public ITopicSelection? Pattern { get; init; }
+
+    /// <summary>Of new topics; -1 for that of the source.</summary>
+    public short ReplicationFactor { get; init; } = -1;
+}
+
+/// <summary>A topic of the destination that mirrors one of the source.</summary>
+public sealed class MirroredTopic(MirrorData note)
+{
+    public MirrorData Note { get; set; } = note;
+
+    /// <summary>The source's topic; null while <see cref="Problem"/> says why there is none.</summary>
+    public PointTopic? Source { get; set; }
+
+    public string? Problem { get; set; }
+
+    /// <summary>Whether the source has a topic of this name, to which applications may write, but which is not being copied.</summary>
+    public bool IsFailed { get; set; }
+
+    /// <summary>Why its properties were not copied when that was last tried.</summary>
+    public string? PropertiesProblem { get; set; }
+
+    /// <summary>What this command and the earlier ones have set for the topic.</summary>
+    public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
+
+    public List<PartitionCopy> Copies { get; } = [];
+}
+
+/// <summary>Keeps the destination's topics, their partitions and their properties in step with the source's. It deletes none.</summary>
+public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier copier, CopyReport report)
+{
+    private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
+    private readonly HashSet<string> _refused = [];
+
+    // One that is deleted here after its promotion must not come back.
+    private readonly HashSet<string> _stopped = [];
+
+    public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
+
+    /// <summary>The chosen topics whose mirrors could not be created.</summary>
+    public IReadOnlyCollection<string> Refused => _refused;
+
+    /// <summary>
+    /// Whether logs start later only with the offsets of a complete point. An application that purges what it has processed needs those
+    /// records here until its results and its offsets are here too.
+    /// </summary>
+    public bool HoldsStarts { get; set; }
+
+    /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
+    public int Stopped => _stopped.Count;
+
+    /// <param name="source">The source's topics.</param>
+    /// <param name="isThorough">Whether to compare properties, and to try again what was refused.</param>
+    public void Follow(PointTopic[] source, bool isThorough)
+    {
+        if (isThorough) _refused.Clear();
+        MirrorData[] all = mirrors.Describe().Topics;
+        List<MirrorData> notes = [.. all.Where(IsOfSource)];
+        _stopped.UnionWith(notes.Where(static note => note.IsStopped).Select(static note => note.Name));
+        notes.AddRange(Create([.. source.ExceptBy(notes.Select(static note => note.Name).Concat(_stopped), static topic => topic.Name)]));
+        notes.RemoveAll(static note => note.IsStopped);
+        foreach (Uuid gone in _topics.Keys.Except(notes.Select(static note => note.TopicId)).ToArray())
+        {
+            _topics[gone].Copies.ForEach(static copy => copy.IsRemoved = true);
+            report.Say($"{_topics[gone].Note.Name} is no longer a mirror.");
+            _topics.Remove(gone);
+        }
+
+        Dictionary<string, PointTopic> byName = source.ToDictionary(static topic => topic.Name);
+        foreach (MirrorData note in notes)
+        {
+            _topics.TryAdd(note.TopicId, new(note));
+            MirroredTopic mirror = _topics[note.TopicId];
+            PointTopic? topic = byName.GetValueOrDefault(note.Name);
+            mirror.Note = note;
+            mirror.Problem = FindProblem(note, topic);
+            mirror.Source = mirror.Problem is null ? topic : null;
+            mirror.IsFailed = mirror.Problem is not null && topic is not null;
+        }
+
+        MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];
+        NoteOwnProperties(healthy);
+        if (isThorough) FollowProperties(healthy);
+        FollowPartitions(healthy);
+    }
+
+    /// <summary>What the last call of <see cref="Follow"/> could not do.</summary>
+    public IEnumerable<CopyProblem> FindProblems()
+    {
+        if (_refused.Count > 0) yield return new(ProblemKind.Records, $"No mirror was made of: {string.Join(", ", _refused)}");
+        foreach (MirroredTopic mirror in _topics.Values)
+        {
+            string name = mirror.Note.Name;
+            if (mirror.Problem is { } problem)
+            {
+                yield return new(mirror.IsFailed ? ProblemKind.Records : ProblemKind.Settings, $"{name}: {problem}");
+            }
+            else if (mirror.PropertiesProblem is { } cause)
+            {
+                yield return new(ProblemKind.Settings, $"The properties of {name} were not copied. {cause}");
+            }
+        }
+    }
+
+    /// <summary>The names of --topics that are no mirror of this source, and never were.</summary>
+    public IEnumerable<string> Unmatched() =>
+        terms.Pattern?.Unmatched([.. _topics.Values.Select(static mirror => mirror.Note.Name), .. _stopped]) ?? [];
+
+    private bool IsOfSource(MirrorData note) =>
+        note.SourceKind == (sbyte)MirrorSourceKind.Cluster && note.SourceClusterId == terms.Source.Id
+        && terms.Filter.HasTopic(note.Name) && terms.Pattern?.Matches(note.Name) != false;
+
+    private static string? FindProblem(MirrorData note, PointTopic? topic)
+    {
+        if (topic is null) return "The source no longer has the topic, or the user lacks DESCRIBE on it. The copy is kept.";
+        return topic.Continues(note.SourceTopic, note.SourceTopicId)
+            ? topic.Partitions[0].Problem : $"The source's topic was deleted and created again. {MirrorRounds.WayOut}";
+    }
+
+    private MirrorData[] Create(PointTopic[] topics)
+    {
+        topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
+        foreach (PointTopic topic in topics)
+        {
+            if (topic.Partitions[0].Problem is { } problem) report.Problem($"{topic.Name}: {problem}");
+            else terms.Properties.Report(topic, report);
+        }
+
+        var (accepted, created) = mirrors.Create(topics.Where(static topic => topic.IsComplete()).Select(topic =>
+        {
+            AlterMirrorsRequest.TopicData creation =
+                MirrorTopics.Creation(
+                    MirrorSourceKind.Cluster, terms.Source.Id, topic, topic.Name, terms.Properties.ForCopy(topic.Properties));
+            creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
+            creation.OwnProperties = string.Join(',', terms.Properties.Own);
+            return creation;
+        }));
+        _refused.ExceptWith(accepted);
+        return created;
+    }
+
+    /// <summary>A later command without the same --config must not shorten the retention, and so delete what only the copy has.</summary>
+    private void NoteOwnProperties(MirroredTopic[] topics) => mirrors.Alter(
+        MirrorOperation.Update,
+        from mirror in topics
+        let own = string.Join(',', mirror.PropertiesUnder(terms).Own)
+        where own != mirror.Note.OwnProperties
+        select new AlterMirrorsRequest.TopicData { Name = mirror.Note.Name, TopicId = mirror.Note.TopicId, OwnProperties = own });
+
+    private void FollowProperties(MirroredTopic[] topics)
+    {
+        Dictionary<string, DescribedProperties> ours =
+            terms.Destination.Settings.Describe(ConfigResourceType.Topic, topics.Select(static mirror => mirror.Note.Name));
+        foreach (MirroredTopic mirror in topics)
+        {
+            string name = mirror.Note.Name;
+            mirror.PropertiesProblem = report.Attempt(() =>
+            {
+                if (ours[name].Problem is { } problem) throw new CommandFailure(problem);
+                Dictionary<string, string?> changes =
+                    mirror.PropertiesUnder(terms).Changes(mirror.Source!.Properties, ours[name].Properties);
+                if (changes.Count == 0) return;
+                report.Change(
+                    $"{string.Join(", ", changes.Keys)} of {name}", "change",
+                    () => terms.Destination.Settings.Alter(ConfigResourceType.Topic, name, changes));
+            });
+        }
+    }
+
+    private void FollowPartitions(MirroredTopic[] topics)
+    {
+        var grown = mirrors.Alter(
+            MirrorOperation.AddPartitions,
+            from mirror in topics
+            where mirror.Source!.Partitions.Count > mirror.Note.PartitionCount
+            select new AlterMirrorsRequest.TopicData
+            {
+                Name = mirror.Note.Name,
+                TopicId = mirror.Note.TopicId,
+                PartitionCount = mirror.Source!.Partitions.Count,
+            });
+        if (report.IsDryRun) return;
+        List<PartitionCopy> added = [];
+        foreach (MirroredTopic mirror in topics)
+        {
+            MirrorData note = mirror.Note;
+            PointTopic source = mirror.Source!;
+            CopyRules rules = new() { IsForCluster = true, FollowsStart = mirror.PropertiesUnder(terms).FollowsStart };
+            if (mirror.Copies is [var first, ..] && first.Rules != rules)
+            {
+                mirror.Copies.ForEach(static copy => copy.IsRemoved = true);
+                mirror.Copies.Clear();
+            }
+
+            mirror.Copies.ForEach(copy => copy.Topic = source);
+            int count = Math.Min(source.Partitions.Count, grown.GetValueOrDefault(note.Name)?.PartitionCount ?? note.PartitionCount);
+            while (mirror.Copies.Count < count)
+            {
+                added.Add(new(source, mirror.Copies.Count, rules)
+                {
+                    Target = (note.Name, note.TopicId),
+                    CompleteAtMs = Math.Max(note.CreatedAtMs, note.CompleteAtMs),
+                    StartMax = HoldsStarts ? 0 : CopyRules.NoLimit,
+                });
+                mirror.Copies.Add(added[^1]);
+            }
+        }
+
+        copier.Add(added);
+    }
+}

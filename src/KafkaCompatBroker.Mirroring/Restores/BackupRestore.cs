@@ -1,0 +1,98 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Restores;
+
+/// <summary>restore --from: chooses a point of a backup, and restores its schemas, its topics and its settings.</summary>
+public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreTerms terms, RestoreRun run, CopyReport report)
+{
+    public void Run(long? atMs, bool isExact)
+    {
+        PointChoice choice = new(store);
+        PointKey[] points = choice.Keys;
+        PointKey key = (atMs is null ? FindInterrupted(points) : null) ?? choice.Choose(atMs, terms.Pattern, terms.IsWanted);
+        Point point = store.Read(key);
+        RestoreOrigin origin = RestoreOrigin.OfPoint(key.TimeMs);
+        if (isExact)
+        {
+            PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.Read(later).Selection == point.Selection)
+                ?? throw new CommandFailure(
+                    $"--exact needs a later point, and the newest is of {CopyReport.Time(key.TimeMs)}. Make a backup first.");
+            point = new ExactPoint(atMs!.Value, store.ReadVerified).Between(Wanted(point), Wanted(store.Read(next)));
+            origin = RestoreOrigin.OfPoint(atMs.Value, isExact: true);
+        }
+
+        point = Wanted(point);
+        foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => terms.IsWanted(former.Name)))
+        {
+            string wayOut = $"--at {CopyReport.Time(former.LastPointMs)} has it.";
+            if (former.IsLeftOut) report.Problem($"The backup of this point left out {former.Name}. {wayOut}");
+            else report.Warn($"A topic {former.Name} was deleted before this point. {wayOut}");
+        }
+
+        terms.RequireTopics(point.Topics.ToArray(static topic => topic.Name), "--dry-run without --topics", report);
+        report.Say($"From the point {CopyReport.Time(point.TimeMs)} of the cluster {point.ClusterId}.");
+        if (terms.Pattern is null && point.Selection is not null)
+        {
+            report.Warn($"It was made with --topics {point.Selection}, and has no ACLs.");
+        }
+
+        foreach (CopyProblem problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem.Text}");
+        if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
+        run.Run(point, origin);
+        if (terms.Pattern is null) RestoreSettings(point.Settings);
+    }
+
+    private bool Concerns(CopyProblem problem) => problem.Kind == ProblemKind.Offsets ? !terms.SkipsGroups : terms.Pattern is null;
+
+    /// <summary>A repeated command continues with the point that it began with, even if a backup has been made since.</summary>
+    private PointKey? FindInterrupted(PointKey[] points)
+    {
+        MirrorData[] begun =
+        [
+            .. from note in cluster.Mirrors.Describe().Topics
+               where note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Backup }
+               where terms.IsWanted(note.SourceTopic) && note.Name == (terms.NewName ?? note.SourceTopic)
+               select note,
+        ];
+        return Array.FindLast(points, point => begun.Any(RestoreOrigin.OfPoint(point.TimeMs).HasCreated));
+    }
+
+    private void RestoreSchemas(IReadOnlyList<Subject> subjects)
+    {
+        ISchemaRegistry? registry = cluster.Registry;
+        if (registry is null && terms.Pattern is not null) return;
+        if (registry is null) throw new CommandFailure($"Set {ISchemaRegistry.UrlProperty} in the file of --command-config.");
+        report.Say(
+            $"{(report.IsDryRun ? "Would import" : "Imported")} {CopyReport.Count(registry.Import(subjects, report.IsDryRun), "schema")}.");
+    }
+
+    /// <summary>The ACLs come last, because they may take rights from the user who restores.</summary>
+    private void RestoreSettings(ClusterSettings settings)
+    {
+        SettingsCopy copy = new(cluster, report);
+        Acl[] acls = AclChanges.Chosen(settings.Acls, terms.Filter);
+        NamedProperties[] groups = [.. settings.GroupProperties.Where(group => terms.Filter.HasGroup(group.Name))];
+        report.Try("Quotas were not restored.", () => copy.AddQuotas(settings.Quotas));
+        report.Try("Properties of groups were not restored.", () => copy.AddGroupProperties(groups));
+        if (acls.Length > 0) report.Try("ACLs were not restored.", () => copy.ChangeAcls(ours => AclChanges.ForRestore(acls, ours)));
+        if (settings.ScramUsers.Count > 0)
+        {
+            report.Say($"Not restored, as a backup has no passwords: the users {string.Join(", ", settings.ScramUsers)}");
+        }
+
+        foreach ((string broker, IReadOnlyDictionary<string, string> properties) in settings.BrokerProperties)
+        {
+            string list = string.Join(' ', properties.Select(static property => $"{property.Key}={property.Value}"));
+            report.Say($"Not restored: the dynamic properties of {(broker == "" ? "all brokers" : $"broker {broker}")}: {list}");
+        }
+    }
+
+    private Point Wanted(Point point) => point with { Topics = [.. point.Topics.Where(topic => terms.IsWanted(topic.Name))] };
+}

@@ -1,0 +1,138 @@
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Restores;
+
+/// <param name="Kind">A backup, a deleted topic or stray logs.</param>
+/// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
+public sealed record RestoreOrigin(MirrorSourceKind Kind, string Options)
+{
+    /// <summary>The brokers of each partition, for the topics of the source that the controller is not to place.</summary>
+    public Func<PointTopic, int[][]?> PlacementOf { get; init; } = static _ => null;
+
+    public static RestoreOrigin OfPoint(long timeMs, bool isExact = false) =>
+        new(MirrorSourceKind.Backup, $"--at {CopyReport.Time(timeMs)}{(isExact ? " --exact" : "")}");
+
+    public bool HasCreated(MirrorData note) => note.Detail == Options;
+}
+
+/// <summary>A topic of a point, and the topic that it is being restored into.</summary>
+internal sealed record RestoredTopic(PointTopic Source, MirrorData Note);
+
+/// <summary>
+/// Decides which topics of a point are restored, and creates them. It touches no topic that another restore did not begin.
+/// </summary>
+internal sealed class RestorePlan(
+    ICluster cluster, MirrorTopics mirrors, CopyReport report, TopicProperties properties, RestoreOrigin origin, RestoreTerms terms)
+{
+    public RestoredTopic[] Create(Point point)
+    {
+        Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
+        Dictionary<string, Uuid> existing = cluster.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
+        Dictionary<string, PointTopic> wanted = [];
+        List<PointTopic> present = [];
+        foreach (PointTopic topic in point.Topics)
+        {
+            string name = terms.NewName ?? topic.Name;
+            MirrorData? note = notes.GetValueOrDefault(name);
+            bool isOwn = note is not null && MirrorTopics.IsOf(note, origin.Kind, point.ClusterId, topic);
+            bool isSamePoint = isOwn && origin.HasCreated(note!);
+            string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
+            if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored, and stays as it is, like its groups.");
+            else if (isSamePoint) wanted[name] = Continue(note!, topic);
+            else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
+            else if (existing.ContainsKey(name) && terms.Pattern is null) present.Add(topic);
+            else if (existing.ContainsKey(name)) report.Problem($"{name} exists, and is never overwritten. Delete it, or use --as.");
+            else if (Survives(topic)) wanted[name] = topic;
+        }
+
+        ReportPresent(present, point, existing);
+        MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value))).Notes;
+
+        // Another command may have been first.
+        foreach (MirrorData note in created.Where(note => !origin.HasCreated(note)))
+        {
+            report.Problem($"{note.Name} is being restored with {note.Detail}.");
+        }
+
+        return [.. created.Where(note => !note.IsStopped && origin.HasCreated(note))
+            .Select(note => new RestoredTopic(wanted[note.Name], note))];
+    }
+
+    private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic)
+    {
+        properties.Report(topic, report);
+        AlterMirrorsRequest.TopicData creation =
+            MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
+        creation.Detail = origin.Options;
+        creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
+        creation.Placement =
+            (origin.PlacementOf(topic) ?? []).ToArray(static brokers => new AlterMirrorsRequest.PlacementData { BrokerIds = brokers });
+        return creation;
+    }
+
+    private PointTopic Continue(MirrorData note, PointTopic topic)
+    {
+        // A broker that was missing may have come back with stray logs of further partitions.
+        if (topic.Partitions.Count > note.PartitionCount)
+        {
+            AlterMirrorsRequest.TopicData grown =
+                new() { Name = note.Name, TopicId = note.TopicId, PartitionCount = topic.Partitions.Count };
+            mirrors.Alter(MirrorOperation.AddPartitions, [grown]);
+        }
+
+        Dictionary<string, string?> overrides = properties.ForCopy(topic.Properties).Where(each => properties.IsOverridden(each.Key))
+            .ToDictionary(static each => each.Key, static each => (string?)each.Value);
+        if (overrides.Count > 0 && !report.IsDryRun) cluster.Settings.Alter(ConfigResourceType.Topic, note.Name, overrides);
+        return topic;
+    }
+
+    /// <summary>Retention goes by the timestamps of the records, so an old backup could vanish as it arrives.</summary>
+    private bool Survives(PointTopic topic)
+    {
+        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.NowMs) is not { } beforeMs) return true;
+        long all = topic.AllObjects().Sum(static stored => (long)stored.Bytes);
+        long expired = topic.Partitions
+            .SelectMany(partition => partition.Objects.TakeWhile(stored => stored.MaxTimestampMs >= 0 && stored.MaxTimestampMs < beforeMs))
+            .Sum(static stored => (long)stored.Bytes);
+        // A deleted topic has no objects, and its records are older than its deletion.
+        bool isAllExpired = origin.Kind == MirrorSourceKind.DeletedTopic
+            ? topic.Partitions.Any(partition => partition.Start < partition.End && partition.CompleteAtMs < beforeMs)
+            : expired > 0 && expired == all;
+        if (isAllExpired && !properties.IsOverridden(TopicProperties.RetentionMs))
+        {
+            report.Problem($"{topic.Name} is not restored, because retention would delete all its records. Add --config retention.ms=-1.");
+            return false;
+        }
+
+        if (expired == 0) return true;
+        report.Warn($"{topic.Name}: retention will delete at least {CopyReport.Size(expired)} of {CopyReport.Size(all)} at once.");
+        return true;
+    }
+
+    /// <summary>A client may have created a topic anew, and the restore must not seem to have brought its records back.</summary>
+    private void ReportPresent(List<PointTopic> topics, Point point, Dictionary<string, Uuid> ids)
+    {
+        if (topics.Count == 0) return;
+        var ends = cluster.Topics.ListOffsets([.. topics.SelectMany(static topic => topic.Keys())], OffsetKind.HighWatermark);
+        foreach (PointTopic topic in topics)
+        {
+            bool isSame = ids[topic.Name] == topic.Id;
+            bool hasLess = topic.Keys().Any(key => Math.Max(0, ends[key].Offset) < topic.Partitions[key.Partition].End);
+            const string WayOut = "Delete it, or use --topics with --as.";
+            if (hasLess) report.Problem($"{topic.Name} exists with less than the backup has. {WayOut}");
+            else if (isSame) report.Say($"{topic.Name} exists, and is left as it is.");
+            else report.Problem($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
+            if (topic.Name == PointTopic.Schemas && point.ClusterId != cluster.Id)
+            {
+                report.Warn("This cluster has schemas of its own, so the schema ids in restored records may mean other schemas here.");
+            }
+        }
+    }
+}
