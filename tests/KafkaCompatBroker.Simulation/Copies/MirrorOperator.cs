@@ -1,0 +1,157 @@
+using KafkaCompatBroker.Mirroring.Mirrors;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+using static KafkaCompatBroker.Simulation.Copies.CopyPromises;
+
+namespace KafkaCompatBroker.Simulation.Copies;
+
+/// <summary>Runs a mirror several times, and ends it with a failover or a promotion. The operator does what the messages advise.</summary>
+internal sealed class MirrorOperator(CopyHistory history)
+{
+    private static readonly CopyFilter All = new(new Dictionary<string, string> { ["acls.principals"] = Applications.User });
+
+    private static readonly CopyFilter WithoutScratch =
+        new(new Dictionary<string, string> { ["acls.principals"] = Applications.User, ["topics.exclude"] = Applications.Scratch });
+
+    private readonly CopyPromises _promises = new(history);
+    private CopyFilter _filter = All;
+
+    private ModelCluster Copy => history.Destination;
+
+    private SimulatedRandom Random => history.Random;
+
+    public void Run()
+    {
+        for (int runs = Random.Next(2, 5); runs > 0; runs--)
+        {
+            history.Wait(Random.Next(20_000));
+            if (history.Has(CopyFeatures.TwoCommands)) history.SecondCommand = () => Mirror(Random.Next(12_000));
+            if (history.Has(CopyFeatures.Subsets) && runs == 1) history.SecondCommand = PromoteSome;
+            Mirror(Random.Next(history.Has(CopyFeatures.Kills) ? 6_000 : 25_000));
+        }
+
+        if (Random.Chance(400)) FailOver();
+        else Move();
+    }
+
+    private ModelCommand Run(string name, Action<MirrorRounds, MirrorTerms, ModelCommand> work, int killAfterMs, string[]? topics = null) =>
+        history.Run(
+            name,
+            command =>
+            {
+                MirrorTerms terms = new(history.Source, Copy, _filter, new(_filter, new Dictionary<string, string>()))
+                {
+                    Pattern = topics is null ? null : new NamedTopics(topics),
+                };
+                work(new(terms, command, command.Start(new(history))), terms, command);
+            },
+            killAfterMs);
+
+    private ModelCommand Mirror(int ms)
+    {
+        ModelCommand done = Run("mirror", static (rounds, _, command) => new MirrorRun(rounds, command.Copiers[0], command).Run(), ms);
+        _promises.CheckRecords();
+        if (Joining().Length == 0) _promises.CheckWork();
+        return done;
+    }
+
+    private ModelCommand Promote(string[]? topics = null) => Run(
+        "promote", static (rounds, terms, command) => new Promotion(rounds, terms, command).Run(command.NowMs + 40_000),
+        history.DrawKill(10_000), topics);
+
+    /// <summary>The outputs that were added to a complete mirror, and have not joined its cut.</summary>
+    private string[] Joining() =>
+    [
+        .. from topic in Copy.Topics.Values
+           where topic.Note!.CompleteAtMs < 0 && topic.Name.StartsWith(Applications.Results, StringComparison.Ordinal)
+           where topic.Name != Applications.Results
+           select topic.Name,
+    ];
+
+    private void PromoteSome()
+    {
+        string[] topics = Random.Chance(500) ? [Applications.Jobs] : [Applications.Jobs, PointTopic.Schemas];
+        history.Applications.Moved.UnionWith(topics);
+        Promote(topics);
+        history.Applications.Moved.Remove(PointTopic.Schemas);
+        if (Copy.Topics.GetValueOrDefault(PointTopic.Schemas)?.Note?.IsStopped == true) history.Applications.Register(Copy);
+    }
+
+    private void FailOver()
+    {
+        history.SecondCommand = () => history.Source.DownUntilMs = long.MaxValue;
+        Mirror(20_000);
+        history.Source.DownUntilMs = long.MaxValue;
+        if (Copy.Topics.Count == 0) return;
+        string[] names = [.. Copy.Topics.Keys];
+        ModelCommand stop = history.Run("stop", command => Failover.Run(Copy, new NamedTopics(names), names, command));
+        Require(stop.IsSuccess, "a failover needs no source", stop);
+        _promises.CheckRecords();
+        if (!Joining().Any(name => stop.Names(name))) _promises.CheckWork();
+    }
+
+    private void Move()
+    {
+        if (Random.Chance(300))
+        {
+            history.Applications.StopAtMs = history.NowMs + Random.Next(8_000);
+            if (Promote() is { IsSuccess: true } early) _promises.CheckWhole(early);
+            _promises.CheckRecords();
+            if (Copy.Topics.GetValueOrDefault(Applications.Input)?.Note?.IsStopped == true) return;
+        }
+
+        history.HasFaults = false;
+        history.SecondCommand = null;
+        history.Applications.StopAtMs = 0;
+        history.Wait(200_000);
+        FollowAdvice(Mirror(40_000));
+        if (history.Has(CopyFeatures.LargeTopic)) AddLargeTopic();
+        string[] mirrored = [.. Copy.Topics.Keys.Where(name => !Copy.Topics[name].Note!.IsStopped)];
+        ModelCommand promote = Promote();
+        if (!promote.IsSuccess)
+        {
+            Require(IsExcused(promote), "a healthy source can be promoted", promote);
+            return;
+        }
+
+        _promises.CheckWhole(promote);
+        _promises.CheckEqual(promote);
+        _promises.CheckStrength(mirrored);
+    }
+
+    /// <summary>Whether the command has named a loss that is real, and that only the operator can mend.</summary>
+    private bool IsExcused(ModelCommand promote)
+    {
+        var reader = (Applications.Reader, new TopicPartition(Applications.Events, 0));
+        bool isReset = Copy.Groups.Offsets.GetValueOrDefault(reader) > history.Source.Groups.Offsets.GetValueOrDefault(reader);
+        bool hasTwoRegistries = history.Source[PointTopic.Schemas].Committed().Except(Copy[PointTopic.Schemas].Committed()).Any();
+        return (isReset && promote.Names("ERROR", Applications.Reader)) || (hasTwoRegistries && promote.Names("ERROR", "schema"));
+    }
+
+    private void FollowAdvice(ModelCommand mirror)
+    {
+        if (mirror.Names(Applications.Scratch, "no longer has")) _filter = WithoutScratch;
+        foreach (string topic in Copy.Topics.Keys.Where(name => mirror.Names($"ERROR {name}", "--recover")).ToArray())
+        {
+            bool isNeeded = topic == Applications.Scratch || (topic == Table.Name && history.Applications.Table.HasLostTombstones);
+            Require(isNeeded, $"the mirror of {topic} goes on without help", mirror);
+            Run("recover", (rounds, terms, command) => new MirrorRecovery(rounds, terms, command).Run(topic, static _ => true), 100_000);
+            Require(!Mirror(30_000).Names($"ERROR {topic}"), "an advised command works", $"--recover {topic}");
+        }
+    }
+
+    private void AddLargeTopic()
+    {
+        var auditor = (Applications.Auditor, new TopicPartition(Applications.Input, 0));
+        Mirror(10_000);
+        history.Applications.CreateLarge();
+        history.Source.Groups.Offsets[auditor] = history.Source[Applications.Input].End;
+        history.IsLargeSlow = true;
+        ModelCommand mirror = Mirror(20_000);
+        history.IsLargeSlow = false;
+        bool follows = Copy.Groups.Offsets.GetValueOrDefault(auditor) == history.Source.Groups.Offsets[auditor];
+        Require(follows, "a new topic holds back no offsets", mirror);
+        Require(Copy.Topics[Applications.Large].Note!.Detail != "", "describe names a topic that is not in the cut", mirror);
+    }
+}
