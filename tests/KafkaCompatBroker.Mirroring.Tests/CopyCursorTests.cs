@@ -118,6 +118,7 @@ public sealed class CopyCursorTests
         CopyCursor cursor = Cursor(null, UpTo20);
 
         Assert.Equal(5, cursor.Take(Fetch(UpTo20, Batch(0, 4), damaged))!.Range.End);
+        if (position < sizeof(long)) Assert.Null(cursor.Take(Fetch(UpTo20, damaged)));
         Assert.Contains("offset 5 is damaged", Assert.Throws<CopyException>(() => cursor.Take(Fetch(UpTo20, damaged))).Message);
     }
 
@@ -126,6 +127,28 @@ public sealed class CopyCursorTests
     [InlineData(false, null)]
     public void The_start_follows_the_source_without_new_records(bool follows, int? start) => Assert.Equal(
         start, Cursor(Batch(0, 4), new(0, 5), new() { FollowsStart = follows }).Take(Fetch(new(3, 5), Batch(0, 4)))?.Range.Start);
+
+    [Fact]
+    public void A_batch_beyond_the_high_watermark_of_its_response_is_no_damage()
+    {
+        CopyCursor cursor = Cursor(null, new(0, 0));
+
+        Assert.Equal(5, cursor.Take(Fetch(new(0, 0), Batch(0, 4)))!.Range.End);
+        Assert.Null(cursor.Take(Fetch(new(0, 7), Batch(7, 9))));
+        Assert.Equal(10, cursor.Take(Fetch(new(0, 10), Batch(7, 9)))!.Range.End);
+    }
+
+    [Fact]
+    public void A_batch_without_a_largest_timestamp_gets_that_of_its_records_and_still_proves_the_log()
+    {
+        byte[] batch = Batch(0, 4);
+        RecordBatchEdit.SetMaxTimestamp(batch, TimestampType.CreateTime, -1);
+
+        byte[] copied = Cursor(null, UpTo20).Take(Fetch(UpTo20, batch))!.Batches.ToArray();
+
+        Assert.Equal(Batch(0, 4), copied);
+        Assert.Equal(10, Cursor(copied, UpTo20).Take(Fetch(UpTo20, batch, Batch(5, 9)))!.Range.End);
+    }
 
     [Fact]
     public void The_start_follows_only_as_far_as_it_may()

@@ -95,6 +95,22 @@ public sealed class RuleTests
         static Dictionary<string, string> With(string? value) => value is null ? [] : Properties($"min.insync.replicas={value}");
     }
 
+    [Theory]
+    [InlineData("delete.retention.ms=-1", "9223372036854775807")]
+    [InlineData("segment.ms=-1", "9223372036854775807")]
+    [InlineData("retention.ms=-1", "-1")]
+    [InlineData("segment.bytes=14", "1048576")]
+    [InlineData("segment.bytes=18446744073709551615", "2147483647")]
+    [InlineData("compression.type=none", "uncompressed")]
+    [InlineData("min.cleanable.dirty.ratio=-1", null)]
+    public void A_value_of_another_product_becomes_the_nearest_that_is_allowed(string property, string? nearest)
+    {
+        TopicProperties rules = new(new(Properties()), Properties());
+
+        Assert.Equal(nearest, rules.ForCopy(Properties(property)).Values.SingleOrDefault());
+        Assert.Equal(nearest is null, rules.LeftOut(Properties(property)).Any());
+    }
+
     private static Dictionary<string, string> Properties(params string[] pairs) =>
         pairs.Select(static pair => pair.Split('=', 2)).ToDictionary(static parts => parts[0], static parts => parts[^1]);
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -11,6 +12,17 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
     public bool AreServed() => cluster.Serves(ApiKey.AlterMirrors);
 
     public int CountBrokers() => cluster.Admin.Describe(withFenced: true).Brokers.Length;
+
+    public string? ReadBrokerProperty(string name) => cluster.Admin.Retry("describeConfigs", () =>
+    {
+        string[] brokers = cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(static broker => $"{broker.NodeId}");
+        if (brokers.Length == 0) return null;
+
+        // Another attempt may ask another broker, in case this one is down.
+        string asked = brokers[Random.Shared.Next(brokers.Length)];
+        return cluster.Settings.Describe(ConfigResourceType.Broker, [asked], (each, _) => each == name)[asked]
+            .Properties.GetValueOrDefault(name);
+    });
 
     public DescribeMirrorsResponse Describe() => cluster.Needing(
         "DESCRIBE on the cluster",

@@ -14,6 +14,16 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
 {
     private const int FetchBytes = 4 * 1024 * 1024;
     private const int PartitionsPerFetch = 1_000;
+    private const int RequestBytesDefault = 100 * 1024 * 1024;
+
+    // Bounds for what a request has beside its batches.
+    private const int HeaderBytes = 512;
+    private const int PartitionBytes = 64;
+
+    // A broker closes the connection of a larger request, which looks like a failure that passes.
+    private readonly int _bodyBytesMax =
+        (int.TryParse(cluster.Mirrors.ReadBrokerProperty("socket.request.max.bytes"), out int set) ? set : RequestBytesDefault)
+        - HeaderBytes;
 
     public Dictionary<PartitionCopy, CopiedLog> Open(IReadOnlyList<PartitionCopy> copies)
     {
@@ -36,7 +46,7 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
             foreach (var some in led.Chunk(PartitionsPerFetch)) ReadLastBatches(led.Key, [.. some], frame, opened);
         }
 
-        return opened;
+        return opened.ToDictionary(static each => each.Key, each => each.Value with { AppendBytesMax = _bodyBytesMax - PartitionBytes });
     }
 
     public byte[] ReadLastBatch(PartitionCopy copy, long end)
@@ -61,7 +71,7 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
         {
             MirroredAppend[] appends = led.ToArray(static each => new MirroredAppend(LeaderOf(each.Copy), each.Piece));
             List<(PartitionCopy, LogRange)> ranges = [];
-            foreach (((PartitionCopy copy, _), MirroredResult result) in led.Zip(await MirroredAppend.SendAsync(cluster, appends)))
+            foreach (((PartitionCopy copy, _), MirroredResult result) in led.Zip(await SendInPartsAsync(appends)))
             {
                 string right = result.Error == ErrorCode.ClusterAuthorizationFailed
                     ? "ALTER on the cluster" : $"WRITE on the topic {copy.Target.Name}";
@@ -73,6 +83,14 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
             return ranges;
         }));
         return [.. accepted.SelectMany(static ranges => ranges)];
+    }
+
+    private async Task<MirroredResult[]> SendInPartsAsync(MirroredAppend[] appends)
+    {
+        long bytes = appends.Sum(static append => (append.Piece?.Batches.Length ?? 0L) + PartitionBytes);
+        int half = appends.Length / 2;
+        return bytes <= _bodyBytesMax || half == 0 ? await MirroredAppend.SendAsync(cluster, appends)
+            : [.. await SendInPartsAsync(appends[..half]), .. await SendInPartsAsync(appends[half..])];
     }
 
     /// <summary>Only the first partition of a fetch is sure to get its batch, so the others are asked again until all have one.</summary>

@@ -15,7 +15,7 @@ public static class LogObjects
         long maxTimestampMs = -1;
         for (ReadOnlySpan<byte> rest = batches; TryTake(ref rest, out RecordBatchView batch); last = batch)
         {
-            maxTimestampMs = Math.Max(maxTimestampMs, batch.MaxTimestamp);
+            maxTimestampMs = Math.Max(maxTimestampMs, BatchRewriting.LargestTimestamp(batch));
         }
 
         string key = keyOfBaseOffset(first.BaseOffset);
@@ -43,7 +43,7 @@ public static class LogObjects
     {
         while (TryTake(ref bytes, out RecordBatchView batch))
         {
-            if (batch.NextOffset > offset && batch.MaxTimestamp > timeMs) return Math.Max(offset, batch.BaseOffset);
+            if (batch.NextOffset > offset && BatchRewriting.LargestTimestamp(batch) > timeMs) return Math.Max(offset, batch.BaseOffset);
         }
 
         return null;

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Mirroring.Batches;
 
-/// <summary>The three ways in which a copied batch can differ from the source's.</summary>
+/// <summary>The ways in which a copied batch can differ from the source's.</summary>
 public static class BatchRewriting
 {
     /// <summary>Marks the producer id, so that no producer of the destination has it. The checksum must have been verified.</summary>
@@ -14,6 +14,34 @@ public static class BatchRewriting
         if (producerId < 0 || (producerId & MirrorNote.ProducerIdBit) != 0) return;
         BinaryPrimitives.WriteInt64BigEndian(batch[RecordBatchLayout.ProducerId..], producerId | MirrorNote.ProducerIdBit);
         RecordBatchEdit.WriteCrc(batch);
+    }
+
+    /// <summary>Some producers leave it out of the header. Kafka then fills it in, and other products do not.</summary>
+    public static long LargestTimestamp(RecordBatchView batch)
+    {
+        long largest = batch.MaxTimestamp;
+        if (largest >= 0) return largest;
+        try
+        {
+            using RecordReader records = new(batch);
+            while (records.MoveNext()) largest = Math.Max(largest, records.Current.TimestampMs);
+            return largest;
+        }
+        catch (RecordFormatException)
+        {
+            // The batch is copied as it is.
+            return batch.MaxTimestamp;
+        }
+    }
+
+    /// <summary>Retention and the search by time read only the header. Returns whether that was changed.</summary>
+    public static bool FillInTimestamp(Span<byte> bytes)
+    {
+        RecordBatchView.TryRead(bytes, out RecordBatchView batch);
+        long largest = LargestTimestamp(batch);
+        if (largest == batch.MaxTimestamp) return false;
+        RecordBatchEdit.SetMaxTimestamp(bytes, batch.TimestampType, largest);
+        return true;
     }
 
     /// <summary>A batch without records that makes a log end at <paramref name="end"/>.</summary>

@@ -11,6 +11,7 @@ public sealed class CopyCursor
 {
     private readonly CopyRules _rules;
     private readonly Func<byte[]> _readLastBatch;
+    private readonly int _appendBytesMax;
 
     // The destination's last batch, until a fetch has shown that the source has it too. Nothing is copied before.
     private BatchMark? _unproven;
@@ -26,6 +27,9 @@ public sealed class CopyCursor
 
     // The source has no batch from _next up to this offset. If that is above End, an empty batch takes the destination there.
     private long _gapEnd;
+
+    // The base offset of the last batch that lay behind a gap and beyond the high watermark of its response.
+    private long _doubted = -1;
 
     // Whether a gap in the current response ends the copy, because it may hide tombstones that the destination needs.
     private bool _refusesGaps;
@@ -51,6 +55,7 @@ public sealed class CopyCursor
         }
 
         _rules = rules;
+        _appendBytesMax = copied.AppendBytesMax;
         _readLastBatch = readLastBatch;
         _unproven = isEmpty || source.Start == End ? null : copied.LastBatch;
         _sourceStart = rules.FollowsStart || isEmpty ? source.Start : _start;
@@ -66,6 +71,9 @@ public sealed class CopyCursor
 
     /// <summary>Whether the source has lacked an offset that this cursor asked for.</summary>
     public bool HasMetGap { get; private set; }
+
+    /// <summary>Whether a batch has got the largest timestamp that its header lacked.</summary>
+    public bool HasFilledInTimestamp { get; private set; }
 
     public bool IsProven => _unproven is null;
 
@@ -137,7 +145,7 @@ public sealed class CopyCursor
         if (status == RecordBatchStatus.NeedMoreBytes && !fetched.IsGapToEnd) return false;
         if (status != RecordBatchStatus.NeedMoreBytes)
         {
-            if (FindDefect(status, batch, fetched.Range) is { } defect) throw defect;
+            if (FindDefect(status, batch) is { } defect) throw defect;
             if (batch.BaseOffset < End && SameLog.MarkOf(batch) != _unproven) CompareRecords(batch);
         }
 
@@ -175,8 +183,14 @@ public sealed class CopyCursor
                 continue;
             }
 
+            if (status == RecordBatchStatus.Ok && batch.BaseOffset > _next && batch.BaseOffset >= fetched.Range.End)
+            {
+                if (length == 0) Doubt(batch.BaseOffset);
+                break;
+            }
+
             // The batches before a defect are still copied.
-            if ((FindDefect(status, batch, fetched.Range) ?? FindMissedDeletes(batch)) is { } defect)
+            if ((FindDefect(status, batch) ?? FindExcess(length, batch) ?? FindMissedDeletes(batch)) is { } defect)
             {
                 if (length > 0) break;
                 throw defect;
@@ -202,16 +216,30 @@ public sealed class CopyCursor
     private Memory<byte> Accept(Memory<byte> batch, long nextOffset)
     {
         if (_rules.IsForCluster) BatchRewriting.MarkProducer(batch.Span);
+        if (_rules.IsForCluster) HasFilledInTimestamp |= BatchRewriting.FillInTimestamp(batch.Span);
         End = _next = nextOffset;
         return batch;
     }
 
-    // The checksum does not cover the base offset, so that is compared with the end of the log.
-    private CopyException? FindDefect(RecordBatchStatus status, RecordBatchView batch, LogRange source) =>
+    // The checksum does not cover the base offset, so that is compared with the high watermark. Kafka notes the watermark before it reads
+    // the log, so only the next response is sure to have one above the batch.
+    private void Doubt(long baseOffset)
+    {
+        if (_doubted == baseOffset) throw Damaged();
+        _doubted = baseOffset;
+    }
+
+    private CopyException Damaged() => new($"The source's batch at offset {FetchOffset} is damaged.");
+
+    private CopyException? FindExcess(int bytesBefore, RecordBatchView batch) =>
+        batch.SizeInBytes <= _appendBytesMax - bytesBefore || batch.BaseOffset >= _rules.Limit ? null : new(
+            $"The batch at offset {batch.BaseOffset} has {batch.SizeInBytes} bytes, and does not fit into a request. Raise "
+            + "socket.request.max.bytes of the brokers here, and start this command again.");
+
+    private CopyException? FindDefect(RecordBatchStatus status, RecordBatchView batch) =>
         status == RecordBatchStatus.Ok && batch.Magic < 2
             ? new($"The source has messages of the format before Kafka 0.11 at offset {batch.BaseOffset}, which cannot be copied.")
-        : status != RecordBatchStatus.Ok || !batch.IsCrcValid() || batch.LastOffsetDelta < 0 || batch.BaseOffset >= source.End
-            ? new($"The source's batch at offset {FetchOffset} is damaged.")
+        : status != RecordBatchStatus.Ok || !batch.IsCrcValid() || batch.LastOffsetDelta < 0 ? Damaged()
         : null;
 
     private CopyException? FindMissedDeletes(RecordBatchView batch) =>

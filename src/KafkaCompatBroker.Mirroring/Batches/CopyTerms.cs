@@ -22,7 +22,11 @@ public sealed record SourceLog(int Lane, LogRange Range)
 }
 
 /// <summary>What the destination has of a partition.</summary>
-public sealed record CopiedLog(LogRange Range, BatchMark? LastBatch);
+public sealed record CopiedLog(LogRange Range, BatchMark? LastBatch)
+{
+    /// <summary>The most bytes that one append may have.</summary>
+    public int AppendBytesMax { get; init; } = int.MaxValue;
+}
 
 /// <summary>How a partition is copied.</summary>
 public sealed record CopyRules

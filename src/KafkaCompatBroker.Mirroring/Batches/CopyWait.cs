@@ -63,7 +63,9 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
                 _seenEnds[copy] = end;
             }
 
-            if (HasReached(copy, range.End) || copy.IsFailed || copy.IsRemoved) return true;
+            bool hasEnded = HasReached(copy, range.End) || copy.IsFailed || copy.IsRemoved;
+            if (copy.TakeWarning() is { } warning) report.Warn(warning);
+            if (hasEnded) return true;
             left += range.End - end;
             return false;
         });

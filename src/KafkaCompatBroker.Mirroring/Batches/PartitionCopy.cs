@@ -23,6 +23,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     private volatile bool _isFailed;
     private volatile bool _isOpen;
     private long _end = -1;
+    private string? _warning;
 
     public PointTopic Topic { get; set; } = topic;
 
@@ -74,6 +75,9 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>How often it has been closed since it last went on.</summary>
     public int Interruptions { get; private set; }
 
+    /// <summary>What the user should know and has not been told; null if there is nothing.</summary>
+    public string? TakeWarning() => Interlocked.Exchange(ref _warning, null);
+
     /// <summary>Begins at the end of what the destination has. Returns false if the partition has failed.</summary>
     public bool TryOpen(CopiedLog copied, SourceLog source, Func<byte[]> readLastBatch)
     {
@@ -101,6 +105,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
         {
             Piece? piece = Cursor.Take(fetched, TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs), StartMax);
             HasMetGap |= Cursor.HasMetGap;
+            if (Cursor.HasFilledInTimestamp) _warning ??= $"{Key.Topic}: batches without a largest timestamp get that of their records.";
             return piece;
         }
         catch (CopyException failure)

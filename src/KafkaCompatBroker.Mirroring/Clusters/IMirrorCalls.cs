@@ -13,6 +13,9 @@ public interface IMirrorCalls
     /// <summary>Those that are down count too.</summary>
     int CountBrokers();
 
+    /// <summary>The value at one of the brokers; null if the user may not read it.</summary>
+    string? ReadBrokerProperty(string name);
+
     DescribeMirrorsResponse Describe();
 
     AlterMirrorsResponse Send(AlterMirrorsRequest request);

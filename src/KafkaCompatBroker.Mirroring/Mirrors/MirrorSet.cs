@@ -175,6 +175,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                 Dictionary<string, string?> changes =
                     mirror.PropertiesUnder(terms).Changes(mirror.Source!.Properties, ours[name].Properties);
                 if (changes.Count == 0) return;
+                terms.Properties.Report(mirror.Source, report);
                 report.Change(
                     $"{string.Join(", ", changes.Keys)} of {name}", "change",
                     () => terms.Destination.Settings.Alter(ConfigResourceType.Topic, name, changes));

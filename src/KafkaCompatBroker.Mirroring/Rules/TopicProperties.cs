@@ -58,7 +58,12 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
 
     public Dictionary<string, string> ForCopy(IReadOnlyDictionary<string, string> source)
     {
-        Dictionary<string, string> properties = source.Where(property => IsCopied(property.Key)).ToDictionary();
+        Dictionary<string, string> properties = [];
+        foreach ((string name, string value) in source.Where(property => IsCopied(property.Key)))
+        {
+            if (SourceValues.Nearest(name, value) is { } nearest) properties[name] = nearest;
+        }
+
         // The destination's default is never weaker than this, and may be stronger.
         if (!IsSameCluster && Number(properties, MinInSyncReplicas) == 1) properties.Remove(MinInSyncReplicas);
         foreach ((string name, string value) in overrides) properties[name] = value;
@@ -69,14 +74,21 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
 
     /// <summary>The source's properties that the copy does not get, although the operator has not asked for that.</summary>
     public IEnumerable<string> LeftOut(IReadOnlyDictionary<string, string> source) =>
-        source.Keys.Where(name => filter.HasProperty(name) && !IsCopied(name) && !IsOverridden(name)).Order(StringComparer.Ordinal);
+        source.Keys.Where(name => filter.HasProperty(name) && !IsOverridden(name))
+            .Where(name => !IsCopied(name) || SourceValues.Nearest(name, source[name]) is null).Order(StringComparer.Ordinal);
 
-    /// <summary>Says which properties of a topic its copy does not get.</summary>
+    /// <summary>Says which properties of a topic its copy does not get, or gets with another value.</summary>
     public void Report(PointTopic source, CopyReport report)
     {
         if (string.Join(", ", LeftOut(source.Properties)) is { Length: > 0 } list)
         {
             report.Warn($"{source.Name}: these properties are not copied; --config sets them: {list}");
+        }
+
+        foreach ((string name, string value) in source.Properties.Where(property => IsCopied(property.Key)))
+        {
+            if (SourceValues.Nearest(name, value) is not { } nearest || nearest == value) continue;
+            report.Warn($"{source.Name}: {name}={value} is not allowed here, and becomes {nearest}; --config sets another value.");
         }
     }
 
@@ -102,7 +114,8 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         properties.GetValueOrDefault(CleanupPolicy, "delete").Contains(policy, StringComparison.Ordinal);
 
     private static long? Number(IReadOnlyDictionary<string, string> properties, string name) =>
-        long.TryParse(properties.GetValueOrDefault(name), CultureInfo.InvariantCulture, out long number) ? number : null;
+        properties.TryGetValue(name, out string? value)
+        && long.TryParse(SourceValues.Nearest(name, value), CultureInfo.InvariantCulture, out long number) ? number : null;
 
     private static bool IsAboutCluster(string name) =>
         name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);

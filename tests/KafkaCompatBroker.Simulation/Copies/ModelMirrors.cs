@@ -26,6 +26,8 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
 
     public int CountBrokers() => 1;
 
+    public string? ReadBrokerProperty(string name) => name == "remote.log.storage.system.enable" ? "true" : null;
+
     public DescribeMirrorsResponse Describe()
     {
         cluster.Request();

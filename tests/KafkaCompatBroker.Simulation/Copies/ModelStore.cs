@@ -23,7 +23,8 @@ internal sealed class ModelStore(CopyHistory history) : IBackupStore
 
     public IEnumerable<ListedObject> ListUnfinished() => [];
 
-    public StoredPoint Read(PointKey point) => Points.GetValueOrDefault(point.Key) ?? throw new LostObjectException($"{point.Key} is missing.");
+    public StoredPoint Read(PointKey point) =>
+        Points.GetValueOrDefault(point.Key) ?? throw new LostObjectException($"{point.Key} is missing.");
 
     public Memory<byte> Read(LogObject stored, Memory<byte> room)
     {
