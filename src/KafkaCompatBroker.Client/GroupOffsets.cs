@@ -12,8 +12,8 @@ public readonly record struct CommittedOffset(long Offset, int LeaderEpoch = -1)
 /// <summary>The offsets that a group committed.</summary>
 public static class GroupOffsets
 {
-    private const short NamesHighest = 9;
-    private const short SeveralGroupsLowest = 8;
+    public const short NamesHighest = 9;
+    public const short SeveralGroupsLowest = 8;
 
     /// <summary>All committed offsets, in the order of the response.</summary>
     public static Dictionary<TopicPartition, CommittedOffset> Committed(ClusterClient client, string group) => client.Retry(
@@ -27,7 +27,13 @@ public static class GroupOffsets
     {
         OffsetFetchRequest request = coordinator.VersionOf(ApiKey.OffsetFetch) >= SeveralGroupsLowest
             ? new() { Groups = [new() { GroupId = group, Topics = null }] } : new() { GroupId = group, Topics = null };
-        OffsetFetchResponse response = coordinator.Call<OffsetFetchRequest, OffsetFetchResponse>(request, NamesHighest);
+        return Read(coordinator.Call<OffsetFetchRequest, OffsetFetchResponse>(request, NamesHighest));
+    }
+
+    /// <summary>The offsets in a response for one group.</summary>
+    /// <exception cref="ServerErrorException">It has an error.</exception>
+    public static Dictionary<TopicPartition, CommittedOffset> Read(OffsetFetchResponse response)
+    {
         ErrorCode error = response.Groups.FirstOrDefault()?.ErrorCode ?? response.ErrorCode;
         if (error != ErrorCode.None) throw new ServerErrorException(error);
         var ofGroups =

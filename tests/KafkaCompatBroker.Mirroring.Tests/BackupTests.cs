@@ -23,7 +23,8 @@ public sealed class BackupTests
         Point read = new("cluster", 0, [new("t", default, [new(10, 30)])]) { Groups = [new("g", false, [new("t", 0, committed, "")])] };
         Point stored = read with { Topics = [new("t", default, [new(20, 30)])] };
 
-        Assert.Equal(isFound, PurgedWork.Find(read, stored).Contains(new("t", 0)));
+        Assert.Equal(isFound, PurgedWork.Find(read, stored, read.Groups).Contains(new("t", 0)));
+        Assert.Single(PurgedWork.Find(read with { Groups = [] }, stored, later: read.Groups));
         Assert.True(PurgedWork.IsPossible(read with { Groups = [] }, stored));
         Assert.False(PurgedWork.IsPossible(read, read));
     }

@@ -82,7 +82,8 @@ public sealed class CopyCursorTests
     {
         Broken("another record at offset 3", () => Cursor(Batch(0, 4), UpTo20).Take(Fetch(UpTo20, Batch(3, 7, "other"))));
         Broken("ends at offset 3", () => Cursor(Batch(0, 4), new(0, 3)));
-        Broken("offsets 5 to 8", () => Cursor(Batch(0, 4), new(9, 20)));
+        Broken("offsets 5 to 8", () => Cursor(Batch(0, 4), new(9, 20), new()));
+        Broken("offsets 5 to 8", () => Cursor(Batch(0, 4), new(9, 20), new() { IsForCluster = true, FollowsStart = false }));
 
         static void Broken(string text, Func<object?> step)
         {
@@ -93,18 +94,20 @@ public sealed class CopyCursorTests
     }
 
     [Theory]
-    [InlineData(5, 1, false)]
-    [InlineData(6, 1, true)]
-    [InlineData(5, 2, true)]
-    public void A_copy_that_may_have_missed_tombstones_fails_at_a_gap(long first, long step, bool fails)
+    [InlineData(5, 1, 0, 0, false)]
+    [InlineData(6, 1, 0, 0, true)]
+    [InlineData(5, 2, 0, 0, true)]
+    [InlineData(6, 2, 5, 20, true)]
+    [InlineData(6, 2, 6, 20, false)]
+    [InlineData(6, 2, 7, 20, true)]
+    public void A_gap_is_passed_only_if_it_is_known_to_hide_no_tombstone(long first, long step, long tombstone, long knownEnd, bool fails)
     {
         byte[] next = Batch(new() { BaseOffset = first }, [first, first + step]);
         CopyCursor cursor = Cursor(Batch(0, 4), UpTo20);
 
-        Exception? failure = Record.Exception(() => cursor.Take(Fetch(UpTo20, Batch(0, 4), next), mayHaveMissedDeletes: true));
+        Exception? failure = Record.Exception(() => cursor.Take(Fetch(UpTo20, Batch(0, 4), next), new([tombstone], knownEnd)));
 
-        Assert.Equal(fails, cursor.HasMetGap);
-        Assert.Equal(fails, failure is CopyException { NeedsNewCopy: true });
+        Assert.Equal(fails, failure is CopyException { NeedsKeyCheck: true });
         Assert.NotNull(Cursor(Batch(0, 4), UpTo20).Take(Fetch(UpTo20, Batch(0, 4), next)));
     }
 

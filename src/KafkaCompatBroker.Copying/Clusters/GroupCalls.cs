@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
-using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -16,8 +15,14 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
         .CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", new(), static response => (response.ErrorCode, null))
         .SelectMany(each => ToListed(each.Broker, each.Response.Groups)).DistinctBy(static group => group.Id).ToArray();
 
-    public Dictionary<string, FetchedGroup> Fetch(IReadOnlyList<ListedGroup> groups) =>
-        groups.ToDictionary(static group => group.Id, FetchAlone);
+    public Dictionary<string, FetchedGroup> Fetch(IReadOnlyList<ListedGroup> groups) => new OffsetFetches(cluster).Run(groups);
+
+    public string[] FindReaders(IReadOnlyList<ListedGroup> groups, IReadOnlySet<string> topics) =>
+    [
+        .. groups.GroupBy(static group => (Broker: group.Coordinator!.Value, group.Type), static group => group.Id)
+            .SelectMany(same => ReadAssignments(same.Key.Broker, same.Key.Type, [.. same]))
+            .Where(each => topics.Contains(each.Topic)).Select(static each => each.Group).Distinct(),
+    ];
 
     public void Commit(PointGroup group)
     {
@@ -56,6 +61,8 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
         return groups.Select(group => new ListedGroup(group.GroupId, group.ProtocolType == Share)
         {
             Coordinator = broker,
+            Type = group.GroupType.ToLowerInvariant(),
+            HadMembers = group.ProtocolType is not ("" or Share),
             HasMembers = states[group.GroupId].FirstOrDefault(group.GroupState) is not ("Empty" or "Dead"),
         });
     }
@@ -63,54 +70,26 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     private DescribeGroupsResponse Describe(int broker, string[] ids) =>
         cluster.Admin.CallBroker<DescribeGroupsRequest, DescribeGroupsResponse>("describeGroups", broker, new() { Groups = ids });
 
-    private FetchedGroup FetchAlone(ListedGroup group)
+    /// <summary>A share group has offsets as soon as it has an assignment, so it need not be described.</summary>
+    private IEnumerable<(string Group, string Topic)> ReadAssignments(int broker, string type, string[] ids) => type switch
     {
-        try
-        {
-            return new(Read(group.Id, group.IsShareGroup, group.Coordinator));
-        }
-        catch (CommandFailure refusal)
-        {
-            return new([], refusal);
-        }
-    }
-
-    private GroupOffset[] Read(string id, bool isShare, int? coordinator) => cluster.Needing(
-        $"DESCRIBE on the group {id}",
-        () => cluster.Admin.Retry("listGroupOffsets", () =>
-        {
-            // The known coordinator saves a request, but only the first attempt trusts it.
-            int? known = coordinator;
-            coordinator = null;
-            ServerConnection server = cluster.Admin.Broker(known ?? cluster.Admin.Coordinator(CoordinatorKind.Group, id).NodeId);
-            try
-            {
-                return isShare ? ReadShareOffsets(server, id) : GroupOffsets.Fetch(server, id).ToArray(static each =>
-                    new GroupOffset(each.Key.Topic, each.Key.Partition, each.Value.Offset, each.Value.Metadata ?? ""));
-            }
-            catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.GroupIdNotFound)
-            {
-                return [];
-            }
-        }));
-
-    private static GroupOffset[] ReadShareOffsets(ServerConnection coordinator, string id)
-    {
-        DescribeShareGroupOffsetsResponse response = coordinator.Call<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-            new() { Groups = [new() { GroupId = id, Topics = null }] });
-        List<GroupOffset> offsets = [];
-        foreach (DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group in response.Groups)
-        {
-            if (group.ErrorCode != ErrorCode.None) throw new ServerErrorException(group.ErrorCode, group.ErrorMessage);
-            foreach (var (topic, each) in group.Topics.SelectMany(static topic => topic.Partitions.Select(each => (topic.TopicName, each))))
-            {
-                if (each.ErrorCode != ErrorCode.None) throw new ServerErrorException(each.ErrorCode, each.ErrorMessage);
-                if (each.StartOffset >= 0) offsets.Add(new(topic, each.PartitionIndex, each.StartOffset, ""));
-            }
-        }
-
-        return [.. offsets];
-    }
+        Share => [],
+        "consumer" =>
+            from each in cluster.Admin.CallBroker<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
+                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from topic in each.Members.SelectMany(static member => member.TargetAssignment.TopicPartitions)
+            select (each.GroupId, topic.TopicName),
+        "streams" =>
+            from each in cluster.Admin.CallBroker<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
+                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from topic in (each.Topology?.Subtopologies ?? []).SelectMany(static part => part.SourceTopics)
+            select (each.GroupId, topic),
+        _ =>
+            from each in Describe(broker, ids).Groups
+            where each.ProtocolType == "consumer"
+            from partition in each.Members.SelectMany(static member => ClassicMessages.ReadAssignment(member.MemberAssignment))
+            select (each.GroupId, partition.Topic),
+    };
 
     private static void AlterShareOffsets(ClusterClient client, string id, IReadOnlyList<GroupOffset> offsets)
     {

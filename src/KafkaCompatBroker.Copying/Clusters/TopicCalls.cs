@@ -1,6 +1,8 @@
+using System.Runtime.InteropServices;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -10,12 +12,49 @@ namespace KafkaCompatBroker.Copying.Clusters;
 /// <summary>The requests that describe topics and their logs.</summary>
 internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
 {
-    public ListedTopic[] List() => cluster.ListTopics().Where(static topic => topic.Name is not null).ToArray(ToListed);
+    private const int ReadBytes = 2 * 1024 * 1024;
+    private const string Throttled = "the fetch is over the quota of this user.";
+
+    // A busy broker may respond without records although it has some.
+    private const int EmptyReadsMax = 10;
+    private const int EmptyReadPauseMs = 200;
+
+    // From the last listing, until a request to the leader fails. It saves a round trip for each request.
+    private Dictionary<TopicPartition, LedPartition> _leaders = [];
+
+    public ListedTopic[] List()
+    {
+        MetadataResponse.MetadataResponseTopic[] topics = Array.FindAll(cluster.ListTopics(), static topic => topic.Name is not null);
+        _leaders = [];
+        foreach (LedPartition led in topics.SelectMany(LedPartition.AllOf).Where(static led => led.Leader >= 0)) _leaders[led.Key] = led;
+        return topics.ToArray(ToListed);
+    }
+
+    public string[] FindUndeleted(IReadOnlyCollection<string> names) => names.Count == 0 ? [] :
+    [
+        .. names.Except(
+            from topic in cluster.Admin.Metadata("metadata", names).Topics
+            where topic.ErrorCode == ErrorCode.UnknownTopicOrPartition
+            select topic.Name!),
+    ];
+
+    public Fetched Read(TopicPartition partition, long offset) => cluster.Needing(
+        $"READ on the topic {partition.Topic}", () => cluster.Admin.Retry("fetch", () => ReadOnce(partition, offset)));
+
+    public Dictionary<long, bool> FindCommitting(IReadOnlyCollection<long> producerIds)
+    {
+        if (producerIds.Count == 0 || !cluster.Serves(ApiKey.ListTransactions)) return [];
+        return cluster.Admin.CallAll<ListTransactionsRequest, ListTransactionsResponse>(
+                "listTransactions", new() { ProducerIdFilters = [.. producerIds] }, static _ => default)
+            .SelectMany(static each => each.Response.TransactionStates).GroupBy(static state => state.ProducerId)
+            .ToDictionary(static same => same.Key, static same => same.Any(static state => state.TransactionState == "PrepareCommit"));
+    }
 
     public Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind)
     {
         long time = kind == OffsetKind.LogStart ? OffsetListing.Earliest : OffsetListing.Latest;
-        var listed = cluster.ListOffsets(cluster.LeadersOf(partitions), time, isCommitted: kind == OffsetKind.LastStable);
+        var listed = cluster.ListOffsets(LeadersOf(partitions), time, isCommitted: kind == OffsetKind.LastStable);
+        foreach (ListedOffset failed in listed.Values.Where(static each => each.Error != ErrorCode.None)) _leaders.Remove(failed.Partition);
         return partitions.ToDictionary(
             static partition => partition,
             partition => listed.GetValueOrDefault(partition) is { } each ? (each.Offset, each.Error) : (-1, ErrorCode.LeaderNotAvailable));
@@ -73,6 +112,37 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
         {
             return new();
         }
+    }
+
+    private LedPartition[] LeadersOf(IReadOnlyList<TopicPartition> partitions)
+    {
+        foreach (LedPartition led in cluster.LeadersOf([.. partitions.Where(key => !_leaders.ContainsKey(key))])) _leaders[led.Key] = led;
+        return [.. partitions.Select(key => _leaders.GetValueOrDefault(key)).OfType<LedPartition>()];
+    }
+
+    private Fetched ReadOnce(TopicPartition partition, long offset)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            LedPartition leader = LeadersOf([partition]) is [var led] ? led : throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
+            _leaders.Remove(partition);
+            FetchResponse.PartitionData data = cluster.Partitions.FetchAsync(new(leader, offset, ReadBytes)).GetAwaiter().GetResult();
+            if (data.ErrorCode == ErrorCode.OffsetOutOfRange && attempt < EmptyReadsMax)
+            {
+                offset = Math.Min(Math.Max(offset, OffsetOf(OffsetKind.LogStart)), OffsetOf(OffsetKind.HighWatermark));
+                continue;
+            }
+
+            if (data.ErrorCode == ErrorCode.ThrottlingQuotaExceeded) throw new ServerErrorException(ErrorCode.RequestTimedOut, Throttled);
+            if (data.ErrorCode != ErrorCode.None) throw new ServerErrorException(data.ErrorCode);
+            _leaders[partition] = leader;
+            Fetched fetched = new(MemoryMarshal.AsMemory(data.Records.GetValueOrDefault()), new(data.LogStartOffset, data.HighWatermark));
+            if (!fetched.Batches.IsEmpty || offset >= data.HighWatermark || attempt >= EmptyReadsMax) return fetched;
+            Thread.Sleep(EmptyReadPauseMs);
+        }
+
+        long OffsetOf(OffsetKind kind) => ListOffsets([partition], kind)[partition] is var (found, error) && error == ErrorCode.None
+            ? found : throw new ServerErrorException(error);
     }
 
     private ListedTopic ToListed(MetadataResponse.MetadataResponseTopic topic)

@@ -46,7 +46,13 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
             foreach (var some in led.Chunk(PartitionsPerFetch)) ReadLastBatches(led.Key, [.. some], frame, opened);
         }
 
-        return opened.ToDictionary(static each => each.Key, each => each.Value with { AppendBytesMax = _bodyBytesMax - PartitionBytes });
+        return opened.ToDictionary(
+            static each => each.Key,
+            each => each.Value with
+            {
+                AppendBytesMax = _bodyBytesMax - PartitionBytes,
+                FindOpenTransactions = () => TopicCalls.FindOpenTransactions(cluster, [LeaderOf(each.Key)]).Values.FirstOrDefault(),
+            });
     }
 
     public byte[] ReadLastBatch(PartitionCopy copy, long end)

@@ -46,8 +46,10 @@ public sealed class BackupLog(PointPartition? earlier)
     /// tombstones for their keys: delete.retention.ms may have been lowered and set back since.
     /// </summary>
     /// <param name="firstPointMs">The time of the first point that this run has read.</param>
-    public void NoteGap(long firstPointMs) =>
-        MayLackTombstones |= !_isRestarted && earlier is { Objects.Count: > 0 } && earlier.CompleteAtMs < firstPointMs;
+    public void NoteGap(long firstPointMs) => MayLackTombstones |= ContinuesEarlierRun(firstPointMs);
+
+    public bool ContinuesEarlierRun(long firstPointMs) =>
+        !_isRestarted && earlier is { Objects.Count: > 0 } && earlier.CompleteAtMs < firstPointMs;
 
     /// <summary>Notes a piece that is durable; <paramref name="stored"/> is null if it needed no object.</summary>
     public void Add(Piece piece, (LogObject Object, BatchMark LastBatch)? stored)

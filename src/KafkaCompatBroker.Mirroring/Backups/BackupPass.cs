@@ -16,7 +16,6 @@ internal sealed class BackupPass(
     private readonly BackupLogs _logs = new(store, run, report);
     private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
     private readonly HashSet<TopicPartition> _replaced = [];
-    private HashSet<TopicPartition> _purged = [];
     private long? _firstPointMs;
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
@@ -49,30 +48,34 @@ internal sealed class BackupPass(
         // The topic may have been compacted only for an erasure.
         PartitionCopy[] withGaps = [.. _copies.Values.Where(static copy => copy.HasMetGap)];
         foreach (PartitionCopy copy in withGaps) _logs[copy.Key].NoteGap(_firstPointMs.Value);
-        Compacted = [.. from copy in withGaps where copy.IsDone && TopicProperties.IsCompacted(copy.Topic.Properties) select copy.Key];
+        Compacted =
+        [
+            .. from copy in withGaps
+               where copy.IsDone && (TopicProperties.IsCompacted(copy.Topic.Properties) || _logs[copy.Key].MayLackTombstones)
+               select copy.Key,
+        ];
         Point stored = Finish(point);
-        _purged = PurgedWork.Find(point, stored);
         HasMetDeletions = PurgedWork.IsPossible(point, stored);
         return stored;
     }
 
     /// <summary>The point of the last pass, with what all passes have found.</summary>
-    public Point Conclude(Point point) => point with
+    public Point Conclude(Point point, IReadOnlySet<TopicPartition> purged) => point with
     {
         Topics = point.Topics.ToArray(topic =>
         {
             PointPartition[] partitions = topic.Partitions.ToArray((partition, index) => partition with
             {
                 IsReplaced = _replaced.Contains(new(topic.Name, index)),
-                Problem = partition.Problem ?? FindRemoval(new(topic.Name, index)),
+                Problem = partition.Problem ?? FindRemoval(new(topic.Name, index), purged),
             });
             return topic with { Partitions = partitions };
         }),
     };
 
-    private string? FindRemoval(TopicPartition key) =>
+    private string? FindRemoval(TopicPartition key, IReadOnlySet<TopicPartition> purged) =>
         Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
-        : _purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
+        : purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
             + "again, with a higher --bytes-per-second if that is set."
         : null;
 
@@ -90,10 +93,14 @@ internal sealed class BackupPass(
         foreach ((int index, PointPartition partition) in topic.Partitions.Index())
         {
             PointPartition? stored = earlier?.Partitions.ElementAtOrDefault(index);
-            _logs[new(topic.Name, index)] = new(stored);
+            BackupLog log = _logs[new(topic.Name, index)] = new(stored);
             if (partition.Problem is not null) continue;
-            _copies[new(topic.Name, index)] =
-                new(topic, index, new() { Limit = partition.End }) { CompleteAtMs = stored?.CompleteAtMs ?? timeMs };
+            _copies[new(topic.Name, index)] = new(topic, index, new() { Limit = partition.End })
+            {
+                // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
+                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value) ? long.MaxValue : stored?.CompleteAtMs ?? timeMs,
+                TrustsDeleteRetention = true,
+            };
         }
 
         return topic.Properties.Count == 0 && earlier is not null ? topic with { Properties = earlier.Properties } : topic;
@@ -135,8 +142,12 @@ internal sealed class BackupPass(
     {
         using ICopier copier = startCopier(_logs);
         copier.Add(_copies.Values);
-        new CopyWait(report, copier, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
-            .Run(cluster.TimeoutMs);
+        CopyWait wait = new(report, copier, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
+        {
+            Readers = copy =>
+                (store.OpenLog(_logs[copy.Key].Objects, _logs[copy.Key].Copied.Range), offset => cluster.Topics.Read(copy.Key, offset)),
+        };
+        wait.Run(cluster.TimeoutMs);
         Bytes = copier.Bytes;
     }
 

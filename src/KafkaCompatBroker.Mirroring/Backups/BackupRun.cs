@@ -27,13 +27,14 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         PointKey[] keys = store.ListPoints();
         Point? previous = ReadPrevious(keys, pattern?.ToString());
         long afterMs = keys.LastOrDefault()?.TimeMs ?? 0;
-        Point point = ReadPoint(pattern, afterMs, previous);
+        Point point = ReadPoint(pattern, afterMs, previous, previous);
         if (previous is not null) RequireSameCluster(previous, point);
         BackupPass pass = new(cluster, store, report, StartCopier, Name);
 
         // The copy may take hours, so what cannot be read is named first. A later pass may still read it.
         foreach (CopyProblem problem in report.IsDryRun ? [] : point.AllProblems()) report.Warn($"So far: {problem.Text}");
-        point = pass.Run(point, previous);
+        Point read = point;
+        point = pass.Run(read, previous);
         if (report.IsDryRun)
         {
             report.Problems(point.AllProblems());
@@ -44,10 +45,13 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
         for (int passes = 1; (pass.Compacted.Count > 0 || pass.HasMetDeletions) && passes < PassesMax; passes++)
         {
-            point = pass.Run(ReadPoint(pattern, afterMs, point), point);
+            read = ReadPoint(pattern, afterMs, point, previous);
+            point = pass.Run(read, point);
         }
 
-        point = pass.Conclude(point) with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, filter) };
+        PointGroup[] later = pass.HasMetDeletions ? new GroupReader(cluster, report, filter).Read([], static _ => true).Groups : [];
+        point = pass.Conclude(point, PurgedWork.Find(read, point, later));
+        point = point with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, filter) };
         report.Problems(point.AllProblems());
         store.Write(point, Name);
         report.Say(
@@ -100,7 +104,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         return newest;
     }
 
-    private Point ReadPoint(ITopicSelection? pattern, long afterMs, Point? earlier)
+    private Point ReadPoint(ITopicSelection? pattern, long afterMs, Point? earlier, Point? previous)
     {
         PointReader reader = new(cluster, report, filter, pattern) { KnownGroups = earlier?.Groups ?? [] };
         PointTopic[] topics = reader.ReadTopics();
@@ -116,7 +120,8 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
                    ProblemKind.Records, $"The topic {name} of --topics does not exist, is left out, or the user lacks DESCRIBE on it."),
         ];
         ClusterSettings settings = pattern is null ? ReadSettings(problems) : new();
-        Point point = reader.Read(topics);
+        Point point = reader.Read();
+        if (previous is not null && previous.Selection == pattern?.ToString()) problems.AddRange(FindHidden(previous, point));
         Subject[] subjects = cluster.Registry is not { } registry ? [] : Read("schemas", registry.ReadAll, problems);
         problems.AddRange(point.Problems);
         return point with
@@ -128,6 +133,12 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
             Problems = problems,
         };
     }
+
+    /// <summary>A topic that is not listed counts as deleted only if the cluster says so.</summary>
+    private IEnumerable<CopyProblem> FindHidden(Point previous, Point point) => cluster.Topics
+        .FindUndeleted([.. previous.Topics.Select(static topic => topic.Name).Except(point.Topics.Select(static topic => topic.Name))
+            .Where(filter.HasTopic)])
+        .Select(static name => new CopyProblem(ProblemKind.Records, $"{name} is no longer listed: the user may lack DESCRIBE on it."));
 
     private ClusterSettings ReadSettings(List<CopyProblem> problems)
     {

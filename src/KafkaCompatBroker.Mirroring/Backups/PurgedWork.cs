@@ -16,17 +16,24 @@ public static class PurgedWork
 
     /// <param name="read">The point as it was read from the source.</param>
     /// <param name="stored">The same point with what was stored.</param>
-    public static HashSet<TopicPartition> Find(Point read, Point stored)
+    /// <param name="later">The groups as they are after the copy. One that had no offset in the point had yet to read all records.</param>
+    public static HashSet<TopicPartition> Find(Point read, Point stored, IReadOnlyList<PointGroup> later)
     {
-        var topics = read.Topics.Zip(stored.Topics).ToDictionary(static pair => pair.First.Name);
+        Dictionary<TopicPartition, PointPartition> before = read.AllPartitions();
+        Dictionary<TopicPartition, PointPartition> after = stored.AllPartitions();
+        var first =
+            Positions(later).Where(each => before.ContainsKey(each.Key)).Select(each => each with { Next = before[each.Key].Start });
         return
         [
-            .. from offset in read.Groups.SelectMany(static each => each.Offsets)
-               let before = topics[offset.Topic].First.Partitions[offset.Partition]
-               let after = topics[offset.Topic].Second.Partitions[offset.Partition]
+            .. from position in Positions(read.Groups).UnionBy(first, static each => (each.Group, each.Key))
+               let key = position.Key
+
                // A group below the start has lost those records at the source too.
-               where after.Problem is null && before.Start <= offset.Offset && offset.Offset < after.Start
-               select offset.Key(),
+               where after[key].Problem is null && before[key].Start <= position.Next && position.Next < after[key].Start
+               select key,
         ];
+
+        static IEnumerable<(string Group, TopicPartition Key, long Next)> Positions(IEnumerable<PointGroup> groups) =>
+            groups.SelectMany(static group => group.Offsets.Select(offset => (group.Id, offset.Key(), offset.Offset)));
     }
 }

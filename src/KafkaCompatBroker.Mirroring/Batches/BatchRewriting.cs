@@ -1,10 +1,11 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Mirroring.Batches;
 
-/// <summary>The ways in which a copied batch can differ from the source's.</summary>
+/// <summary>The ways in which the batches of a copy can differ from the source's.</summary>
 public static class BatchRewriting
 {
     /// <summary>Marks the producer id, so that no producer of the destination has it. The checksum must have been verified.</summary>
@@ -53,6 +54,15 @@ public static class BatchRewriting
         RecordBatchEdit.SetMaxTimestamp(batch, TimestampType.CreateTime, 0);
         return batch;
     }
+
+    /// <summary>Markers that abort transactions, at the offsets from <paramref name="first"/> on.</summary>
+    public static byte[] Aborts(long first, IEnumerable<OpenTransaction> transactions) => [.. transactions.SelectMany((open, index) =>
+    {
+        byte[] marker = ControlRecords.EndTransactionMarker(
+            commit: false, open.ProducerId, open.ProducerEpoch, Math.Max(0, open.CoordinatorEpoch), timestampMs: 0);
+        RecordBatchEdit.SetBaseOffset(marker, first + index);
+        return marker;
+    })];
 
     /// <summary>The batch without its records below an offset.</summary>
     /// <exception cref="RecordFormatException">Its records are malformed.</exception>

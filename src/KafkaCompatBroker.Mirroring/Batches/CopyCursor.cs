@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -31,8 +32,11 @@ public sealed class CopyCursor
     // The base offset of the last batch that lay behind a gap and beyond the high watermark of its response.
     private long _doubted = -1;
 
-    // Whether a gap in the current response ends the copy, because it may hide tombstones that the destination needs.
-    private bool _refusesGaps;
+    // Decides which gaps of the current response hide no tombstone that the destination needs; null if none can.
+    private KnownDeletes? _deletes;
+
+    // The destination's open transactions, if the source has deleted offsets that may have had their markers. They are aborted there.
+    private OpenTransaction[] _orphans = [];
 
     /// <param name="copied">What the destination has.</param>
     /// <param name="source">The source's log, read after <paramref name="copied"/>, which another command may be extending.</param>
@@ -44,7 +48,12 @@ public sealed class CopyCursor
         (_start, End) = copied.Range;
         bool isEmpty = copied.Range.IsEmpty;
         if (source.End < End) throw Broken($"The source ends at offset {source.End}, before the end of the copy at {End}.");
-        if (source.Start > End && !isEmpty)
+        if (source.Start > End && End > 0 && rules.SkipsDeleted)
+        {
+            _orphans = copied.FindOpenTransactions() ?? throw new CopyException("The open transactions of the copy cannot be read.");
+        }
+
+        if (source.Start > End && (rules.SkipsDeleted ? _orphans.Length > source.Start - End : !isEmpty))
         {
             throw Broken($"The source deleted the offsets {End} to {source.Start - 1} before they were copied.");
         }
@@ -57,7 +66,7 @@ public sealed class CopyCursor
         _rules = rules;
         _appendBytesMax = copied.AppendBytesMax;
         _readLastBatch = readLastBatch;
-        _unproven = isEmpty || source.Start == End ? null : copied.LastBatch;
+        _unproven = isEmpty || source.Start >= End ? null : copied.LastBatch;
         _sourceStart = rules.FollowsStart || isEmpty ? source.Start : _start;
         _next = Math.Max(End, source.Start);
         _gapEnd = _next >= Math.Min(source.End, rules.Limit) ? _next : 0;
@@ -69,8 +78,8 @@ public sealed class CopyCursor
     /// <summary>Whether the destination has no record.</summary>
     public bool IsEmpty => _start >= End;
 
-    /// <summary>Whether the source has lacked an offset that this cursor asked for.</summary>
-    public bool HasMetGap { get; private set; }
+    /// <summary>How often the source has lacked an offset that this cursor asked for.</summary>
+    public long Gaps { get; private set; }
 
     /// <summary>Whether a batch has got the largest timestamp that its header lacked.</summary>
     public bool HasFilledInTimestamp { get; private set; }
@@ -87,19 +96,19 @@ public sealed class CopyCursor
 
     /// <summary>Takes the response to a fetch at <see cref="FetchOffset"/>. Returns the next append, or null if there is none.</summary>
     /// <param name="fetched">The response.</param>
-    /// <param name="mayHaveMissedDeletes">The topic is compacted, and the copy has been behind for longer than delete.retention.ms.</param>
+    /// <param name="deletes">Given if the topic is compacted and a gap may hide tombstones.</param>
     /// <param name="startMax">Copied records from this offset on stay, although the source has deleted them.</param>
     /// <exception cref="CopyException">The first new batch cannot be copied, or the source does not continue the copy.</exception>
-    public Piece? Take(Fetched fetched, bool mayHaveMissedDeletes = false, long startMax = CopyRules.NoLimit)
+    public Piece? Take(Fetched fetched, KnownDeletes? deletes = null, long startMax = CopyRules.NoLimit)
     {
-        if (IsEmpty) startMax = CopyRules.NoLimit;
-        _refusesGaps = mayHaveMissedDeletes && !IsEmpty;
+        if (End == 0) startMax = CopyRules.NoLimit;
+        _deletes = IsEmpty ? null : deletes;
         long expectedEnd = End;
         Memory<byte> batches;
         try
         {
             if (!TryProve(fetched)) return null;
-            batches = TakeBatches(fetched);
+            batches = _orphans.Length > 0 ? AbortOrphans() : TakeBatches(fetched);
         }
         catch (RecordFormatException cause)
         {
@@ -109,7 +118,7 @@ public sealed class CopyCursor
         if (fetched.IsGapToEnd) _gapEnd = Math.Min(fetched.Range.End, _rules.Limit);
         if (batches.IsEmpty && _gapEnd > End)
         {
-            if (_next < _gapEnd && MeetGap() is { } missed) throw missed;
+            if (_next < _gapEnd && MeetGap(_deletes?.AllowsGap(_next, _gapEnd)) is { } missed) throw missed;
             batches = BatchRewriting.Empty(_gapEnd);
             End = _next = _gapEnd;
         }
@@ -129,6 +138,14 @@ public sealed class CopyCursor
     {
         if (IsProven && End <= _next && (bytes > 0 ? End > endBefore : End == endBefore)) return;
         throw new InvalidOperationException($"A copy went from offset {endBefore} to {End} with {bytes} bytes, and continues at {_next}.");
+    }
+
+    private byte[] AbortOrphans()
+    {
+        byte[] markers = BatchRewriting.Aborts(End, _orphans);
+        End += _orphans.Length;
+        _orphans = [];
+        return markers;
     }
 
     private bool TryProve(Fetched fetched)
@@ -243,13 +260,12 @@ public sealed class CopyCursor
         : null;
 
     private CopyException? FindMissedDeletes(RecordBatchView batch) =>
-        batch.BaseOffset > _next || batch.RecordCount <= batch.LastOffsetDelta ? MeetGap() : null;
+        batch.BaseOffset > _next || batch.RecordCount <= batch.LastOffsetDelta ? MeetGap(_deletes?.AllowsGaps(_next, batch)) : null;
 
-    private CopyException? MeetGap()
+    private CopyException? MeetGap(bool? isAllowed)
     {
-        HasMetGap = true;
-        return !_refusesGaps ? null : Broken(
-            $"The source has compacted its log from offset {_next} on, and the copy was behind for longer than delete.retention.ms: "
-            + "it may have missed tombstones or transaction markers. A new copy must be complete within that time.");
+        Gaps++;
+        return isAllowed != false ? null
+            : new($"The source has compacted its log from offset {_next} on, so the keys are being compared.") { NeedsKeyCheck = true };
     }
 }

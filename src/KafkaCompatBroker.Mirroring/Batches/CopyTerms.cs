@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -26,6 +27,9 @@ public sealed record CopiedLog(LogRange Range, BatchMark? LastBatch)
 {
     /// <summary>The most bytes that one append may have.</summary>
     public int AppendBytesMax { get; init; } = int.MaxValue;
+
+    /// <summary>Asks the destination for the transactions without a marker; null if it does not tell.</summary>
+    public Func<OpenTransaction[]?> FindOpenTransactions { get; init; } = static () => [];
 }
 
 /// <summary>How a partition is copied.</summary>
@@ -40,6 +44,9 @@ public sealed record CopyRules
     public bool IsForCluster { get; init; }
 
     public bool FollowsStart { get; init; } = true;
+
+    /// <summary>A mirror that follows the log start would delete what the source has deleted, so it need not have copied that.</summary>
+    public bool SkipsDeleted => FollowsStart && IsForCluster && Limit == NoLimit;
 }
 
 /// <summary>What a source returned for a partition. The default is nothing.</summary>

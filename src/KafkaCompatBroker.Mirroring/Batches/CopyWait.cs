@@ -16,6 +16,9 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
     private readonly long _beganBytes = copier.Bytes;
     private long _doneOffsets;
 
+    /// <summary>Reads both sides of a partition whose keys have to be compared. A source that does not change needs none.</summary>
+    public Func<PartitionCopy, (LogRead Copied, LogRead Source)>? Readers { get; init; }
+
     /// <summary>Why a partition lacks records below an offset; null if it lacks none.</summary>
     public static string? FindProblem(PartitionCopy copy, long end) =>
         HasReached(copy, end) ? null : copy.Problem ?? $"The source returns no records at offset {Math.Max(0, copy.End)}.";
@@ -29,8 +32,9 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         long lastLeft = -1;
         for (long left = Measure(); _waiting.Count > 0; left = Measure())
         {
+            bool hasChecked = CheckKeys();
             long nowMs = report.NowMs;
-            if (left + _waiting.Count != lastLeft || copier.IsThrottled)
+            if (left + _waiting.Count != lastLeft || hasChecked || copier.IsThrottled)
             {
                 movedAtMs = nowMs;
                 lastLeft = left + _waiting.Count;
@@ -47,7 +51,28 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
     }
 
     private static bool HasReached(PartitionCopy copy, long end) =>
-        copy.Rules.Limit == CopyRules.NoLimit ? copy.End >= end && copy.NeedsNewCopy is null : copy.IsDone;
+        copy.Rules.Limit == CopyRules.NoLimit ? copy.End >= Math.Max(end, copy.NeededEnd) && copy.NeedsNewCopy is null : copy.IsDone;
+
+    private bool CheckKeys()
+    {
+        bool hasChecked = false;
+        foreach ((PartitionCopy copy, _) in _waiting.Where(static each => each.Copy.AwaitsKeyCheck))
+        {
+            (LogRead copied, LogRead source) = Readers!(copy);
+            hasChecked |= report.Try(
+                $"{copy.Key}: the keys will be compared again.", () => KeyComparison.Check(copy, copied, Shown, report.NowMs),
+                isOptional: true);
+
+            Fetched Shown(long offset)
+            {
+                report.ShowProgress(() => $"Comparing the keys of {copy.Key}, at offset {offset}.");
+                report.Pause(0);
+                return source(offset);
+            }
+        }
+
+        return hasChecked;
+    }
 
     /// <summary>Drops the partitions that need no more waiting, and returns the offsets that the others lack.</summary>
     private long Measure()
@@ -56,6 +81,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         _waiting.RemoveAll(each =>
         {
             (PartitionCopy copy, LogRange range) = each;
+            if (copy.Rules.Limit == CopyRules.NoLimit) range = range with { End = Math.Max(range.End, copy.NeededEnd) };
             long end = Math.Clamp(copy.End, range.Start, range.End);
             if (copy.End >= 0)
             {

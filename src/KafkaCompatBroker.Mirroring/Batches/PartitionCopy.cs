@@ -25,6 +25,12 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     private long _end = -1;
     private string? _warning;
 
+    // A lane asks for a check of the keys. The command makes it once no append is in flight, and leaves its result in the next two fields.
+    private bool _asksForKeyCheck;
+    private volatile bool _awaitsKeyCheck;
+    private KnownDeletes _deletes = KnownDeletes.None;
+    private string? _erasure;
+
     public PointTopic Topic { get; set; } = topic;
 
     public int Index => index;
@@ -38,6 +44,22 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 
     /// <summary>When the copy last had all of the source, or began.</summary>
     public long CompleteAtMs { get; set; }
+
+    /// <summary>
+    /// Whether delete.retention.ms is relied on, as during a first copy. Otherwise it may have been lowered and set back unseen.
+    /// </summary>
+    public bool TrustsDeleteRetention { get; set; }
+
+    /// <summary>The copy may lack records below this offset, because the source had deleted them.</summary>
+    public long SkippedTo { get; private set; }
+
+    /// <summary>The copy may lack keys until it reaches this offset, because compaction has kept only their later values.</summary>
+    public long NeededEnd { get; private set; }
+
+    /// <summary>The destination's end when the partition was last opened.</summary>
+    public long OpenedEnd { get; private set; }
+
+    public bool AwaitsKeyCheck => _awaitsKeyCheck;
 
     /// <summary>How far the destination's log start offset may follow the source's.</summary>
     public long StartMax { get; set; } = CopyRules.NoLimit;
@@ -78,11 +100,13 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>What the user should know and has not been told; null if there is nothing.</summary>
     public string? TakeWarning() => Interlocked.Exchange(ref _warning, null);
 
-    /// <summary>Begins at the end of what the destination has. Returns false if the partition has failed.</summary>
+    /// <summary>Begins at the end of what the destination has. Returns false if the partition stays closed.</summary>
     public bool TryOpen(CopiedLog copied, SourceLog source, Func<byte[]> readLastBatch)
     {
+        if (_awaitsKeyCheck) return false;
         try
         {
+            if (_erasure is not null) throw new CopyException(_erasure) { NeedsNewCopy = true };
             Cursor = new(copied, source.Range, rules, readLastBatch);
         }
         catch (CopyException failure)
@@ -91,6 +115,15 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
             return false;
         }
 
+        // Another command may have passed a gap since this one last confirmed its end.
+        if (source.Range.Start > End) SkippedTo = source.Range.Start;
+        if (TopicProperties.IsCompacted(Topic.Properties) && copied.Range.End > End) NeededEnd = source.Range.End;
+        if (rules.SkipsDeleted && source.Range.Start > copied.Range.End && copied.Range.End > 0)
+        {
+            _warning = $"{Key}: the source deleted the offsets {copied.Range.End} to {source.Range.Start - 1} before they were copied.";
+        }
+
+        OpenedEnd = copied.Range.End;
         Source = source;
         _isOpen = true;
         return true;
@@ -101,10 +134,14 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     {
         // An empty copy cannot have missed a tombstone, so its time begins with its first record.
         if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
+        TrustsDeleteRetention |= Cursor.IsEmpty;
+        bool checksGaps = TopicProperties.IsCompacted(Topic.Properties) && (!TrustsDeleteRetention || IsOverdue(nowMs));
         try
         {
-            Piece? piece = Cursor.Take(fetched, TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs), StartMax);
-            HasMetGap |= Cursor.HasMetGap;
+            long gaps = Cursor.Gaps;
+            Piece? piece = Cursor.Take(fetched, checksGaps ? _deletes : null, StartMax);
+            if (Cursor.Gaps > gaps) NeededEnd = fetched.Range.End;
+            HasMetGap |= Cursor.Gaps > 0;
             if (Cursor.HasFilledInTimestamp) _warning ??= $"{Key.Topic}: batches without a largest timestamp get that of their records.";
             return piece;
         }
@@ -113,6 +150,18 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
             Fail(failure);
             return null;
         }
+    }
+
+    /// <summary>Whether the copy has been behind for longer than delete.retention.ms.</summary>
+    public bool IsOverdue(long nowMs) => TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs);
+
+    /// <param name="deletes">Which gaps may be passed.</param>
+    /// <param name="erasure">Why only a new copy can follow; null if this one can go on.</param>
+    public void EndKeyCheck(KnownDeletes deletes, string? erasure)
+    {
+        _deletes = deletes;
+        _erasure = erasure;
+        _awaitsKeyCheck = false;
     }
 
     /// <summary>Publishes the progress. It is called while no append is in flight, with the piece that comes next.</summary>
@@ -152,6 +201,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     {
         Interrupt(failure.Message);
         if (failure.NeedsNewCopy) NeedsNewCopy = failure.Message;
+        else if (failure.NeedsKeyCheck) _asksForKeyCheck = true;
         else _isFailed = true;
     }
 
@@ -160,11 +210,13 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <param name="nowMs">The Unix time.</param>
     public long? Release(Func<PartitionCopy, string, bool> tryRestart, long nowMs)
     {
+        if (_asksForKeyCheck) _awaitsKeyCheck = true;
+        _asksForKeyCheck = false;
         if (NeedsNewCopy is { } reason)
         {
             _isFailed = !tryRestart(this, reason);
             if (_isFailed) return null;
-            NeedsNewCopy = null;
+            NeedsNewCopy = _erasure = null;
             CompleteAtMs = nowMs;
             _end = -1;
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -27,6 +28,15 @@ public interface ITopicCalls
 {
     /// <summary>All topics that the user may describe.</summary>
     ListedTopic[] List();
+
+    /// <summary>Those names of which the cluster does not say that no topic has them, as when the user lacks DESCRIBE.</summary>
+    string[] FindUndeleted(IReadOnlyCollection<string> names);
+
+    /// <inheritdoc cref="LogRead"/>
+    Fetched Read(TopicPartition partition, long offset);
+
+    /// <summary>Whether each producer's transaction is being committed. One that no coordinator shows to the user is left out.</summary>
+    Dictionary<long, bool> FindCommitting(IReadOnlyCollection<long> producerIds);
 
     /// <summary>Asks once. Every partition gets a result.</summary>
     Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind);

@@ -1,14 +1,17 @@
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Mirroring.Clusters;
 
 /// <summary>Sets the offsets of groups at a destination.</summary>
-internal sealed class OffsetCopy(ICluster destination, CopyReport report)
+/// <param name="destination">The cluster.</param>
+/// <param name="notes">The topics that the offsets are in. One that has been stopped since its note was read gets none.</param>
+/// <param name="report">Has the clock.</param>
+internal sealed class OffsetCopy(ICluster destination, IEnumerable<MirrorData> notes, CopyReport report)
 {
-    public Dictionary<string, FetchedGroup> Fetch(IEnumerable<PointGroup> groups) =>
-        destination.Groups.Fetch(groups.ToArray(static group => new ListedGroup(group.Id, group.IsShareGroup)));
+    private readonly Dictionary<string, MirrorData> _notes = notes.ToDictionary(static note => note.Name);
 
     /// <summary>Returns the groups whose offsets were not set, each with the cause.</summary>
     /// <param name="groups">The groups at the source.</param>
@@ -16,15 +19,19 @@ internal sealed class OffsetCopy(ICluster destination, CopyReport report)
     public Dictionary<string, string> Set(
         IReadOnlyList<PointGroup> groups, Func<PointGroup, IReadOnlyList<GroupOffset>, IEnumerable<GroupOffset>> choose)
     {
-        Dictionary<string, FetchedGroup> ours = Fetch(groups);
+        var ours = destination.Groups.Fetch(groups.ToArray(static group => new ListedGroup(group.Id, group.IsShareGroup)));
+        CopyingTopics copying = new(destination, report);
         Dictionary<string, string> failed = [];
         foreach (PointGroup group in groups)
         {
-            PointGroup changes = group with { Offsets = [.. choose(group, ours[group.Id].Offsets)] };
-            string? cause = ours[group.Id].Failure?.Message ?? report.Attempt(() => destination.Groups.Commit(changes));
+            GroupOffset[] changes = [.. choose(group, ours[group.Id].Offsets).Where(offset => IsUnchanged(_notes[offset.Topic]))];
+            string? cause =
+                ours[group.Id].Failure?.Message ?? report.Attempt(() => destination.Groups.Commit(group with { Offsets = changes }));
             if (cause is not null) failed[group.Id] = cause;
         }
 
         return failed;
+
+        bool IsUnchanged(MirrorData note) => note.IsStopped || copying.Has(note);
     }
 }

@@ -13,20 +13,32 @@ namespace KafkaCompatBroker.Mirroring.Clusters;
 /// <param name="pattern">Narrows the topics further, if not null.</param>
 public sealed class PointReader(ICluster source, CopyReport report, CopyFilter filter, ITopicSelection? pattern)
 {
-    private const int PauseMs = 100;
+    private const int GroupReadsMax = 5;
     private const int MinuteMs = 60_000;
 
     private readonly Dictionary<(string Name, Uuid Id), DescribedProperties> _described = [];
-    private int _offlineCoordinators;
+    private readonly MarkerWait _markers = new(source, report);
+
+    // The topic of the group coordinators in the last listing. A user without DESCRIBE on it does not see it.
+    private ListedTopic? _coordinators;
 
     /// <summary>How long a partition may be without a leader before the point goes on without it.</summary>
-    public int PatienceMs { get; init; } = source.TimeoutMs;
+    public int LeaderTimeoutMs { get; init; } = source.TimeoutMs;
 
     /// <summary>How long the point waits for the transactions that are open when it begins.</summary>
     public int TransactionWaitMs { get; init; } = MinuteMs;
 
     /// <summary>The groups of an earlier point. Their coordinators are asked for them even if no broker lists them.</summary>
-    public IReadOnlyList<PointGroup> KnownGroups { get; init; } = [];
+    public IReadOnlyList<PointGroup> KnownGroups { get; set; } = [];
+
+    /// <summary>The last result of <see cref="ReadTopics"/>.</summary>
+    public PointTopic[] Topics { get; private set; } = [];
+
+    /// <summary>The name and id of the registry's topic in that listing, also if it is not chosen; null if there is none.</summary>
+    public PointTopic? Schemas { get; private set; }
+
+    /// <summary>What else the last point has shown about the groups.</summary>
+    internal GroupReader Groups { get; private set; } = new(source, report, filter);
 
     /// <summary>
     /// The topics without their offsets. All partitions of one on which the user lacks a right have that as their problem.
@@ -38,12 +50,13 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
         ListedTopic[] all = source.Topics.List();
         if (rereadsProperties)
         {
-            foreach (string mistake in filter.FindMistakes(all.Select(static topic => topic.Name).ToHashSet())) report.Warn(mistake);
+            HashSet<string> names = [.. all.Select(static topic => topic.Name)];
+            foreach (string mistake in filter.FindMistakes(names)) report.Warn(mistake);
+            pattern?.WarnOfUnmatched(names, report);
         }
 
-        // No broker lists the groups of a partition without a leader. A user without DESCRIBE on that topic cannot find this out.
-        _offlineCoordinators = all.Where(static topic => topic.Name == TopicName.GroupMetadata)
-            .Sum(static topic => topic.OfflinePartitions);
+        Schemas = Array.Find(all, static topic => topic.Name == PointTopic.Schemas) is { } found ? new(found.Name, found.Id, []) : null;
+        _coordinators = Array.Find(all, static topic => topic.Name == TopicName.GroupMetadata);
         ListedTopic[] listed =
         [
             .. all.Where(topic => topic.Name is { } name && filter.HasTopic(name) && pattern?.Matches(name) != false)
@@ -60,7 +73,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
             listed.Where(topic => _described.GetValueOrDefault((topic.Name, topic.Id)) is not { Problem: null })
                 .Select(static topic => topic.Name),
             TopicProperties.IsNeededAsDefault);
-        return listed.ToArray(topic =>
+        return Topics = listed.ToArray(topic =>
         {
             string name = topic.Name;
             Uuid id = topic.Id;
@@ -79,93 +92,67 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
     }
 
     /// <summary>Reads the offsets of groups and then the ends, so that every offset has its records and their markers.</summary>
-    /// <param name="topics">Topics of <see cref="ReadTopics"/>.</param>
-    /// <param name="awaitsTransactions">Whether to wait until the transactions that are open now have ended.</param>
-    public Point Read(IReadOnlyList<PointTopic> topics, bool awaitsTransactions = true)
+    /// <param name="isWanted">Chooses among the topics of <see cref="ReadTopics"/>, which must have been called; null for all.</param>
+    /// <param name="awaitsTransactions">Whether to wait for markers. Only then may the offsets be set.</param>
+    public Point Read(Func<string, bool>? isWanted = null, bool awaitsTransactions = true)
     {
-        List<CopyProblem> problems = [];
-        if (_offlineCoordinators > 0)
-        {
-            problems.Add(CopyProblem.OfOffsets("some groups cannot be read: "
-                + $"{CopyReport.Count(_offlineCoordinators, "partition")} of {TopicName.GroupMetadata} without a leader."));
-        }
-
         // The starts come before the groups, so that what a group purges meanwhile is noticed.
-        LogOffsets logs = new(source, report, PatienceMs);
-        TopicPartition[] all = [.. topics.Where(static topic => topic.IsComplete()).SelectMany(static topic => topic.Keys())];
-        Dictionary<TopicPartition, long> starts = logs.List(all, OffsetKind.LogStart);
-        Dictionary<string, int> counts = topics.ToDictionary(static topic => topic.Name, static topic => topic.Partitions.Count);
-        PointGroup[] groups =
-        [
-            .. from each in ReadGroups(problems)
-               let offsets = each.Offsets.Where(offset => (uint)offset.Partition < counts.GetValueOrDefault(offset.Topic)).ToArray()
-               where offsets.Length > 0
-               select each with { Offsets = offsets },
-        ];
-        Dictionary<TopicPartition, long> ends = logs.List(starts.Keys, OffsetKind.HighWatermark);
-        if (awaitsTransactions && AwaitTransactions(ends)) ends = logs.List(ends.Keys, OffsetKind.HighWatermark);
+        LogOffsets logs = new(source, report, LeaderTimeoutMs);
+        Dictionary<string, PointTopic> before = Wanted().ToDictionary(static topic => topic.Name);
+        Dictionary<TopicPartition, long> starts = logs.List(Readable(), OffsetKind.LogStart);
+        List<CopyProblem> problems = ReadGroups(key => (uint)key.Partition < before.GetValueOrDefault(key.Topic)?.Partitions.Count);
+        foreach (string mistake in filter.FindUnmatchedGroups(Groups.ListedIds)) report.Warn(mistake);
+        Dictionary<TopicPartition, long> ends = logs.List(Readable(), OffsetKind.HighWatermark);
+        if (awaitsTransactions) ends = AwaitTransactions(logs, ends);
 
-        // Last, so that the schema of every record is included.
-        TopicPartition[] schemas = [.. ends.Keys.Where(static partition => partition.Topic == PointTopic.Schemas)];
-        foreach ((TopicPartition partition, long end) in logs.List(schemas, OffsetKind.HighWatermark)) ends[partition] = end;
-        PointTopic[] read = topics.ToArray(topic => !topic.IsComplete() ? topic : topic with
+        // What was read of a topic that has since been created again is not true of the new one.
+        HashSet<string> same = [.. from topic in Wanted() where before.GetValueOrDefault(topic.Name)?.Id == topic.Id select topic.Name];
+        PointTopic[] topics = Wanted().ToArray(topic => !topic.IsComplete() ? topic : topic with
         {
-            Partitions = topic.Keys().ToArray(partition => logs.Unreadable.TryGetValue(partition, out string? problem)
-                ? new PointPartition(0, 0) { Problem = problem } : new(Math.Min(starts[partition], ends[partition]), ends[partition])),
+            Partitions = topic.Keys().ToArray(key => logs.Unreadable.TryGetValue(key, out string? problem)
+                ? new PointPartition(0, 0) { Problem = problem }
+                : new(same.Contains(key.Topic) ? Math.Min(starts.GetValueOrDefault(key), ends[key]) : 0, ends[key])),
         });
-        return new(source.Id, report.NowMs, read) { Groups = groups, Problems = problems };
+        KnownGroups = PointGroup.Within(Groups.Groups, same.Contains);
+        return new(source.Id, report.NowMs, topics) { Groups = KnownGroups, Problems = problems };
+
+        IEnumerable<PointTopic> Wanted() => Topics.Where(topic => isWanted?.Invoke(topic.Name) != false);
+
+        IEnumerable<TopicPartition> Readable() => Wanted().Where(static each => each.IsComplete()).SelectMany(static each => each.Keys());
     }
 
-    /// <summary>The partitions that have an open transaction below their ends, each with its first offset.</summary>
-    public Dictionary<TopicPartition, long> FindOpenTransactions(Dictionary<TopicPartition, long> ends) =>
-        new LogOffsets(source, report, PatienceMs).FindUnstable(ends);
-
-    // No broker lists a group while its coordinator moves. The second listing is made when the groups of the first have been read.
-    private IEnumerable<PointGroup> ReadGroups(List<CopyProblem> problems)
+    /// <summary>
+    /// Reads the groups, and then lists the topics again: a group may have written its results to a new topic or partition, and an election
+    /// of a coordinator may have hidden a group.
+    /// </summary>
+    private List<CopyProblem> ReadGroups(Func<TopicPartition, bool> isWanted)
     {
-        Dictionary<string, PointGroup> groups = [];
-        Fetch(source.Groups.List());
-        Fetch(source.Groups.List());
-        Fetch(KnownGroups.Select(static group => new ListedGroup(group.Id, group.IsShareGroup)));
-        return groups.Values.OrderBy(static group => group.Id, StringComparer.Ordinal);
-
-        void Fetch(IEnumerable<ListedGroup> listed)
+        for (int reads = 1; ; reads++)
         {
-            ListedGroup[] wanted = [.. listed.Where(group => filter.HasGroup(group.Id) && !groups.ContainsKey(group.Id))];
-            Dictionary<string, FetchedGroup> fetched = source.Groups.Fetch(wanted);
-            foreach (ListedGroup group in wanted)
-            {
-                groups[group.Id] = new(group.Id, group.IsShareGroup, fetched[group.Id].Offsets);
-                if (fetched[group.Id].Failure is not { } refusal) continue;
-                if (refusal.IsDenied && group.Coordinator is null)
-                {
-                    report.Warn($"The group {group.Id} is not in this point: it was deleted, or the user lacks DESCRIBE on it.");
-                    continue;
-                }
-
-                problems.Add(
-                    CopyProblem.OfOffsets($"the group {group.Id} cannot be read; groups.exclude leaves it out. {refusal.Message}"));
-            }
+            ListedTopic? earlier = _coordinators;
+            Groups = new GroupReader(source, report, filter).Read(KnownGroups, isWanted);
+            ReadTopics(rereadsProperties: false);
+            if (_coordinators != earlier && reads < GroupReadsMax) continue;
+            string? cause = _coordinators != earlier ? "their coordinators are moving."
+                : _coordinators?.OfflinePartitions is > 0 and int offline
+                    ? $"{CopyReport.Count(offline, "partition")} of {TopicName.GroupMetadata} without a leader."
+                : null;
+            return cause is null ? Groups.Problems : [CopyProblem.OfOffsets($"some groups cannot be read: {cause}"), .. Groups.Problems];
         }
     }
 
-    /// <summary>Returns false if no transaction was open.</summary>
-    private bool AwaitTransactions(Dictionary<TopicPartition, long> ends)
+    /// <summary>Returns later ends, also if no transaction is found open: its marker may have come just after the earlier ones.</summary>
+    private Dictionary<TopicPartition, long> AwaitTransactions(LogOffsets logs, Dictionary<TopicPartition, long> ends)
     {
-        long deadlineMs = report.NowMs + TransactionWaitMs;
-        Dictionary<TopicPartition, long> open = FindOpenTransactions(ends);
-        bool wasAnyOpen = open.Count > 0;
-        while (open.Count > 0 && report.NowMs < deadlineMs)
+        foreach ((TopicPartition partition, long first) in _markers.Run(logs, ends, TransactionWaitMs))
         {
-            report.Pause(PauseMs);
-            open = FindOpenTransactions(open.Keys.ToDictionary(static partition => partition, partition => ends[partition]));
-        }
-
-        foreach ((TopicPartition partition, long first) in TransactionWaitMs < MinuteMs ? [] : open)
-        {
+            if (TransactionWaitMs < MinuteMs) break;
             report.Warn($"{partition}: the transaction at offset {first} has been open for a minute. The copy goes on without its end.");
         }
 
-        return wasAnyOpen;
+        // The schemas come last, so that the schema of every record is included.
+        ILookup<bool, TopicPartition> isSchemas = ends.Keys.ToLookup(static partition => partition.Topic == PointTopic.Schemas);
+        return logs.List(isSchemas[false], OffsetKind.HighWatermark).Concat(logs.List(isSchemas[true], OffsetKind.HighWatermark))
+            .ToDictionary();
     }
 }

@@ -22,8 +22,8 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
             throw new CommandFailure($"--recover {topic}: that topic is no mirror of this source, so it is not deleted.");
         }
 
-        PointTopic[] listed = Array.FindAll(rounds.Reader.ReadTopics(), source => source.Name == topic);
-        Point point = rounds.Reader.Read(listed, awaitsTransactions: false);
+        rounds.Reader.ReadTopics();
+        Point point = rounds.Reader.Read(name => name == topic, awaitsTransactions: false);
         if (point.Topics is not [var read] || !read.IsComplete())
         {
             throw new CommandFailure(
@@ -51,9 +51,8 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
     private string? FindCause(MirrorData note, Point point)
     {
         if (!point.Topics[0].Continues(note.SourceTopic, note.SourceTopicId)) return "The source's topic was deleted and created again.";
-        rounds.Set.HoldsStarts = true;
-        rounds.FollowTopics();
-        rounds.AwaitRecords(point);
+        rounds.SynchronizeTopics();
+        rounds.AwaitRecords(point, waitsForAll: true);
         return rounds.Set.Topics.Where(mirror => mirror.Note.TopicId == note.TopicId).SelectMany(static mirror => mirror.Copies)
             .Select(static copy => copy.NeedsNewCopy).FirstOrDefault(static cause => cause is not null);
     }

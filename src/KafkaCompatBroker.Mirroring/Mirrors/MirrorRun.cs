@@ -1,11 +1,11 @@
 using KafkaCompatBroker.Mirroring.Batches;
-using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Mirrors;
 
 /// <summary>mirror run: repeats rounds until the command is ended, or no mirror of the source is left.</summary>
-public sealed class MirrorRun(MirrorRounds rounds, ICopier copier, CopyReport report)
+public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier copier, CopyReport report)
 {
     private const int RoundMs = 5_000;
     private const int SayEveryMs = 60_000;
@@ -15,22 +15,27 @@ public sealed class MirrorRun(MirrorRounds rounds, ICopier copier, CopyReport re
 
     public void Run()
     {
-        rounds.Set.HoldsStarts = true;
-        PointTopic[]? first = rounds.FollowTopics();
+        rounds.SynchronizeTopics();
         IsHealthy = !rounds.Set.FindProblems().Any();
         if (!IsHealthy && rounds.Set.Topics.Count == 0) return;
-        for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 }; first = null)
+        WarnOfOtherMirrors();
+        for (long sayAtMs = 0; rounds.Set is not { Topics.Count: 0, Stopped: > 0 };)
         {
             long beganMs = report.NowMs;
             List<CopyProblem>? problems = null;
-            report.Try("The mirror will try again.", () => problems = rounds.Apply(rounds.Reader.Read(first ?? rounds.FollowTopics())));
+            bool hasRun = report.Try("The mirror will try again.", () =>
+            {
+                if (!report.IsDryRun) rounds.SynchronizeTopics();
+                problems = rounds.Apply(rounds.ReadPoint());
+            });
+            if (hasRun && problems is null) continue;
             IsHealthy = problems is [];
             if (report.IsDryRun) return;
             if (!IsHealthy) sayAtMs = 0;
             if (IsHealthy && report.NowMs >= sayAtMs)
             {
                 report.Say(
-                    $"All records and offsets that {CopyReport.Count(rounds.Set.Topics.Count, "topic")} had at {CopyReport.Time(beganMs)} "
+                    $"All records and offsets that {CopyReport.Count(rounds.TopicsInCut, "topic")} had at {CopyReport.Time(beganMs)} "
                     + $"were copied within {report.NowMs - beganMs} ms. {CopyReport.Size(copier.Bytes)} so far.");
                 sayAtMs = report.NowMs + SayEveryMs;
             }
@@ -39,5 +44,14 @@ public sealed class MirrorRun(MirrorRounds rounds, ICopier copier, CopyReport re
         }
 
         report.Say("All mirrors of this source have been promoted or stopped.");
+    }
+
+    private void WarnOfOtherMirrors()
+    {
+        string[] others = rounds.Mirrors.Describe().Topics.Where(note => !note.IsStopped && terms.IsOfSource(note) && !terms.Includes(note))
+            .ToArray(static note => note.Name);
+        if (others.Length == 0) return;
+        report.Warn($"The offsets of groups do not wait for the mirrors that this command leaves out: {CopyReport.Some(others)}. "
+            + "After a failover, a group that writes to one of them may skip work.");
     }
 }

@@ -3,47 +3,17 @@ using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
-using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Mirroring.Mirrors;
 
-/// <summary>The two clusters of a mirror, and what is copied between them.</summary>
-public sealed record MirrorTerms(ICluster Source, ICluster Destination, CopyFilter Filter, TopicProperties Properties)
-{
-    public ITopicSelection? Pattern { get; init; }
-
-    /// <summary>Of new topics; -1 for that of the source.</summary>
-    public short ReplicationFactor { get; init; } = -1;
-}
-
-/// <summary>A topic of the destination that mirrors one of the source.</summary>
-public sealed class MirroredTopic(MirrorData note)
-{
-    public MirrorData Note { get; set; } = note;
-
-    /// <summary>The source's topic; null while <see cref="Problem"/> says why there is none.</summary>
-    public PointTopic? Source { get; set; }
-
-    public string? Problem { get; set; }
-
-    /// <summary>Whether the source has a topic of this name, to which applications may write, but which is not being copied.</summary>
-    public bool IsFailed { get; set; }
-
-    /// <summary>Why its properties were not copied when that was last tried.</summary>
-    public string? PropertiesProblem { get; set; }
-
-    /// <summary>What this command and the earlier ones have set for the topic.</summary>
-    public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
-
-    public List<PartitionCopy> Copies { get; } = [];
-}
-
 /// <summary>Keeps the destination's topics, their partitions and their properties in step with the source's. It deletes none.</summary>
 public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier copier, CopyReport report)
 {
+    private const string Hidden = "The source no longer lists the topic: the user may lack DESCRIBE on it. The copy is kept.";
+
     private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
     private readonly HashSet<string> _refused = [];
 
@@ -52,28 +22,24 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
-    /// <summary>The chosen topics whose mirrors could not be created.</summary>
-    public IReadOnlyCollection<string> Refused => _refused;
-
-    /// <summary>
-    /// Whether logs start later only with the offsets of a complete point. An application that purges what it has processed needs those
-    /// records here until its results and its offsets are here too.
-    /// </summary>
-    public bool HoldsStarts { get; set; }
-
     /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
     public int Stopped => _stopped.Count;
 
+    public bool IsStopped(string name) => _stopped.Contains(name);
+
     /// <param name="source">The source's topics.</param>
-    /// <param name="isThorough">Whether to compare properties, and to try again what was refused.</param>
-    public void Follow(PointTopic[] source, bool isThorough)
+    /// <param name="isFull">Whether to compare properties, and to try again what was refused.</param>
+    public void Synchronize(PointTopic[] source, bool isFull)
     {
-        if (isThorough) _refused.Clear();
+        if (isFull) _refused.Clear();
         MirrorData[] all = mirrors.Describe().Topics;
-        List<MirrorData> notes = [.. all.Where(IsOfSource)];
+        List<MirrorData> notes = [.. all.Where(terms.Includes)];
         _stopped.UnionWith(notes.Where(static note => note.IsStopped).Select(static note => note.Name));
-        notes.AddRange(Create([.. source.ExceptBy(notes.Select(static note => note.Name).Concat(_stopped), static topic => topic.Name)]));
         notes.RemoveAll(static note => note.IsStopped);
+        bool isComplete = notes.Exists(static note => note.CompleteAtMs >= 0)
+            && notes.TrueForAll(static note => note.CompleteAtMs >= 0 || MirrorStates.Of(note) == MirrorState.Joining);
+        PointTopic[] added = [.. source.ExceptBy(notes.Select(static note => note.Name).Concat(_stopped), static topic => topic.Name)];
+        notes.AddRange(Create(added, isJoining: isComplete).Where(static note => !note.IsStopped));
         foreach (Uuid gone in _topics.Keys.Except(notes.Select(static note => note.TopicId)).ToArray())
         {
             _topics[gone].Copies.ForEach(static copy => copy.IsRemoved = true);
@@ -82,24 +48,25 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         }
 
         Dictionary<string, PointTopic> byName = source.ToDictionary(static topic => topic.Name);
+        string[] hidden = terms.Source.Topics.FindUndeleted([.. notes.Select(static note => note.Name).Except(byName.Keys)]);
         foreach (MirrorData note in notes)
         {
             _topics.TryAdd(note.TopicId, new(note));
             MirroredTopic mirror = _topics[note.TopicId];
             PointTopic? topic = byName.GetValueOrDefault(note.Name);
             mirror.Note = note;
-            mirror.Problem = FindProblem(note, topic);
+            mirror.Problem = hidden.Contains(note.Name) ? Hidden : FindProblem(note, topic);
             mirror.Source = mirror.Problem is null ? topic : null;
-            mirror.IsFailed = mirror.Problem is not null && topic is not null;
+            mirror.IsFailed = mirror.Problem is not null && (topic is not null || hidden.Contains(note.Name));
         }
 
         MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];
         NoteOwnProperties(healthy);
-        if (isThorough) FollowProperties(healthy);
-        FollowPartitions(healthy);
+        if (isFull) SynchronizeProperties(healthy);
+        SynchronizePartitions(healthy);
     }
 
-    /// <summary>What the last call of <see cref="Follow"/> could not do.</summary>
+    /// <summary>What the last call of <see cref="Synchronize"/> could not do.</summary>
     public IEnumerable<CopyProblem> FindProblems()
     {
         if (_refused.Count > 0) yield return new(ProblemKind.Records, $"No mirror was made of: {string.Join(", ", _refused)}");
@@ -121,19 +88,16 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     public IEnumerable<string> Unmatched() =>
         terms.Pattern?.Unmatched([.. _topics.Values.Select(static mirror => mirror.Note.Name), .. _stopped]) ?? [];
 
-    private bool IsOfSource(MirrorData note) =>
-        note.SourceKind == (sbyte)MirrorSourceKind.Cluster && note.SourceClusterId == terms.Source.Id
-        && terms.Filter.HasTopic(note.Name) && terms.Pattern?.Matches(note.Name) != false;
-
     private static string? FindProblem(MirrorData note, PointTopic? topic)
     {
-        if (topic is null) return "The source no longer has the topic, or the user lacks DESCRIBE on it. The copy is kept.";
+        if (topic is null) return "The source no longer has the topic. The copy is kept; mirror stop makes it writable.";
         return topic.Continues(note.SourceTopic, note.SourceTopicId)
             ? topic.Partitions[0].Problem : $"The source's topic was deleted and created again. {MirrorRounds.WayOut}";
     }
 
-    private MirrorData[] Create(PointTopic[] topics)
+    private MirrorData[] Create(PointTopic[] topics, bool isJoining)
     {
+        _refused.IntersectWith(topics.Select(static topic => topic.Name));
         topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
         foreach (PointTopic topic in topics)
         {
@@ -148,6 +112,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                     MirrorSourceKind.Cluster, terms.Source.Id, topic, topic.Name, terms.Properties.ForCopy(topic.Properties));
             creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
             creation.OwnProperties = string.Join(',', terms.Properties.Own);
+            creation.Detail = isJoining ? MirrorStates.JoiningDetail : null;
             return creation;
         }));
         _refused.ExceptWith(accepted);
@@ -162,10 +127,11 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         where own != mirror.Note.OwnProperties
         select new AlterMirrorsRequest.TopicData { Name = mirror.Note.Name, TopicId = mirror.Note.TopicId, OwnProperties = own });
 
-    private void FollowProperties(MirroredTopic[] topics)
+    private void SynchronizeProperties(MirroredTopic[] topics)
     {
         Dictionary<string, DescribedProperties> ours =
             terms.Destination.Settings.Describe(ConfigResourceType.Topic, topics.Select(static mirror => mirror.Note.Name));
+        CopyingTopics copying = new(terms.Destination, report);
         foreach (MirroredTopic mirror in topics)
         {
             string name = mirror.Note.Name;
@@ -174,7 +140,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                 if (ours[name].Problem is { } problem) throw new CommandFailure(problem);
                 Dictionary<string, string?> changes =
                     mirror.PropertiesUnder(terms).Changes(mirror.Source!.Properties, ours[name].Properties);
-                if (changes.Count == 0) return;
+                if (changes.Count == 0 || !copying.Has(mirror.Note)) return;
                 terms.Properties.Report(mirror.Source, report);
                 report.Change(
                     $"{string.Join(", ", changes.Keys)} of {name}", "change",
@@ -183,7 +149,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         }
     }
 
-    private void FollowPartitions(MirroredTopic[] topics)
+    private void SynchronizePartitions(MirroredTopic[] topics)
     {
         var grown = mirrors.Alter(
             MirrorOperation.AddPartitions,
@@ -216,7 +182,9 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                 {
                     Target = (note.Name, note.TopicId),
                     CompleteAtMs = Math.Max(note.CreatedAtMs, note.CompleteAtMs),
-                    StartMax = HoldsStarts ? 0 : CopyRules.NoLimit,
+
+                    // An application that purges what it has processed needs those records here until a cut has its results.
+                    StartMax = 0,
                 });
                 mirror.Copies.Add(added[^1]);
             }

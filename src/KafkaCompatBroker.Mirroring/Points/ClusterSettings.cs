@@ -23,6 +23,9 @@ public sealed record Acl(
     AclResourceType ResourceType, string ResourceName, AclPatternType PatternType, string Principal, string Host, AclOperation Operation,
     AclPermission Permission)
 {
+    public bool Concerns(string topic) => ResourceType == AclResourceType.Topic && (PatternType == AclPatternType.Prefixed
+        ? topic.StartsWith(ResourceName, StringComparison.Ordinal) : ResourceName == topic || ResourceName == "*");
+
     public override string ToString() => $"{Permission} {Principal} from {Host} {Operation} on {ResourceType} {ResourceName}"
         + (PatternType == AclPatternType.Prefixed ? "*" : "");
 }

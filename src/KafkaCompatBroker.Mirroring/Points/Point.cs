@@ -112,7 +112,17 @@ public sealed record LogObject(string Key, long BaseOffset, long NextOffset, int
 public sealed record BatchMark(long BaseOffset, int Bytes, uint Crc32c);
 
 /// <summary>The committed offsets of a group, or the start offsets of a share group.</summary>
-public sealed record PointGroup(string Id, bool IsShareGroup, IReadOnlyList<GroupOffset> Offsets);
+public sealed record PointGroup(string Id, bool IsShareGroup, IReadOnlyList<GroupOffset> Offsets)
+{
+    /// <summary>The groups that have offsets in some topics, with only those offsets.</summary>
+    public static PointGroup[] Within(IEnumerable<PointGroup> groups, Func<string, bool> hasTopic) =>
+    [
+        .. from each in groups
+           let offsets = each.Offsets.Where(offset => hasTopic(offset.Topic)).ToArray()
+           where offsets.Length > 0
+           select each with { Offsets = offsets },
+    ];
+}
 
 public sealed record GroupOffset(string Topic, int Partition, long Offset, string Metadata)
 {

@@ -22,7 +22,7 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         RestoredTopic[] topics = new RestorePlan(cluster, mirrors, report, terms.PropertiesOf(point, cluster), origin, terms).Create(point);
         if (report.IsDryRun) return;
         Copy(topics);
-        int groupsSet = SetOffsets(point.Groups.Where(group => !terms.SkipsGroups && terms.Filter.HasGroup(group.Id)));
+        int groupsSet = SetOffsets(topics, point.Groups.Where(group => !terms.SkipsGroups && terms.Filter.HasGroup(group.Id)));
         string[] restored =
             mirrors.Stop([.. topics.Where(topic => !_unfinished.Contains(topic.Note.Name)).Select(static topic => topic.Note)]);
         foreach (string name in _unfinished.Order(StringComparer.Ordinal))
@@ -52,6 +52,7 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
 
                     // A point does not change, so no tombstone can be missed.
                     CompleteAtMs = long.MaxValue,
+                    TrustsDeleteRetention = true,
                 };
             }
         }
@@ -75,12 +76,13 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
     }
 
     /// <summary>Returns the number of groups that got offsets.</summary>
-    private int SetOffsets(IEnumerable<PointGroup> ofPoint)
+    private int SetOffsets(RestoredTopic[] topics, IEnumerable<PointGroup> ofPoint)
     {
         PointGroup[] groups = [.. ofPoint.Select(ToRestored).Where(static group => group.Offsets.Count > 0)];
 
         // A higher offset is set back too: a consumer that kept running may have begun at the end of a partition that was being filled.
-        var failed = new OffsetCopy(cluster, report).Set(groups, static (group, ours) => group.Offsets.Except(ours));
+        var failed = new OffsetCopy(cluster, topics.Select(static topic => topic.Note), report)
+            .Set(groups, static (group, ours) => group.Offsets.Except(ours));
         foreach (PointGroup group in groups.Where(group => failed.ContainsKey(group.Id)))
         {
             report.Problem($"The offsets of the group {group.Id} were not set; --skip-groups restores without them. {failed[group.Id]}");

@@ -35,6 +35,7 @@ public sealed record RestoreTerms(CopyFilter Filter, IReadOnlyDictionary<string,
         if (Pattern is null) return;
         string wayOut = $"kafka-broker restore {listing} lists them.";
         if (found.Length == 0) throw new CommandFailure($"There is no topic {Pattern} to restore. {wayOut}");
+        Pattern.WarnOfUnmatched(found, report);
         foreach (string name in Pattern.Unmatched(found)) report.Problem($"There is no topic {name} to restore. {wayOut}");
     }
 }

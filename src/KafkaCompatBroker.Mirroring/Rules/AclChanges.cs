@@ -45,6 +45,36 @@ public static class AclChanges
         bool IsMirrored(Acl acl) => acl.ResourceType != AclResourceType.Cluster && filter.HasPrincipal(acl.Principal);
     }
 
+    /// <summary>The principals that may change ACLs themselves. A mirror's own user is one of them, or a super user.</summary>
+    public static HashSet<string> Administrators(IEnumerable<Acl> acls) =>
+    [
+        .. from acl in acls
+           where acl is { ResourceType: AclResourceType.Cluster, Operation: AclOperation.Alter or AclOperation.All } && !IsDenial(acl)
+           select acl.Principal,
+    ];
+
+    /// <summary>
+    /// Takes out of a mirror's steps what would change who may use a promoted topic, take a group or a transactional id from a user of such
+    /// a topic, or take any right from an administrator.
+    /// </summary>
+    public static (AclStep[] Steps, Acl[] Spared) Spare(AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted)
+    {
+        if (steps.Length == 0) return ([], []);
+        HashSet<string> administrators = Administrators(ours);
+        HashSet<string> moved = [.. from acl in ours where !IsDenial(acl) && promoted.Any(acl.Concerns) select acl.Principal];
+        Acl[] spared =
+        [
+            .. from step in steps
+               from acl in step.Acls
+               let isProtected = administrators.Contains(acl.Principal)
+                   || (acl.ResourceType != AclResourceType.Topic && moved.Contains(acl.Principal))
+               where promoted.Any(acl.Concerns) || (isProtected && step.IsRemoval != IsDenial(acl))
+               select acl,
+        ];
+        IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
+        return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);
+    }
+
     private static AclStep[] Steps(Acl[] added, Acl[] removed)
     {
         AclStep[] steps =

@@ -16,8 +16,8 @@ public sealed class CopyFilter
     private static readonly string[] OtherNames = ["topics", "groups", "config.properties.exclude"];
 
     private static readonly string[] TopicLists = ["topics.include", "topics.exclude"];
-    private static readonly string[] Names =
-        [.. TopicLists, "groups.include", "groups.exclude", "topic.properties.exclude", PrincipalsName];
+    private static readonly string[] GroupLists = ["groups.include", "groups.exclude"];
+    private static readonly string[] Names = [.. TopicLists, .. GroupLists, "topic.properties.exclude", PrincipalsName];
 
     private readonly IReadOnlyDictionary<string, string> _properties;
     private readonly Func<string, bool> _topics;
@@ -78,13 +78,21 @@ public sealed class CopyFilter
             from name in _properties.Keys.Except(Names).Order(StringComparer.Ordinal)
             where Regex.IsMatch(name, @"^(topics|groups|acls?)[._-]|^(topic|group).*(clude|list)")
             select $"The property {name} is unknown and has no effect. These choose what is copied: {string.Join(", ", Names)}.";
-        IEnumerable<string> unmatched =
-            from name in TopicLists
-            from entry in Regex.Split(_properties.GetValueOrDefault(name, ""), Separator)
-            where entry != "" && MatchesNone(entry, topics)
-            select $"{name}: no topic matches {entry}. Write regular expressions for whole names, with commas and without quotes.";
-        return misspelt.Concat(unmatched);
+        return misspelt.Concat(FindUnmatched(TopicLists, "topic", topics));
     }
+
+    public IEnumerable<string> FindUnmatchedGroups(IEnumerable<string> groups) => FindUnmatched(GroupLists, "group", groups.ToHashSet());
+
+    public IEnumerable<string> FindUnmatchedPrincipals(IEnumerable<string> principals) =>
+        FindUnmatched([PrincipalsName], "principal", principals.ToHashSet());
+
+    internal static IEnumerable<string> UnmatchedEntries(string list, IReadOnlySet<string> names) =>
+        Regex.Split(list, Separator).Where(entry => entry != "" && MatchesNone(entry, names));
+
+    private IEnumerable<string> FindUnmatched(string[] lists, string noun, IReadOnlySet<string> names) =>
+        from list in lists.Where(_properties.ContainsKey)
+        from entry in UnmatchedEntries(_properties[list], names)
+        select $"{list}: no {noun} matches {entry}. Write regular expressions for whole names, with commas and without quotes.";
 
     private static bool MatchesNone(string entry, IReadOnlySet<string> topics)
     {

@@ -54,6 +54,11 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         Own = [.. Own.Union(own.Split(',', StringSplitOptions.RemoveEmptyEntries)).Order(StringComparer.Ordinal)],
     };
 
+    /// <summary>Whether the copy may begin after its source: its retention was chosen, or expires segments of other sizes.</summary>
+    public bool ExplainsEarlierDeletion(IReadOnlyDictionary<string, string> source) => !FollowsStart
+        ? Own.Contains(RetentionMs) || Own.Contains(RetentionBytes)
+        : HasPolicy(source, "delete") && (Number(source, RetentionMs) != -1 || Number(source, RetentionBytes) >= 0);
+
     public bool IsOverridden(string name) => overrides.ContainsKey(name);
 
     public Dictionary<string, string> ForCopy(IReadOnlyDictionary<string, string> source)
@@ -120,6 +125,6 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private static bool IsAboutCluster(string name) =>
         name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
 
-    private bool IsCopied(string name) => filter.HasProperty(name) && !Own.Contains(name) && ConfigDefinitions.Topic.Find(name) is not null
+    public bool IsCopied(string name) => filter.HasProperty(name) && !Own.Contains(name) && ConfigDefinitions.Topic.Find(name) is not null
         && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (IsSameCluster || !IsAboutCluster(name));
 }

@@ -12,13 +12,14 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 
 namespace KafkaCompatBroker.Tools.Mirrors;
 
-/// <summary>kafka-broker mirror run, describe, promote and stop.</summary>
+/// <summary>kafka-broker mirror run, describe, verify, promote and stop.</summary>
 internal static class MirrorTool
 {
     private const string About = """
         kafka-broker mirror keeps a copy of another cluster's topics in this one, at the same offsets. Each command has its own --help:
             run         copies until it is ended
             describe    shows the copies, and when each was last complete
+            verify      compares the copies with the source
             promote     waits until nothing uses the source, copies the rest, and makes the topics writable
             stop        makes topics writable now, without the source
         """;
@@ -28,6 +29,7 @@ internal static class MirrorTool
     private static readonly Option Recover = new("recover", "TOPIC", "First deletes the copy of this failed topic, after asking.");
     private static readonly Option Force = new("force", null, "With --recover: does not ask.");
     private static readonly Option Timeout = new("timeout", "SECONDS", "Exits with 1 if the source is still in use by then.");
+    private static readonly Option Records = new("records", null, "Also reads and compares every record.");
     private static readonly Option[] Common = [CopyOptions.Server, Option.Config, CopyOptions.Topics];
     private static readonly Option[] Copying =
         [.. Common, Source, CopyOptions.Override, CopyOptions.Factor, CopyOptions.DryRun, CopyOptions.Rate];
@@ -45,6 +47,8 @@ internal static class MirrorTool
                 Follow(context, CopyOptions.Parse("kafka-broker mirror run copies until it is ended.", rest, [.. Copying, Recover, Force])),
             "promote" =>
                 Promote(context, CopyOptions.Parse("kafka-broker mirror promote ends a mirror without loss.", rest, [.. Copying, Timeout])),
+            "verify" => Verify(
+                context, CopyOptions.Parse("kafka-broker mirror verify compares both clusters.", rest, [.. Common, Source, Records])),
             "describe" => Describe(context, CopyOptions.Parse("kafka-broker mirror describe shows the copied topics.", rest, Common)),
             "stop" => Stop(
                 context, CopyOptions.Parse("kafka-broker mirror stop makes topics writable now.", rest, [.. Common, CopyOptions.DryRun])),
@@ -68,7 +72,7 @@ internal static class MirrorTool
                     new MirrorRecovery(rounds, terms, report).Run(topic, cause => given.Has(Force.Name) || Ask(context, topic, cause));
                 }
 
-                run = new(rounds, copier, report);
+                run = new(rounds, terms, copier, report);
                 run.Run();
             });
         }
@@ -93,15 +97,28 @@ internal static class MirrorTool
         WithRounds(context, given, report, (rounds, terms, _) => new Promotion(rounds, terms, report).Run(deadlineMs));
     });
 
+    private static int Verify(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
+        WithTerms(context, given, (terms, _, _) =>
+            new MirrorVerification(terms, new(terms.Source, report, terms.Filter, terms.Pattern), report).Run(given.Has(Records.Name))));
+
     private static void WithRounds(
         ToolContext context, GivenOptions given, CopyReport report, Action<MirrorRounds, MirrorTerms, ICopier> command)
+    {
+        CopyPace pace = CopyOptions.Pace(given);
+        WithTerms(context, given, (terms, source, destination) =>
+        {
+            using LogCopier copier = new(new ClusterSource(source, isEndless: true), new ClusterDestination(destination), pace, report);
+            command(new(terms, report, copier), terms, copier);
+        });
+    }
+
+    private static void WithTerms(ToolContext context, GivenOptions given, Action<MirrorTerms, ClusterAccess, ClusterAccess> command)
     {
         string file = given.Required(Source.Name);
         Dictionary<string, string> properties = ClientProperties.Read(context, file);
         string servers = properties.GetValueOrDefault("bootstrap.servers") ?? throw new ToolFailure($"{file} has no bootstrap.servers.");
         CopyFilter filter = new(properties);
         TopicProperties topicProperties = new(filter, CopyOptions.Overrides(given));
-        CopyPace pace = CopyOptions.Pace(given);
         using ClusterAccess destination = CopyOptions.Cluster(context, given);
         using ClusterAccess source = CopyOptions.Cluster(context, "the source", servers, properties);
         MirrorTerms terms = new(source, destination, filter, topicProperties)
@@ -109,8 +126,7 @@ internal static class MirrorTool
             Pattern = CopyOptions.Pattern(given),
             ReplicationFactor = CopyOptions.ReplicationFactor(given) ?? -1,
         };
-        using LogCopier copier = new(new ClusterSource(source, isEndless: true), new ClusterDestination(destination), pace, report);
-        command(new(terms, report, copier), terms, copier);
+        command(terms, source, destination);
     }
 
     private static int Describe(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
@@ -124,13 +140,7 @@ internal static class MirrorTool
         foreach (MirrorData note in response.Topics.Where(note => pattern?.Matches(note.Name) != false))
         {
             bool isMirror = note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
-            string state = (isMirror, note.IsStopped) switch
-            {
-                (true, false) => note.Detail == "" ? "mirroring" : "failing",
-                (true, true) => "stopped",
-                (false, false) => "restoring",
-                (false, true) => "restored",
-            };
+            string state = $"{MirrorStates.Of(note)}".ToLowerInvariant();
             string complete = isMirror ? Ago(note.CompleteAtMs) : TextTable.Unknown;
             table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, note.Detail);
         }

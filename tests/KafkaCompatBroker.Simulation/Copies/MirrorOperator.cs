@@ -50,7 +50,8 @@ internal sealed class MirrorOperator(CopyHistory history)
 
     private ModelCommand Mirror(int ms)
     {
-        ModelCommand done = Run("mirror", static (rounds, _, command) => new MirrorRun(rounds, command.Copiers[0], command).Run(), ms);
+        ModelCommand done =
+            Run("mirror", static (rounds, terms, command) => new MirrorRun(rounds, terms, command.Copiers[0], command).Run(), ms);
         _promises.CheckRecords();
         if (Joining().Length == 0) _promises.CheckWork();
         return done;

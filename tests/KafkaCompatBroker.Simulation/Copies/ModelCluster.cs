@@ -90,8 +90,7 @@ internal sealed class ModelCluster : ICluster, ITopicCalls
         ];
     }
 
-    public string[] FindHidden(IReadOnlyCollection<string> names) =>
-        [.. names.Where(name => _history.NowMs < Topics.GetValueOrDefault(name)?.HiddenUntilMs)];
+    public string[] FindUndeleted(IReadOnlyCollection<string> names) => [.. names.Where(Topics.ContainsKey)];
 
     public Dictionary<TopicPartition, (long Offset, ErrorCode Error)> ListOffsets(IReadOnlyList<TopicPartition> partitions, OffsetKind kind)
     {
@@ -112,11 +111,8 @@ internal sealed class ModelCluster : ICluster, ITopicCalls
     public Dictionary<TopicPartition, OpenTransaction[]> FindOpenTransactions(IReadOnlyCollection<TopicPartition> partitions)
     {
         Request();
-        return partitions.Where(partition => Served(partition) is not null).ToDictionary(static partition => partition, OpenIn);
+        return partitions.Where(key => Served(key) is not null).ToDictionary(static key => key, key => Served(key)!.OpenIn(key));
     }
-
-    public OpenTransaction[] OpenIn(TopicPartition partition) =>
-        Served(partition)!.Open.ToArray(open => new OpenTransaction(partition, open.Value, open.Key, 0, 0));
 
     public Dictionary<long, bool> FindCommitting(IReadOnlyCollection<long> producerIds)
     {

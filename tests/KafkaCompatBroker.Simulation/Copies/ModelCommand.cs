@@ -44,7 +44,7 @@ internal sealed class ModelCommand(CopyHistory history, string name, long killAt
     public override void Pause(int ms)
     {
         const int StepMs = 250;
-        for (int left = Math.Max(ms, 1); left > 0; left -= StepMs) history.Turn(Math.Clamp(left, StepMs / 2, StepMs));
+        for (int left = ms; left > 0; left -= StepMs) history.Turn(Math.Clamp(left, StepMs / 2, StepMs));
     }
 
     public override string? Attempt(Action work)

@@ -54,7 +54,8 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
         {
             byte[] last = target.Batches.LastOrDefault()?.Bytes ?? [];
             BatchMark? mark = RecordBatchView.TryRead(last, out var batch) == RecordBatchStatus.Ok ? SameLog.MarkOf(batch) : null;
-            copy.TryOpen(new(new(target.Start, target.End), mark), new(0, range.Value), () => last);
+            CopiedLog copied = new(new(target.Start, target.End), mark) { FindOpenTransactions = () => target.OpenIn(copy.Key) };
+            copy.TryOpen(copied, new(0, range.Value), () => last);
         }
         else
         {

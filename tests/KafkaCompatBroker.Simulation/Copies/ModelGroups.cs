@@ -47,7 +47,9 @@ internal sealed class ModelGroups(ModelCluster cluster) : IGroupCalls
             cluster.Request();
             GroupOffset[] offsets = Offsets.Where(each => each.Key.Group == group.Id)
                 .ToArray(static each => new GroupOffset(each.Key.Partition.Topic, each.Key.Partition.Partition, each.Value, ""));
-            return new FetchedGroup(offsets);
+            var lags = offsets.Where(_ => group.IsShareGroup)
+                .ToDictionary(static each => each.Key(), each => cluster[each.Topic].End - Math.Max(each.Offset, Acknowledged));
+            return new FetchedGroup(offsets) { Lags = lags };
         });
 
     public string[] FindReaders(IReadOnlyList<ListedGroup> groups, IReadOnlySet<string> topics) =>

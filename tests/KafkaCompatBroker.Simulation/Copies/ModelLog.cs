@@ -1,6 +1,8 @@
 using System.Text;
 using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Simulation.Copies;
 
@@ -30,6 +32,8 @@ internal sealed class ModelLog
     public long StableEnd => Math.Max(Start, Open.Values.DefaultIfEmpty(End).Min());
 
     public long LocalBytes => Batches.Where(batch => batch.BaseOffset >= LocalStart).Sum(static batch => batch.Bytes.Length);
+
+    public OpenTransaction[] OpenIn(TopicPartition key) => Open.ToArray(open => new OpenTransaction(key, open.Value, open.Key, 0, 0));
 
     public void Write(long nowMs, IEnumerable<(string Key, string? Value)> records, long producer = -1)
     {

@@ -180,11 +180,12 @@ public sealed class MirrorTests : IAsyncLifetime
         await _old.CommitAsync("shop", "orders", 1);
         await _new.CommitAsync("shop", "orders", 2);
         await _new.FailsAsync($"mirror promote {Source()} --topics ordres", "ordres of --topics is no mirror");
-        CommandResult promoted = await _new.RunAsync($"mirror promote {Source()}");
+        await _new.FailsAsync($"mirror promote {Source()}", "goes on at offset 2, and has 1 at the source");
+        CommandResult promoted = await _new.RunAsync($"mirror promote {Source("groups.exclude=shop")}");
 
         Assert.Equal("0=old 1=new", _new.Read("orders"));
         Assert.Contains("retention.ms=-1", (await _new.RunAsync("topics --describe --topic orders")).Output);
-        Assert.Contains("goes on at offset 2, and has 1 at the source", promoted.Errors);
+        Assert.Contains("retention.ms is -1 here, and 604800000 at the source", promoted.Errors);
     }
 
     [Fact]

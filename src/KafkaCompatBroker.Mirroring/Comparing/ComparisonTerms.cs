@@ -1,0 +1,38 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Comparing;
+
+/// <summary>Something in which a copy is not like its source, or of which that is unknown.</summary>
+/// <param name="IsLoss">Whether records, work or protection are lost by it. Then the exit code is 1.</param>
+/// <param name="Text">For the user.</param>
+/// <param name="Topic">The topic at the destination; null if it concerns none or all.</param>
+internal sealed record Difference(bool IsLoss, string Text, string? Topic = null);
+
+/// <summary>A topic of the source, with the note of its copy and the rules for that copy's properties.</summary>
+internal sealed record ComparedTopic(PointTopic Source, MirrorData Note, TopicProperties Rules);
+
+/// <summary>A cluster or a backup, as one side of a <see cref="Comparison"/>.</summary>
+/// <param name="Point">What it had. The offsets of its groups name the topics of the destination.</param>
+/// <param name="Filter">Chooses groups and principals.</param>
+internal sealed record ComparedSource(Point Point, CopyFilter Filter)
+{
+    /// <summary>Reads the records of a partition; null for a source that is not read again.</summary>
+    public Func<TopicPartition, LogRead>? OpenLog { get; init; }
+
+    /// <summary>Reads a later point of a source that is in use. The copy may be anywhere between the two.</summary>
+    public Func<Point>? ReadAgain { get; init; }
+
+    /// <summary>Has the lags of share groups; null for a backup.</summary>
+    public GroupReader? Groups { get; init; }
+
+    /// <summary>Null if it has no authorizer, or if its ACLs are not compared.</summary>
+    public IReadOnlyList<Acl>? Acls { get; init; }
+
+    /// <summary>The topic of its registry, also if that is not copied; null if it has none.</summary>
+    public PointTopic? Schemas { get; init; }
+}

@@ -1,0 +1,48 @@
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Mirrors;
+
+/// <summary>Copies what a mirror has beside its topics: the schemas of a registry, quotas, properties of groups, ACLs.</summary>
+internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
+{
+    private readonly ISettingCalls _source = terms.Source.Settings;
+    private readonly SettingsCopy _copy = new(terms.Destination, report);
+
+    /// <summary>Called after the ends of a point have been read, so that every record of the point has its schema.</summary>
+    public CopyProblem? CopySchemas() => terms.Source.Registry is not { } registry ? null
+        : Attempt("Schemas were not copied.", () => terms.Destination.Registry!.Import(registry.ReadAll(), report.IsDryRun));
+
+    /// <summary>These need rights that a mirror can do without, so a failure is only a warning.</summary>
+    /// <param name="isLast">Whether no more records will be copied. A default quota would throttle this command.</param>
+    public void CopyQuotasAndGroupProperties(bool isLast)
+    {
+        bool IsWanted(Quota quota) => isLast || quota.Entity.Any(static part => part.Name is not null);
+        report.Try("Quotas are not copied.", () => _copy.AddQuotas([.. _source.ReadQuotas().Where(IsWanted)]), isOptional: true);
+        report.Try(
+            "Properties of groups are not copied.", () => _copy.AddGroupProperties(_source.ReadGroupProperties(terms.Filter)),
+            isOptional: true);
+    }
+
+    public CopyProblem? CopyAcls() => !terms.Filter.HasPrincipals ? null : Attempt("ACLs were not copied.", () =>
+    {
+        Acl[] acls = _source.ReadAcls() ?? throw new CommandFailure("acls.principals is set, but the source has no authorizer.");
+        foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
+        _copy.ChangeAcls(ours =>
+        {
+            MirrorData[] notes = terms.Destination.Mirrors.Describe().Topics;
+            string[] promoted = [.. from note in notes where note.IsStopped && terms.IsOfSource(note) select note.Name];
+            (AclStep[] steps, Acl[] kept) = AclChanges.Spare(AclChanges.ForMirror(acls, ours, terms.Filter), ours, promoted);
+            if (kept.Length == 0) return steps;
+            report.Warn("These ACLs are at only one side, and stay so, because they concern a promoted topic or a user with ALTER on "
+                + $"this cluster: {CopyReport.Some(kept)}");
+            return steps;
+        });
+    });
+
+    private CopyProblem? Attempt(string failure, Action work) =>
+        report.Attempt(work) is { } cause ? new(ProblemKind.Settings, $"{failure} {cause}") : null;
+}

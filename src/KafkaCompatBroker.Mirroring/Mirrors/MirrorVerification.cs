@@ -1,0 +1,87 @@
+using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Comparing;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Mirrors;
+
+/// <summary>mirror verify, and the comparisons of promote. It changes nothing.</summary>
+public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, CopyReport report)
+{
+    // A mirror that runs has applied a later cut by then.
+    private const int CatchUpMs = 12_000;
+
+    /// <param name="readsRecords">Whether every record is compared too.</param>
+    public void Run(bool readsRecords)
+    {
+        string[] names = reader.ReadTopics().ToArray(static topic => topic.Name);
+        if (names.Length == 0) throw new CommandFailure("The source shows none of the chosen topics, so nothing was compared.");
+        string[] unmatched = [.. terms.Pattern?.Unmatched(names) ?? []];
+        foreach (string name in unmatched) report.Problem($"The source does not show the topic {name} of --topics.");
+        AskForOwnGroups();
+        Point point = reader.Read(awaitsTransactions: false);
+        bool isWhole = Compare(point, readsRecords, CatchUpMs) & CompareUnlisted(names) & CompareRegistries() && unmatched.Length == 0;
+        report.Say(
+            $"Compared {(readsRecords ? "all records of " : "")}{CopyReport.Count(point.Topics.Count, "topic")} and the offsets of "
+            + $"{CopyReport.Count(point.Groups.Count, "group")}. " + (isWhole ? "Nothing is missing." : "The copy is not complete."));
+    }
+
+    /// <summary>Makes the next point ask for each group that has offsets in the mirrors, even if the source does not list it.</summary>
+    internal void AskForOwnGroups()
+    {
+        HashSet<string> mirrors = [.. from note in Notes() where !note.IsStopped select note.Name];
+        reader.KnownGroups = new GroupReader(terms.Destination, report, terms.Filter).Read([], key => mirrors.Contains(key.Topic)).Groups;
+    }
+
+    /// <summary>Reports the differences, and returns whether nothing is lost.</summary>
+    internal bool Compare(Point point, bool readsRecords = false, int settleMs = 1_000)
+    {
+        Dictionary<string, MirrorData> notes = Notes().ToDictionary(static note => note.Name);
+        ILookup<bool, PointTopic> isCopied = point.Topics.ToLookup(
+            topic => notes.GetValueOrDefault(topic.Name) is { } note && topic.Continues(note.SourceTopic, note.SourceTopicId));
+        foreach (PointTopic topic in isCopied[false]) report.Problem($"{topic.Name}: this cluster has no copy of the source's topic.");
+        ComparedTopic[] topics = isCopied[true].ToArray(
+            topic => new ComparedTopic(topic, notes[topic.Name], terms.Properties.With(notes[topic.Name].OwnProperties)));
+        ComparedSource source = new(point, terms.Filter)
+        {
+            OpenLog = key => offset => terms.Source.Topics.Read(key, offset),
+            ReadAgain = () => reader.Read(awaitsTransactions: false),
+            Groups = reader.Groups,
+            Acls = topics.All(static topic => topic.Note.IsStopped) ? null : ReadAcls(),
+            Schemas = terms.Source.Registry is null ? reader.Schemas : null,
+        };
+        Comparison comparison = new(source, terms.Destination, report) { ReadsRecords = readsRecords, SettleMs = settleMs };
+        return comparison.Run(topics).Length == 0 && !isCopied.Contains(false);
+    }
+
+    private IEnumerable<MirrorData> Notes() => new MirrorTopics(terms.Destination, report).Describe().Topics.Where(terms.Includes);
+
+    private bool CompareUnlisted(string[] listed)
+    {
+        string[] unlisted = [.. Notes().Where(static note => !note.IsStopped).Select(static note => note.Name).Except(listed)];
+        string[] hidden = terms.Source.Topics.FindUndeleted(unlisted);
+        foreach (string name in hidden) report.Problem($"{name} cannot be compared: at the source the user may lack DESCRIBE on it.");
+        foreach (string name in unlisted.Except(hidden)) report.Warn($"{name} has been deleted at the source.");
+        return hidden.Length == 0;
+    }
+
+    private bool CompareRegistries() => terms.Source.Registry is not { } theirs || report.Try("The schema ids differ.", () =>
+    {
+        ISchemaRegistry ours = terms.Destination.Registry
+            ?? throw new CommandFailure($"Set {ISchemaRegistry.UrlProperty} in the file of --command-config too.");
+        int missing = ours.Import(theirs.ReadAll(), isDryRun: true);
+        if (missing > 0) throw new CommandFailure($"The registry here lacks {CopyReport.Count(missing, "schema")}.");
+    });
+
+    /// <summary>The right to read ACLs is also the one that lists all groups.</summary>
+    private Acl[]? ReadAcls()
+    {
+        Acl[]? acls = null;
+        if (report.Attempt(() => acls = terms.Source.Settings.ReadAcls()) is not { } cause) return acls;
+        if (terms.Filter.HasPrincipals) throw new CommandFailure($"The ACLs cannot be compared. {cause}");
+        report.Warn($"The source's ACLs are not compared, and it may have groups that the user cannot see. {cause}");
+        return null;
+    }
+}

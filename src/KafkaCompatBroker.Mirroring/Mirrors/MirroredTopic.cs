@@ -1,0 +1,28 @@
+using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
+
+namespace KafkaCompatBroker.Mirroring.Mirrors;
+
+/// <summary>A topic of the destination that mirrors one of the source.</summary>
+public sealed class MirroredTopic(MirrorData note)
+{
+    public MirrorData Note { get; set; } = note;
+
+    /// <summary>The source's topic; null while <see cref="Problem"/> says why there is none.</summary>
+    public PointTopic? Source { get; set; }
+
+    public string? Problem { get; set; }
+
+    /// <summary>Whether the source may have a topic of this name, to which applications may write, but which is not being copied.</summary>
+    public bool IsFailed { get; set; }
+
+    /// <summary>Why its properties were not copied when that was last tried.</summary>
+    public string? PropertiesProblem { get; set; }
+
+    /// <summary>What this command and the earlier ones have set for the topic.</summary>
+    public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
+
+    public List<PartitionCopy> Copies { get; } = [];
+}
