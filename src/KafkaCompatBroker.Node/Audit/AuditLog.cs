@@ -164,7 +164,7 @@ internal sealed partial class AuditLog : IAuditLog
     {
         if ((string.IsNullOrEmpty(name) ? _image().Topic(id)?.Name : name) is not { } topic) return;
         Access key = new(context.Principal.Text, topic, isWrite);
-        if (_accesses.ContainsKey(key) || _image().Topic(topic) is null) return;
+        if (_accesses.ContainsKey(key) || (_image().Topic(topic) is null && context.ApiKey != ApiKey.FetchDeleted)) return;
         if (Volatile.Read(ref _accessCount) >= AccessesMax)
         {
             _writer.CountDropped();

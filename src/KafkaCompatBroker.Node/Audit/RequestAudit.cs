@@ -67,7 +67,8 @@ internal static class RequestAudit
         _ => [],
     };
 
-    public static bool IsAccess(ApiKey api) => api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.AppendMirrored;
+    public static bool IsAccess(ApiKey api) => api is ApiKey.Produce or ApiKey.Fetch or ApiKey.ShareFetch or ApiKey.AppendMirrored
+        or ApiKey.FetchDeleted;
 
     /// <summary>Reports each topic that a request wrote to or read from. This runs for every produce and fetch.</summary>
     public static void FindAccess<TState>(IMessage request, IMessage? response, TState state, Action<TState, bool, string?, Uuid> report)
@@ -103,6 +104,17 @@ internal static class RequestAudit
                     if (Array.Exists(topic.Partitions, static partition => partition.ErrorCode == ErrorCode.None))
                     {
                         report(state, false, topic.Topic, topic.TopicId);
+                    }
+                }
+
+                break;
+            case FetchDeletedResponse kept:
+                foreach (var topic in kept.Topics)
+                {
+                    // The metadata has no name for this id.
+                    if (Array.Exists(topic.Partitions, static partition => partition.ErrorCode == ErrorCode.None))
+                    {
+                        report(state, false, $"{topic.TopicId}", topic.TopicId);
                     }
                 }
 

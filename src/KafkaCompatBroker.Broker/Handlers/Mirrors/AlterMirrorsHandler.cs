@@ -24,18 +24,24 @@ public sealed class AlterMirrorsHandler(ControllerShell controller) : IRequestHa
             ErrorMessage = $"The active controller, node {controllerId}, runs Apache Kafka or an older release. Upgrade it.",
         };
 
-    /// <summary>ALTER on the cluster, and what CreateTopics or CreatePartitions needs.</summary>
+    /// <summary>ALTER on the cluster, and what CreateTopics or CreatePartitions needs. A dry run also needs what the copy will.</summary>
     public AuthorizationResult<AlterMirrorsResponse> Authorize(RequestContext context, AlterMirrorsRequest request)
     {
         if (!context.MayCluster(AclOperation.Alter)) return Refuse(request, ErrorCode.ClusterAuthorizationFailed, RefusalText);
-        AclOperation? needed = (MirrorOperation)request.Operation switch
+        AclOperation[] needed = (MirrorOperation)request.Operation switch
         {
-            MirrorOperation.Create when !context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) => AclOperation.Create,
-            MirrorOperation.AddPartitions => AclOperation.Alter,
-            _ => null,
+            MirrorOperation.Create when !context.MayQuietly(AclOperation.Create, AclResourceType.Cluster) => [AclOperation.Create],
+            MirrorOperation.AddPartitions => [AclOperation.Alter],
+            _ => [],
         };
-        if (needed is not { } operation) return default;
-        (request.Topics, AlterMirrorsRequest.TopicData[] refused) = Split(request.Topics, topic => context.MayTopic(operation, topic.Name));
+        if (request is { Operation: (sbyte)MirrorOperation.Create, ValidateOnly: true })
+        {
+            needed = [.. needed, AclOperation.Read, AclOperation.Write];
+        }
+
+        if (needed.Length == 0) return default;
+        (request.Topics, AlterMirrorsRequest.TopicData[] refused) =
+            Split(request.Topics, topic => Array.TrueForAll(needed, operation => context.MayTopic(operation, topic.Name)));
         return new Action<AlterMirrorsResponse>(response => response.Topics =
         [
             .. response.Topics,
@@ -43,7 +49,7 @@ public sealed class AlterMirrorsHandler(ControllerShell controller) : IRequestHa
             {
                 Name = topic.Name,
                 ErrorCode = ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = $"It needs {AclNames.Of(operation)} on the topic.",
+                ErrorMessage = $"It needs {string.Join(", ", needed.Select(AclNames.Of))} on the topic.",
             }),
         ]);
     }
