@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Mirroring.Strays;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Mirroring.Tests.SourceLogs;
@@ -106,16 +107,16 @@ public sealed class StrayTests
     public void A_broker_needs_room_for_the_largest_partitions_that_it_may_get(int replicas, long spare, long restored, long? needed) =>
         Assert.Equal(
             needed,
-            StrayRoom.FindShortage([new([10, 60, 10], replicas)], [new(1, [900]), new(2, [spare], restored), new(3, [])])?.NeededBytes);
+            DiskRoom.FindShortage([new([10, 60, 10], replicas)], [new(1, [900]), new(2, [spare], restored), new(3, [])])?.NeededBytes);
 
     [Fact]
     public void Topics_that_fit_one_by_one_need_not_fit_together_nor_into_the_smaller_directory()
     {
         TopicSize topic = new([30, 30], 1);
 
-        Assert.Null(StrayRoom.FindShortage([topic], [new(1, [100])]));
-        Assert.Equal(new(1, 120, 100), StrayRoom.FindShortage([topic, topic], [new(1, [100])]));
-        Assert.Equal(new(1, 30, 20), StrayRoom.FindShortage([topic], [new(1, [100, 20])]));
+        Assert.Null(DiskRoom.FindShortage([topic], [new(1, [100])]));
+        Assert.Equal(new(1, 120, 100), DiskRoom.FindShortage([topic, topic], [new(1, [100])]));
+        Assert.Equal(new(1, 30, 20), DiskRoom.FindShortage([topic], [new(1, [100, 20])]));
     }
 
     [Fact]
@@ -125,8 +126,8 @@ public sealed class StrayTests
         TopicSize[] sizes = [new([30], 2) { Placement = topic.FindPlacement(2) }];
 
         Assert.Null(topic.FindPlacement(3));
-        Assert.Null(StrayRoom.FindShortage(sizes, [new(1, [30]), new(2, [30]), new(3, [0])]));
-        Assert.Equal(new(2, 30, 29), StrayRoom.FindShortage(sizes, [new(1, [30]), new(2, [29]), new(3, [99])]));
+        Assert.Null(DiskRoom.FindShortage(sizes, [new(1, [30]), new(2, [30]), new(3, [0])]));
+        Assert.Equal(new(2, 30, 29), DiskRoom.FindShortage(sizes, [new(1, [30]), new(2, [29]), new(3, [99])]));
     }
 
     [Fact]

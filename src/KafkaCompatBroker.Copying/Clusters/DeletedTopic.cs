@@ -28,7 +28,9 @@ public sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRespo
 
     public int ReplicationFactor => parts.Max(static part => part.Data.ReplicationFactor);
 
-    public long SizeBytes => _replicas.Sum(static replicas => replicas.Max(static replica => replica.Log.SizeBytes));
+    public long[] PartitionBytes => _replicas.ToArray(static replicas => replicas.Max(static replica => replica.Log.SizeBytes));
+
+    public long SizeBytes => PartitionBytes.Sum();
 
     public bool HadRemotePart => _replicas.Any(replicas => BestReplicas(replicas.Key)[0].Log.HadRemotePart);
 

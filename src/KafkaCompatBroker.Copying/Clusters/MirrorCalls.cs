@@ -1,5 +1,7 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -23,6 +25,9 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
         return cluster.Settings.Describe(ConfigResourceType.Broker, [asked], (each, _) => each == name)[asked]
             .Properties.GetValueOrDefault(name);
     });
+
+    public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) => cluster.Needing("ALTER on the cluster", () => cluster.Admin.Retry(
+        "describeLogDirs", () => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker => ReadRoom(broker.NodeId, begun))));
 
     public DescribeMirrorsResponse Describe() => cluster.Needing(
         "DESCRIBE on the cluster",
@@ -52,4 +57,24 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
             new() { Topics = [new() { TopicId = note.TopicId }], TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs },
             static response => response.Responses.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicId)
                 .Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
+
+    private BrokerRoom ReadRoom(int broker, IReadOnlyList<MirrorData> begun)
+    {
+        DescribeLogDirsRequest request = new()
+        {
+            Topics = begun.SelectMany(MirrorTopics.PartitionsOf).ByTopic(
+                static (name, numbers) => new DescribeLogDirsRequest.DescribableLogDirTopic { Topic = name, Partitions = numbers }),
+        };
+        var directories = cluster.Admin.Broker(broker).Call<DescribeLogDirsRequest, DescribeLogDirsResponse>(request).Results;
+        long restored = directories.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
+            .Sum(static partition => partition.PartitionSize);
+
+        // An older release does not tell its reserve.
+        IEnumerable<long> spare = !cluster.Admin.Broker(broker).Serves(ApiKey.DescribeStrays)
+            ? directories.Select(static directory => directory.UsableBytes - (directory.UsableBytes / 10))
+            : cluster.Admin.CallBroker<DescribeStraysRequest, DescribeStraysResponse>(
+                    "describeStrays", broker, new() { Topics = [] }, static response => (response.ErrorCode, response.ErrorMessage))
+                .Directories.Select(static directory => directory.SpareBytes);
+        return new(broker, [.. spare.Where(static bytes => bytes >= 0)], restored);
+    }
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Copying.Lanes;
 using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.ObjectStorage.Objects;
 
 namespace KafkaCompatBroker.Copying.Stores;
@@ -10,7 +11,7 @@ namespace KafkaCompatBroker.Copying.Stores;
 /// <summary>
 /// Reads the objects that the partitions of a point name. No byte is used before its object's checksum has been verified.
 /// </summary>
-public sealed class BackupSource(BackupStore store) : ILogSource
+public sealed class BackupSource(BackupStore store, ObjectSalvage salvage) : ILogSource
 {
     private const int ObjectsPerRead = 32;
 
@@ -22,6 +23,9 @@ public sealed class BackupSource(BackupStore store) : ILogSource
         copies.ToDictionary(static copy => copy, copy => new SourceLog(_located++ % Lanes, new(Stored(copy).Start, Stored(copy).End)));
 
     public LaneReader OpenLane(int lane, int bytesMax) => (copies, frame) => Read(Choose(copies, bytesMax), frame);
+
+    private static bool IsLasting(IOException failure) =>
+        failure is LostObjectException or ObjectStoreException { Error: not ObjectStoreError.Retriable };
 
     private static PointPartition Stored(PartitionCopy copy) => copy.Topic.Partitions[copy.Index];
 
@@ -63,28 +67,36 @@ public sealed class BackupSource(BackupStore store) : ILogSource
         return chosen.Select(static each => each.Copy).Zip(Task.WhenAll(reads).GetAwaiter().GetResult()).ToDictionary();
     }
 
-    /// <summary>The objects before a bad one are still restored. That fails the partition when it comes first.</summary>
+    /// <summary>The objects before a bad one are still restored. That is read alone when it comes first.</summary>
     private async Task<Fetched> ReadAsync(PartitionCopy copy, List<LogObject> objects, Memory<byte> room)
     {
         if (objects.Count == 0) return new(default, copy.Source.Range, IsGapToEnd: true);
         int position = 0;
-        string?[] problems = await Task.WhenAll(objects.Select(stored => CheckAsync(stored, room[position..(position += stored.Bytes)])));
-        if (problems[0] is { } problem) copy.Fail(new(problem));
-        int good = objects.TakeWhile((_, i) => problems[i] is null).Sum(static stored => stored.Bytes);
+        bool[] isIntact = await Task.WhenAll(objects.Select(stored => CheckAsync(stored, room[position..(position += stored.Bytes)])));
+        int good = objects.TakeWhile((_, i) => isIntact[i]).Sum(static stored => stored.Bytes);
 
         // With --exact, the last object goes on after the end of the copy.
-        return new(room[..good], copy.Source.Range with { End = Math.Max(copy.Source.Range.End, objects[^1].NextOffset) });
+        LogRange range = copy.Source.Range with { End = Math.Max(copy.Source.Range.End, objects[^1].NextOffset) };
+        try
+        {
+            return new(good > 0 ? room[..good] : await Task.Run(() => salvage.Read(copy.Key, objects[0])), range);
+        }
+        catch (IOException failure) when (IsLasting(failure))
+        {
+            copy.Fail(new(failure.Message));
+            return default;
+        }
     }
 
-    private async Task<string?> CheckAsync(LogObject stored, Memory<byte> room)
+    private async Task<bool> CheckAsync(LogObject stored, Memory<byte> room)
     {
         try
         {
-            return LogObjects.FindDamage(stored, (await store.ReadAsync(stored, room)).Span);
+            return LogObjects.FindDamage(stored, (await store.ReadAsync(stored, room)).Span) is null;
         }
-        catch (IOException failure) when (failure is LostObjectException or ObjectStoreException { Error: not ObjectStoreError.Retriable })
+        catch (IOException failure) when (IsLasting(failure))
         {
-            return failure.Message;
+            return false;
         }
     }
 }

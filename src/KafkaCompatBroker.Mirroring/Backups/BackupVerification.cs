@@ -1,5 +1,7 @@
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Backups;
 
@@ -11,9 +13,23 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
 {
     private byte[] _room = [];
 
-    public void Run(long? atMs)
+    public void Run(long? atMs, ITopicSelection? selection = null)
     {
-        Point point = store.Read(new PointChoice(store).Newest(atMs));
+        PointChoice choice = new(store);
+        Point point = store.Read(choice.Choose(atMs, selection));
+        point = point with { Topics = [.. point.Topics.Where(topic => selection?.Matches(topic.Name) != false)] };
+        string[] names = point.Topics.ToArray(static topic => topic.Name);
+        foreach (FormerTopic former in PointSuccession.StillStored(point, choice.Keys))
+        {
+            if (selection?.Matches(former.Name) ?? former.IsLeftOut) report.Warn($"{former}");
+        }
+
+        if (selection is not null && (names.Length == 0 || selection.Unmatched(names).Any()))
+        {
+            string lacking = string.Join(", ", selection.Unmatched(names).DefaultIfEmpty($"{selection}"));
+            throw new CommandFailure($"The point {CopyReport.Time(point.TimeMs)} has no topic {lacking}.");
+        }
+
         report.Problems(point.AllProblems());
         bool isIntact = point.IsComplete();
         long beganMs = report.NowMs;
@@ -33,7 +49,8 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
 
         report.ShowProgress(null);
         report.Say($"The point {CopyReport.Time(point.TimeMs)} " + (isIntact ? $"is intact: {point.Summary()}."
-            : "cannot be restored whole. Delete damaged objects: the next backup copies them anew."));
+            : "cannot be restored whole. While the cluster has the records, move damaged objects away: the next backup copies them anew. "
+                + "Otherwise restore --accept-loss saves their intact batches."));
     }
 
     private bool Check(PointTopic topic, LogObject stored)

@@ -14,7 +14,7 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
         Dictionary<string, PointTopic> topics = earlier.Topics.ToDictionary(static topic => topic.Name);
         foreach (PointTopic gone in earlier.TopicsLackingIn(later))
         {
-            const string Problem = "The next point no longer has the topic. Restore without --exact.";
+            const string Problem = "The next point no longer has the topic.";
             topics[gone.Name] = gone with { Partitions = gone.Partitions.ToArray(static each => each with { Problem = Problem }) };
         }
 
@@ -44,7 +44,7 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
         if (earlier is null || (earlier.Start == earlier.End && later.Start > earlier.End)) earlier = new(later.Start, later.Start);
         if ((later.IsReplaced && earlier.Start < earlier.End) || later.Start > earlier.End)
         {
-            string problem = $"The next point does not continue this one at offset {earlier.End}. Restore without --exact.";
+            string problem = $"The next point does not continue this one at offset {earlier.End}.";
             return earlier with { Problem = problem };
         }
 

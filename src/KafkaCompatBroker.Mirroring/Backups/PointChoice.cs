@@ -4,15 +4,12 @@ using KafkaCompatBroker.Mirroring.Rules;
 
 namespace KafkaCompatBroker.Mirroring.Backups;
 
-/// <summary>Chooses among the points of a store.</summary>
+/// <summary>The one rule by which list, verify and restore choose a point.</summary>
 public sealed class PointChoice(IBackupStore store)
 {
     /// <summary>Oldest first. There is at least one.</summary>
     public PointKey[] Keys { get; } =
         store.ListPoints() is [_, ..] keys ? keys : throw new CommandFailure($"{store.Location} has no backup.");
-
-    public PointKey Newest(long? atMs) => Array.FindLast(Keys, point => point.TimeMs <= (atMs ?? long.MaxValue))
-        ?? throw new CommandFailure($"The oldest point in {store.Location} is of {CopyReport.Time(Keys[0].TimeMs)}.");
 
     /// <summary>The newest point up to a time, but not one that has left out what is wanted while an older one may have it.</summary>
     /// <param name="atMs">The time of --at, or null.</param>
@@ -20,8 +17,9 @@ public sealed class PointChoice(IBackupStore store)
     /// <param name="isWanted">Narrows the selection.</param>
     public PointKey Choose(long? atMs, ITopicSelection? selection = null, Func<string, bool>? isWanted = null)
     {
-        PointKey newest = Newest(atMs);
-        return Array.FindLast(Keys, key => key.TimeMs <= newest.TimeMs && Covers(store.Read(key))) ?? newest;
+        PointKey newest = Array.FindLast(Keys, point => point.TimeMs <= (atMs ?? long.MaxValue))
+            ?? throw new CommandFailure($"The oldest point in {store.Location} is of {CopyReport.Time(Keys[0].TimeMs)}.");
+        return Array.FindLast(Keys, key => key.TimeMs <= newest.TimeMs && Covers(Read(key))) ?? newest;
 
         bool Covers(Point point)
         {
@@ -29,6 +27,19 @@ public sealed class PointChoice(IBackupStore store)
             isWanted ??= selection.Matches;
             string[] found = [.. point.Topics.Select(static topic => topic.Name).Where(isWanted)];
             return !PointSuccession.MayLeaveOut(point, isWanted) || (found.Length > 0 && !selection.Unmatched(found).Any());
+        }
+    }
+
+    /// <summary>An earlier point lacks records, so only the user may choose it in place of a damaged one.</summary>
+    private Point Read(PointKey key)
+    {
+        try
+        {
+            return store.Read(key);
+        }
+        catch (LostObjectException lost) when (Array.FindLast(Keys, other => other.TimeMs < key.TimeMs) is { } earlier)
+        {
+            throw new CommandFailure($"{lost.Message} --at {CopyReport.Time(earlier.TimeMs)} takes the point before it.");
         }
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -15,6 +16,9 @@ public interface IMirrorCalls
 
     /// <summary>The value at one of the brokers; null if the user may not read it.</summary>
     string? ReadBrokerProperty(string name);
+
+    /// <summary>What each broker that runs can take before it nears its reserve, and what it has of some copies.</summary>
+    BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun);
 
     DescribeMirrorsResponse Describe();
 

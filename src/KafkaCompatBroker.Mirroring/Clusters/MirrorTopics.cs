@@ -18,6 +18,7 @@ public sealed class MirrorTopics
     private readonly ICluster _cluster;
     private readonly CopyReport _report;
     private int? _brokers;
+    private int? _defaultFactor;
 
     /// <exception cref="CommandFailure">The cluster cannot be a destination.</exception>
     public MirrorTopics(ICluster cluster, CopyReport report)
@@ -59,6 +60,11 @@ public sealed class MirrorTopics
 
         return (short)Math.Min(source.ReplicationFactor, _brokers.Value);
     }
+
+    /// <summary>A user who may not read the property is taken to have the usual three.</summary>
+    public int DefaultReplicationFactor() => _defaultFactor ??= Math.Min(
+        int.TryParse(_cluster.Mirrors.ReadBrokerProperty("default.replication.factor"), out int factor) ? factor : 3,
+        _brokers ??= _cluster.Mirrors.CountBrokers());
 
     public DescribeMirrorsResponse Describe() => _cluster.Mirrors.Describe();
 
@@ -143,7 +149,8 @@ public sealed class MirrorTopics
         (_, ErrorCode.TopicAlreadyExists) => "The topic exists here and is no copy of this source. Delete it, or leave it out.",
         _ => _cluster.Explain(
             result.ErrorCode, result.ErrorMessage,
-            $"{(operation == MirrorOperation.Create ? "CREATE" : "ALTER")} on the topic {result.Name}"),
+            (operation != MirrorOperation.Create ? "ALTER" : _report.IsDryRun ? "READ, WRITE or CREATE" : "CREATE")
+                + $" on the topic {result.Name}"),
     };
 
     private void AwaitLeaders(HashSet<TopicPartition> waiting)

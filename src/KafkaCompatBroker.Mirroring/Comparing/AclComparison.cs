@@ -12,7 +12,7 @@ internal static class AclComparison
     /// <param name="ours">The destination's; null if it has no authorizer.</param>
     /// <param name="topics">The topics.</param>
     /// <param name="filter">A right that a principal of acls.principals has only here is a loss. Other users are the operator's.</param>
-    public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, Acl[]? ours, IEnumerable<ComparedTopic> topics, CopyFilter filter)
+    public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, Acl[]? ours, IEnumerable<CopiedTopic> topics, CopyFilter filter)
     {
         Func<string, Acl[]> there = ByTopic(theirs);
         Func<string, Acl[]> here = ByTopic(ours ?? []);

@@ -20,11 +20,11 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
     public int SettleMs { get; init; } = 1_000;
 
     /// <summary>Reports every difference, and returns the losses.</summary>
-    public Difference[] Run(IReadOnlyList<ComparedTopic> topics)
+    public Difference[] Run(IReadOnlyList<CopiedTopic> topics)
     {
         if (topics.Count == 0) return [];
         long deadlineMs = report.NowMs + SettleMs;
-        ComparedTopic[] copying = [.. topics.Where(static topic => !topic.Note.IsStopped)];
+        CopiedTopic[] copying = [.. topics.Where(static topic => !topic.Note.IsStopped)];
         LogComparison logs;
         List<Difference> found;
         for (; ; report.Pause(PauseMs))
@@ -37,16 +37,11 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
         found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords)));
         report.ShowProgress(null);
         if (copying.Length > 0) found.AddRange(SchemaComparison.Run(source, destination, copying, report));
-        foreach (Difference difference in found)
-        {
-            if (difference.IsLoss) report.Problem(difference.Text);
-            else report.Warn(difference.Text);
-        }
-
+        found.ForEach(difference => difference.Report(report));
         return [.. found.Where(static each => each.IsLoss)];
     }
 
-    private IEnumerable<Difference> CompareRest(ComparedTopic[] topics)
+    private IEnumerable<Difference> CompareRest(CopiedTopic[] topics)
     {
         if (topics.Length == 0) return [];
         Dictionary<string, DescribedProperties> properties = destination.Settings.Describe(

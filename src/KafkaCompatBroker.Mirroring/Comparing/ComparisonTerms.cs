@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -11,10 +12,17 @@ namespace KafkaCompatBroker.Mirroring.Comparing;
 /// <param name="IsLoss">Whether records, work or protection are lost by it. Then the exit code is 1.</param>
 /// <param name="Text">For the user.</param>
 /// <param name="Topic">The topic at the destination; null if it concerns none or all.</param>
-internal sealed record Difference(bool IsLoss, string Text, string? Topic = null);
+internal sealed record Difference(bool IsLoss, string Text, string? Topic = null)
+{
+    public void Report(CopyReport report)
+    {
+        if (IsLoss) report.Problem(Text);
+        else report.Warn(Text);
+    }
+}
 
 /// <summary>A topic of the source, with the note of its copy and the rules for that copy's properties.</summary>
-internal sealed record ComparedTopic(PointTopic Source, MirrorData Note, TopicProperties Rules);
+internal sealed record CopiedTopic(PointTopic Source, MirrorData Note, TopicProperties Rules);
 
 /// <summary>A cluster or a backup, as one side of a <see cref="Comparison"/>.</summary>
 /// <param name="Point">What it had. The offsets of its groups name the topics of the destination.</param>
@@ -34,5 +42,5 @@ internal sealed record ComparedSource(Point Point, CopyFilter Filter)
     public IReadOnlyList<Acl>? Acls { get; init; }
 
     /// <summary>The topic of its registry, also if that is not copied; null if it has none.</summary>
-    public PointTopic? Schemas { get; init; }
+    public (PointTopic Topic, LogRead Read)? Schemas { get; init; }
 }

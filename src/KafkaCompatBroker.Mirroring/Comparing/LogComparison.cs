@@ -19,7 +19,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
     private Dictionary<TopicPartition, long> _starts = [];
     private Dictionary<TopicPartition, long> _ends = [];
 
-    public IEnumerable<Difference> CompareRanges(IReadOnlyList<ComparedTopic> topics)
+    public IEnumerable<Difference> CompareRanges(IReadOnlyList<CopiedTopic> topics)
     {
         _starts = _logs.List(topics.SelectMany(static topic => MirrorTopics.PartitionsOf(topic.Note)), OffsetKind.LogStart);
         _ends = _logs.List(_starts.Keys, OffsetKind.HighWatermark);
@@ -29,7 +29,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
     /// <summary>Called after <see cref="CompareRanges"/>.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="readsAll">If false, only the last record of a stopped topic is read: producers here may have taken its offset.</param>
-    public IEnumerable<Difference> CompareRecords(ComparedTopic topic, bool readsAll)
+    public IEnumerable<Difference> CompareRecords(CopiedTopic topic, bool readsAll)
     {
         if (source.OpenLog is null || !(readsAll || topic.Note.IsStopped)) yield break;
         foreach ((TopicPartition key, PointPartition theirs) in topic.Source.Keys().Zip(topic.Source.Partitions))
@@ -49,7 +49,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         }
     }
 
-    private Difference? CompareRange(ComparedTopic topic, TopicPartition key)
+    private Difference? CompareRange(CopiedTopic topic, TopicPartition key)
     {
         TopicPartition here = new(topic.Note.Name, key.Partition);
         PointPartition theirs = topic.Source.Partitions[key.Partition];
@@ -58,7 +58,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         if (!_ends.TryGetValue(here, out long end)) return Found(true, "the copy lacks the partition.");
         if (end < theirs.End)
         {
-            string late = topic.Note.IsStopped ? "were not copied before the mirror ended, and " : "";
+            string late = topic.Note.IsStopped ? "were not copied before the topic became writable, and " : "";
             return Found(true, $"the offsets {end} to {theirs.End - 1} {late}are only at the source.");
         }
 
@@ -80,7 +80,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         Difference Found(bool isLoss, string text) => new(isLoss, $"{here}: {text}", here.Topic);
     }
 
-    private string? FindOtherRecord(ComparedTopic topic, LogRecords theirs, LogRecords ours, LogRange range)
+    private string? FindOtherRecord(CopiedTopic topic, LogRecords theirs, LogRecords ours, LogRange range)
     {
         bool isCompacted = TopicProperties.IsCompacted(topic.Source.Properties);
         using IEnumerator<(long Offset, UInt128 Hash)> copied = ours.Read(range.Start, Digest, range.End).GetEnumerator();

@@ -15,7 +15,7 @@ internal static class PropertyComparison
 
     /// <param name="topic">The topic.</param>
     /// <param name="ours">The copy's own properties, and its defaults of <see cref="TopicProperties.IsNeededAsDefault"/>.</param>
-    public static IEnumerable<Difference> Run(ComparedTopic topic, DescribedProperties ours)
+    public static IEnumerable<Difference> Run(CopiedTopic topic, DescribedProperties ours)
     {
         string copy = topic.Note.Name;
         if (!topic.Source.IsComplete()) yield break;

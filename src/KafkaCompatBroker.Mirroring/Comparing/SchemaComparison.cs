@@ -14,11 +14,11 @@ namespace KafkaCompatBroker.Mirroring.Comparing;
 /// <summary>Compares what schema ids mean in the registries of both sides, unless the registry's topic is one of the copies.</summary>
 internal static class SchemaComparison
 {
-    private static readonly TopicPartition Log = new(PointTopic.Schemas, 0);
+    public static readonly TopicPartition Log = new(PointTopic.Schemas, 0);
 
-    public static IEnumerable<Difference> Run(ComparedSource source, ICluster destination, ComparedTopic[] topics, CopyReport report)
+    public static IEnumerable<Difference> Run(ComparedSource source, ICluster destination, CopiedTopic[] topics, CopyReport report)
     {
-        if (source is not { Schemas: { } schemas, OpenLog: { } open }) return [];
+        if (source.Schemas is not var (schemas, read)) return [];
         if (topics.Any(static topic => topic.Note.Name == Log.Topic)) return [];
         ListedTopic? own = Array.Find(destination.Topics.List(), static topic => topic.Name == Log.Topic);
         if (own?.Id == schemas.Id) return [];
@@ -30,7 +30,7 @@ internal static class SchemaComparison
         Dictionary<int, string> ours = [];
         string? failure = report.Attempt(() =>
         {
-            theirs = Read(open(Log));
+            theirs = Read(read);
             if (own is not null) ours = Read(offset => destination.Topics.Read(Log, offset));
         });
         if (failure is not null) return [new(wasPromoted, $"The schema ids cannot be compared. {failure}")];

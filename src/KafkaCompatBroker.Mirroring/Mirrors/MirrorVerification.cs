@@ -42,15 +42,16 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
         ILookup<bool, PointTopic> isCopied = point.Topics.ToLookup(
             topic => notes.GetValueOrDefault(topic.Name) is { } note && topic.Continues(note.SourceTopic, note.SourceTopicId));
         foreach (PointTopic topic in isCopied[false]) report.Problem($"{topic.Name}: this cluster has no copy of the source's topic.");
-        ComparedTopic[] topics = isCopied[true].ToArray(
-            topic => new ComparedTopic(topic, notes[topic.Name], terms.Properties.With(notes[topic.Name].OwnProperties)));
+        CopiedTopic[] topics = isCopied[true].ToArray(
+            topic => new CopiedTopic(topic, notes[topic.Name], terms.Properties.With(notes[topic.Name].OwnProperties)));
         ComparedSource source = new(point, terms.Filter)
         {
             OpenLog = key => offset => terms.Source.Topics.Read(key, offset),
             ReadAgain = () => reader.Read(awaitsTransactions: false),
             Groups = reader.Groups,
             Acls = topics.All(static topic => topic.Note.IsStopped) ? null : ReadAcls(),
-            Schemas = terms.Source.Registry is null ? reader.Schemas : null,
+            Schemas = terms.Source.Registry is null && reader.Schemas is { } schemas
+                ? (schemas, offset => terms.Source.Topics.Read(SchemaComparison.Log, offset)) : null,
         };
         Comparison comparison = new(source, terms.Destination, report) { ReadsRecords = readsRecords, SettleMs = settleMs };
         return comparison.Run(topics).Length == 0 && !isCopied.Contains(false);

@@ -54,6 +54,10 @@ public sealed record FormerTopic(string Name, long LastPointMs)
 {
     /// <summary>Whether topics.include or topics.exclude has left it out, so that the cluster may still have had it.</summary>
     public bool IsLeftOut { get; init; }
+
+    public override string ToString() =>
+        (IsLeftOut ? $"The backup of this point left out {Name}." : $"A topic {Name} was deleted before this point.")
+        + $" --at {CopyReport.Time(LastPointMs)} --topics {Name} restores it.";
 }
 
 /// <param name="Name">The name at the source.</param>

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Comparing;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
@@ -19,21 +20,18 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         PointKey key = (atMs is null ? FindInterrupted(points) : null) ?? choice.Choose(atMs, terms.Pattern, terms.IsWanted);
         Point point = store.Read(key);
         RestoreOrigin origin = RestoreOrigin.OfPoint(key.TimeMs);
+        PointTopic? schemas = point.Topics.FirstOrDefault(static topic => topic.Name == PointTopic.Schemas);
+        point = Wanted(point);
         if (isExact)
         {
-            PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.Read(later).Selection == point.Selection)
-                ?? throw new CommandFailure(
-                    $"--exact needs a later point, and the newest is of {CopyReport.Time(key.TimeMs)}. Make a backup first.");
-            point = new ExactPoint(atMs!.Value, store.ReadVerified).Between(Wanted(point), Wanted(store.Read(next)));
+            point = Extend(point, points, atMs!.Value);
             origin = RestoreOrigin.OfPoint(atMs.Value, isExact: true);
         }
 
-        point = Wanted(point);
         foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => terms.IsWanted(former.Name)))
         {
-            string wayOut = $"--at {CopyReport.Time(former.LastPointMs)} has it.";
-            if (former.IsLeftOut) report.Problem($"The backup of this point left out {former.Name}. {wayOut}");
-            else report.Warn($"A topic {former.Name} was deleted before this point. {wayOut}");
+            if (former.IsLeftOut) report.Problem($"{former}");
+            else report.Warn($"{former}");
         }
 
         terms.RequireTopics(point.Topics.ToArray(static topic => topic.Name), "--dry-run without --topics", report);
@@ -45,8 +43,43 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
 
         foreach (CopyProblem problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem.Text}");
         if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
-        run.Run(point, origin);
+        ComparedSource source = new(point, terms.Filter)
+        {
+            Schemas = schemas is { Partitions: [var log, ..] } ? (schemas, store.OpenLog(log.Objects, new(log.Start, log.End))) : null,
+        };
+        CopiedTopic[] topics = run.Run(source, origin);
         if (terms.Pattern is null) RestoreSettings(point.Settings);
+        if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;
+        report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings.Acls, topics), isOptional: true);
+    }
+
+    /// <summary>Refuses before any topic is created, so that the advised command finds none that was begun with --exact.</summary>
+    private Point Extend(Point point, PointKey[] points, long atMs)
+    {
+        const string WayOut = "Nothing is restored. Restore without --exact";
+        PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.Read(later).Selection == point.Selection)
+            ?? throw new CommandFailure(
+                $"--exact needs a later point than that of {CopyReport.Time(point.TimeMs)}. {WayOut}, or make a backup first.");
+        Point exact = new ExactPoint(atMs, store.ReadVerified).Between(point, Wanted(store.Read(next)));
+        CopyProblem[] problems = [.. exact.Topics.SelectMany(static topic => topic.Problems())];
+        report.Problems(problems);
+        return problems.Length == 0 ? exact : throw new CommandFailure($"{WayOut}, or leave those topics out.");
+    }
+
+    /// <summary>A restore removes no ACL, and with --topics adds none. The user may have lost the right to read them.</summary>
+    private void CompareAcls(IReadOnlyList<Acl> acls, CopiedTopic[] topics)
+    {
+        const int PauseMs = 100;
+        const int SettleMs = 1_000;
+        Acl[] added = terms.Pattern is null ? AclChanges.Chosen(acls, terms.Filter) : [];
+        Acl[]? ours = cluster.Settings.ReadAcls();
+        for (int waitedMs = 0; ours is not null && added.Except(ours).Any() && waitedMs < SettleMs; waitedMs += PauseMs)
+        {
+            report.Pause(PauseMs);
+            ours = cluster.Settings.ReadAcls();
+        }
+
+        foreach (Difference difference in AclComparison.Run(acls, ours, topics, terms.Filter)) difference.Report(report);
     }
 
     private bool Concerns(CopyProblem problem) => problem.Kind == ProblemKind.Offsets ? !terms.SkipsGroups : terms.Pattern is null;
@@ -57,7 +90,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         MirrorData[] begun =
         [
             .. from note in cluster.Mirrors.Describe().Topics
-               where note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Backup }
+               where note.SourceKind == (sbyte)MirrorSourceKind.Backup && (!note.IsStopped || terms.AddsGroups)
                where terms.IsWanted(note.SourceTopic) && note.Name == (terms.NewName ?? note.SourceTopic)
                select note,
         ];

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Comparing;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
@@ -9,32 +10,19 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 
 namespace KafkaCompatBroker.Mirroring.Restores;
 
-/// <param name="Kind">A backup, a deleted topic or stray logs.</param>
-/// <param name="Options">The options that choose this point. A topic's note has them, so that only the same restore continues it.</param>
-public sealed record RestoreOrigin(MirrorSourceKind Kind, string Options)
-{
-    /// <summary>The brokers of each partition, for the topics of the source that the controller is not to place.</summary>
-    public Func<PointTopic, int[][]?> PlacementOf { get; init; } = static _ => null;
-
-    public static RestoreOrigin OfPoint(long timeMs, bool isExact = false) =>
-        new(MirrorSourceKind.Backup, $"--at {CopyReport.Time(timeMs)}{(isExact ? " --exact" : "")}");
-
-    public bool HasCreated(MirrorData note) => note.Detail == Options;
-}
-
-/// <summary>A topic of a point, and the topic that it is being restored into.</summary>
-internal sealed record RestoredTopic(PointTopic Source, MirrorData Note);
-
 /// <summary>
 /// Decides which topics of a point are restored, and creates them. It touches no topic that another restore did not begin.
 /// </summary>
 internal sealed class RestorePlan(
     ICluster cluster, MirrorTopics mirrors, CopyReport report, TopicProperties properties, RestoreOrigin origin, RestoreTerms terms)
 {
-    public RestoredTopic[] Create(Point point)
+    /// <summary>The topics that an earlier command has restored from the same point.</summary>
+    public List<CopiedTopic> Finished { get; } = [];
+
+    public CopiedTopic[] Create(Point point)
     {
-        Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
         Dictionary<string, Uuid> existing = cluster.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
+        Dictionary<string, MirrorData> notes = mirrors.Describe().Topics.ToDictionary(static note => note.Name);
         Dictionary<string, PointTopic> wanted = [];
         List<PointTopic> present = [];
         foreach (PointTopic topic in point.Topics)
@@ -44,7 +32,7 @@ internal sealed class RestorePlan(
             bool isOwn = note is not null && MirrorTopics.IsOf(note, origin.Kind, point.ClusterId, topic);
             bool isSamePoint = isOwn && origin.HasCreated(note!);
             string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
-            if (isSamePoint && note!.IsStopped) report.Say($"{name} has already been restored, and stays as it is, like its groups.");
+            if (isSamePoint && note!.IsStopped) Finished.Add(new(topic, note, properties));
             else if (isSamePoint) wanted[name] = Continue(note!, topic);
             else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
             else if (existing.ContainsKey(name) && terms.Pattern is null) present.Add(topic);
@@ -52,7 +40,9 @@ internal sealed class RestorePlan(
             else if (Survives(topic)) wanted[name] = topic;
         }
 
+        foreach (CopiedTopic topic in Finished) report.Say($"{topic.Note.Name} has already been restored, and stays as it is.");
         ReportPresent(present, point, existing);
+        if (origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom) RequireRoom(wanted, notes);
         MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value))).Notes;
 
         // Another command may have been first.
@@ -62,7 +52,19 @@ internal sealed class RestorePlan(
         }
 
         return [.. created.Where(note => !note.IsStopped && origin.HasCreated(note))
-            .Select(note => new RestoredTopic(wanted[note.Name], note))];
+            .Select(note => new CopiedTopic(wanted[note.Name], note, properties))];
+    }
+
+    /// <summary>A tiered topic needs room only until its segments are uploaded, which <see cref="RestoreSteps"/> waits for.</summary>
+    private void RequireRoom(Dictionary<string, PointTopic> wanted, Dictionary<string, MirrorData> notes)
+    {
+        var local = wanted.Where(each => !TopicProperties.IsTiered(properties.ForCopy(each.Value.Properties))).ToDictionary();
+        TopicSize[] sizes = local.Values.ToArray(topic => new TopicSize(
+            topic.Partitions.ToArray(static partition => partition.Objects.Sum(static stored => (long)stored.Bytes)),
+            mirrors.ReplicationFactor(topic, terms.ReplicationFactor) is > 0 and var factor ? factor : mirrors.DefaultReplicationFactor()));
+        BrokerRoom[] brokers = cluster.Mirrors.ReadRoom([.. notes.Values.Where(note => local.ContainsKey(note.Name))]);
+        if (DiskRoom.FindShortage(sizes, brokers) is not { } shortage) return;
+        throw new CommandFailure($"Nothing is restored. {shortage} Make room, or choose fewer --topics. --force takes the risk.");
     }
 
     private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic)

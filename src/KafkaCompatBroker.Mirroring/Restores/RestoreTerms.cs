@@ -19,12 +19,22 @@ public sealed record RestoreTerms(CopyFilter Filter, IReadOnlyDictionary<string,
 
     public bool SkipsGroups { get; init; }
 
+    /// <summary>Whether topics that have already been restored get the offsets that their groups lack.</summary>
+    public bool AddsGroups { get; init; }
+
+    public bool IgnoresRoom { get; init; }
+
     /// <summary>A dot in a pattern stands for any character, but with --as the one name is meant.</summary>
     public bool IsWanted(string name) =>
         Filter.HasTopic(name) && (NewName is null ? Pattern?.Matches(name) != false : name == Pattern?.ToString());
 
-    public TopicProperties PropertiesOf(Point point, ICluster cluster) =>
-        new(Filter, Overrides) { IsSameCluster = point.ClusterId == cluster.Id };
+    public TopicProperties PropertiesOf(Point point, ICluster cluster) => new(Filter, Overrides)
+    {
+        IsSameCluster = point.ClusterId == cluster.Id,
+        KeepsTiering = point.Topics.Any(static topic => TopicProperties.IsTiered(topic.Properties))
+            && (bool.TryParse(cluster.Mirrors.ReadBrokerProperty("remote.log.storage.system.enable"), out bool hasTiering)
+                ? hasTiering : point.ClusterId == cluster.Id),
+    };
 
     /// <param name="found">The wanted topics that the source has.</param>
     /// <param name="listing">The options of restore that list all topics.</param>

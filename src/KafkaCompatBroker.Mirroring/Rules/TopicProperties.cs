@@ -16,10 +16,14 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private const string DeleteRetentionMs = "delete.retention.ms";
     private const string CleanupPolicy = "cleanup.policy";
     private const string MinInSyncReplicas = "min.insync.replicas";
+    private const string RemoteStorage = "remote.storage.enable";
     private const long DeleteRetentionDefaultMs = 86_400_000;
 
-    /// <summary>Whether the source is the same cluster, so that properties about brokers and stores apply too.</summary>
+    /// <summary>Whether the source is the same cluster, whose defaults the topic was set against.</summary>
     public bool IsSameCluster { get; init; }
+
+    /// <summary>Whether the properties of tiered storage are copied.</summary>
+    public bool KeepsTiering { get; init; }
 
     /// <summary>Those that this command or an earlier one has set. They never follow the source again.</summary>
     public IReadOnlyList<string> Own { get; private init; } = [.. overrides.Keys.Order(StringComparer.Ordinal)];
@@ -38,6 +42,9 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
 
     public static bool IsCompacted(IReadOnlyDictionary<string, string> properties) => HasPolicy(properties, "compact");
 
+    public static bool IsTiered(IReadOnlyDictionary<string, string> properties) =>
+        bool.TryParse(properties.GetValueOrDefault(RemoteStorage), out bool isTiered) && isTiered;
+
     /// <summary>Whether the source may have removed tombstones or markers that were written after a copy was last complete.</summary>
     public static bool MayHaveMissedDeletes(IReadOnlyDictionary<string, string> properties, long completeAtMs, long nowMs) =>
         nowMs > completeAtMs && IsCompacted(properties)
@@ -51,6 +58,7 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     public TopicProperties With(string own) => new(filter, overrides)
     {
         IsSameCluster = IsSameCluster,
+        KeepsTiering = KeepsTiering,
         Own = [.. Own.Union(own.Split(',', StringSplitOptions.RemoveEmptyEntries)).Order(StringComparer.Ordinal)],
     };
 
@@ -73,7 +81,7 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         if (!IsSameCluster && Number(properties, MinInSyncReplicas) == 1) properties.Remove(MinInSyncReplicas);
         foreach ((string name, string value) in overrides) properties[name] = value;
         // A compacted topic cannot be tiered, and would be refused.
-        if (IsCompacted(properties)) properties.Remove("remote.storage.enable");
+        if (IsCompacted(properties)) properties.Remove(RemoteStorage);
         return properties;
     }
 
@@ -122,9 +130,9 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         properties.TryGetValue(name, out string? value)
         && long.TryParse(SourceValues.Nearest(name, value), CultureInfo.InvariantCulture, out long number) ? number : null;
 
-    private static bool IsAboutCluster(string name) =>
+    private static bool IsAboutTiering(string name) =>
         name.StartsWith("remote.", StringComparison.Ordinal) || name.StartsWith("local.retention.", StringComparison.Ordinal);
 
     public bool IsCopied(string name) => filter.HasProperty(name) && !Own.Contains(name) && ConfigDefinitions.Topic.Find(name) is not null
-        && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (IsSameCluster || !IsAboutCluster(name));
+        && !name.EndsWith(".throttled.replicas", StringComparison.Ordinal) && (KeepsTiering || !IsAboutTiering(name));
 }

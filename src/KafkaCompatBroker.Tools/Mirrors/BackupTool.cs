@@ -38,8 +38,8 @@ internal static class BackupTool
         ["verify", .. var rest] => Inspect(
             context,
             CopyOptions.Parse(
-                "kafka-broker backup verify checks every batch of the newest point, without a cluster.", rest, CopyOptions.From,
-                CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Rate),
+                "kafka-broker backup verify checks every batch of the point that restore would take.", rest, CopyOptions.From,
+                CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate),
             (store, report, given) => Verify(context, store, report, given)),
         ["forget-time", .. var rest] => ForgetTime(
             context,
@@ -104,7 +104,8 @@ internal static class BackupTool
     private static void List(ToolContext context, IBackupStore store, CopyReport report)
     {
         TextTable table = new(new("POINT", 24), new("TOPICS", 7), new("GROUPS", 7), new("SIZE", 10), new("STATE", 0));
-        foreach (PointKey key in new PointChoice(store).Keys)
+        PointChoice choice = new(store);
+        foreach (PointKey key in choice.Keys)
         {
             Point? point = null;
             report.Try("A point cannot be read.", () => point = store.Read(key));
@@ -114,6 +115,8 @@ internal static class BackupTool
         }
 
         table.Write(context);
+        PointKey chosen = choice.Choose(atMs: null);
+        if (chosen != choice.Keys[^1]) context.Log("INFO", $"Without --topics, verify and restore take {CopyReport.Time(chosen.TimeMs)}.");
     }
 
     private static string StateOf(Point point) =>
@@ -122,7 +125,8 @@ internal static class BackupTool
     private static void Verify(ToolContext context, IBackupStore store, CopyReport report, GivenOptions given)
     {
         CopyPace pace = CopyOptions.Pace(given);
-        new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop)).Run(CopyOptions.Time(given));
+        new BackupVerification(store, report, bytes => pace.Count(bytes, context.Stop))
+            .Run(CopyOptions.Time(given), CopyOptions.Pattern(given));
     }
 
     private static int ForgetTime(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>

@@ -17,8 +17,14 @@ internal static class RestoreOptions
     public static readonly Option DiscardRestored =
         new("discard-restored", null, "With --stray: removes a topic's stray logs once they are restored, compared and synced.");
     public static readonly Option Force =
-        new("force", null, "With --deleted or --stray: goes on while a broker is down or short of room. Skips damage in stray logs.");
+        new("force", null, "Goes on while a broker is short of room or, with --deleted or --stray, down. Skips damage in stray logs.");
     public static readonly Option SkipGroups = new("skip-groups", null, "Sets no offsets of groups.");
+
+    public static readonly Option AddGroups =
+        new("add-groups", null, "For topics that were restored with --skip-groups: sets the offsets that groups lack.");
+
+    public static readonly Option AcceptLoss =
+        new("accept-loss", null, "With --from: leaves out damaged batches and missing objects, names them, and exits with 1.");
 
     /// <exception cref="UsageException">The options do not fit together.</exception>
     public static GivenOptions Parse(string[] arguments)
@@ -27,7 +33,7 @@ internal static class RestoreOptions
             "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
             CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At,
             CopyOptions.Topics, CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config,
-            CopyOptions.DryRun, CopyOptions.Rate);
+            CopyOptions.DryRun, CopyOptions.Rate, AddGroups, AcceptLoss);
         if (((Option[])[CopyOptions.From, Deleted, Stray]).Count(source => given.Has(source.Name)) != 1)
         {
             throw given.Refuse("Exactly one of the following arguments is required: [from], [deleted], [stray]");
@@ -35,7 +41,9 @@ internal static class RestoreOptions
 
         given.Exclude(Deleted.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name, DiscardRestored.Name);
         given.Exclude(Stray.Name, CopyOptions.At.Name, CopyOptions.StoreConfig.Name);
-        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, Force.Name, DiscardRestored.Name);
+        given.Exclude(CopyOptions.From.Name, Id.Name, Discard.Name, DiscardRestored.Name);
+        given.Exclude(AcceptLoss.Name, Deleted.Name, Stray.Name);
+        given.Exclude(AddGroups.Name, SkipGroups.Name, Stray.Name, Discard.Name);
         given.Exclude(Discard.Name, As.Name, SkipGroups.Name, CopyOptions.Override.Name, CopyOptions.Factor.Name, DiscardRestored.Name);
         if (given.Has(Exact.Name) && !given.Has(CopyOptions.At.Name)) throw given.Missing(CopyOptions.At.Name);
         if (!given.Has(CopyOptions.Topics.Name) && Array.Exists([As, Discard, DiscardRestored, Id], option => given.Has(option.Name)))

@@ -20,6 +20,8 @@ internal sealed class RestoreTarget(GivenOptions given, ClusterAccess cluster, C
         NewName = given.Value(As.Name),
         ReplicationFactor = CopyOptions.ReplicationFactor(given) ?? -1,
         SkipsGroups = given.Has(SkipGroups.Name),
+        AddsGroups = given.Has(AddGroups.Name),
+        IgnoresRoom = given.Has(Force.Name),
     };
 
     /// <summary>A sentence that names the brokers that are down; none if all run.</summary>

@@ -34,8 +34,8 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     {
         using BackupStore store =
             StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
-        new BackupRestore(cluster, store, Terms, target.RunFrom(new BackupSource(store)), report)
-            .Run(CopyOptions.Time(given), given.Has(Exact.Name));
+        RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, given.Has(AcceptLoss.Name))));
+        new BackupRestore(cluster, store, Terms, run, report).Run(CopyOptions.Time(given), given.Has(Exact.Name));
     }
 
     private void FromDeleted()
@@ -80,15 +80,20 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
             report.Problem($"{topic.Name} was tiered. Only its local part returns, because the remote part was deleted with it.");
         }
 
-        if (!given.Has(Force.Name))
-        {
-            HashSet<Uuid> begun = [.. target.Mirrors.Describe().Topics.Where(note => note.Name == (Terms.NewName ?? note.SourceTopic))
-                .Select(static note => note.SourceTopicId)];
-            RestoreRoom.Require(cluster, Array.FindAll(kept, topic => !begun.Contains(topic.Id)), CopyOptions.ReplicationFactor(given));
-        }
-
+        if (!given.Has(Force.Name)) RequireRoom(kept);
         RestoreOrigin origin = new(MirrorSourceKind.DeletedTopic, "--deleted");
         target.RunFrom(new DeletedSource(cluster, kept)).Run(DeletedTopic.ToPoint(cluster.Id, kept), origin);
+    }
+
+    /// <summary>A broker whose disk fills deletes its kept logs, also the one that a restore is reading.</summary>
+    private void RequireRoom(DeletedTopic[] kept)
+    {
+        HashSet<Uuid> begun = [.. target.Mirrors.Describe().Topics.Where(note => note.Name == (Terms.NewName ?? note.SourceTopic))
+            .Select(static note => note.SourceTopicId)];
+        TopicSize[] sizes = kept.Where(topic => !begun.Contains(topic.Id))
+            .ToArray(topic => new TopicSize(topic.PartitionBytes, CopyOptions.ReplicationFactor(given) ?? topic.ReplicationFactor));
+        if (DiskRoom.FindShortage(sizes, cluster.Mirrors.ReadRoom([])) is not { } shortage) return;
+        throw new ToolFailure($"{shortage} A disk that fills deletes the kept logs, so make room first. --force takes that risk.");
     }
 
     private void List(DeletedTopic[] kept)

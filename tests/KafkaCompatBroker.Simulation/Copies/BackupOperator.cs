@@ -89,12 +89,11 @@ internal sealed class BackupOperator(CopyHistory history)
         Require(backup.IsSuccess, "a healthy source can be backed up", backup);
     }
 
-    private ModelCommand Restore(RestoreTerms terms, long? atMs = null, bool isExact = false) => history.Run(
+    private ModelCommand Restore(RestoreTerms terms, long? atMs = null, bool isExact = false, bool acceptsLoss = false) => history.Run(
         "restore",
         command =>
         {
-            RestoreRun run =
-                new(Copy, terms, command, () => command.Start(new(history, null, stored => ((IBackupStore)Store).ReadVerified(stored))));
+            RestoreRun run = new(Copy, terms, command, () => command.Start(new(history, null, new(Store, command, acceptsLoss))));
             new BackupRestore(Copy, Store, terms, run, command).Run(atMs, isExact);
         },
         history.DrawKill(3_000));
@@ -113,7 +112,8 @@ internal sealed class BackupOperator(CopyHistory history)
         history.HasFaults = false;
         history.SecondCommand = null;
         if (!restore.IsSuccess) restore = Restore(Whole);
-        Require(restore.IsSuccess == verify.IsSuccess, "an intact point is restored, and no other", $"{verify}; {restore}");
+        bool isWhole = verify.IsSuccess && !verify.Names("left out");
+        Require(restore.IsSuccess == isWhole, "an intact point is restored, and no other", $"{verify}; {restore}");
         if (!restore.IsSuccess || newest.Topics.Count == 1) return;
         _promises.CheckWhole(restore);
         Require(Copy[Applications.Input].End >= _savedInput, "a restore has what the last backup had", _savedInput);
@@ -126,7 +126,7 @@ internal sealed class BackupOperator(CopyHistory history)
         byte[] bytes = Store.Objects[Random.Pick(objects).Key].Bytes;
         bytes[Random.Next(bytes.Length)] ^= (byte)(1 << Random.Next(8));
         Require(!Restore(Whole).IsSuccess, "damage is named", Applications.Input);
-        ModelCommand restore = Restore(Whole);
+        ModelCommand restore = Restore(Whole, acceptsLoss: true);
         _promises.CheckRecords();
         HashSet<ModelRecord> restored = [.. Copy[Applications.Input].Committed()];
         int lost = history.Source[Applications.Input].Batches.Count(batch => !restored.IsSupersetOf(batch.Records));

@@ -108,6 +108,7 @@ internal sealed class MirrorOperator(CopyHistory history)
         history.Wait(200_000);
         FollowAdvice(Mirror(40_000));
         if (history.Has(CopyFeatures.LargeTopic)) AddLargeTopic();
+        CheckVerify();
         string[] mirrored = [.. Copy.Topics.Keys.Where(name => !Copy.Topics[name].Note!.IsStopped)];
         ModelCommand promote = Promote();
         if (!promote.IsSuccess)
@@ -140,6 +141,23 @@ internal sealed class MirrorOperator(CopyHistory history)
             Run("recover", (rounds, terms, command) => new MirrorRecovery(rounds, terms, command).Run(topic, static _ => true), 100_000);
             Require(!Mirror(30_000).Names($"ERROR {topic}"), "an advised command works", $"--recover {topic}");
         }
+    }
+
+    /// <summary>A copy is verified as it is, and again while it lacks a batch.</summary>
+    private void CheckVerify()
+    {
+        Mirror(10_000);
+        ModelCommand verify = Verify();
+        Require(verify.IsSuccess || IsExcused(verify), "a complete mirror is verified", verify);
+        List<ModelBatch> batches = Copy[Applications.Input].Batches;
+        if (batches is not [var first, _, ..]) return;
+        batches.RemoveAt(0);
+        Require(Verify().Names("ERROR input-0"), "verify finds a missing record", first.BaseOffset);
+        batches.Insert(0, first);
+
+        ModelCommand Verify() => Run(
+            "verify", static (rounds, terms, command) => new MirrorVerification(terms, rounds.Reader, command).Run(readsRecords: true),
+            killAfterMs: 600_000);
     }
 
     private void AddLargeTopic()

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Simulation.Copies;
@@ -8,9 +9,8 @@ namespace KafkaCompatBroker.Simulation.Copies;
 /// <summary>Takes the place of the threads that copy: each step fetches and appends once for some partitions.</summary>
 /// <param name="history">The history.</param>
 /// <param name="backup">The destination of a backup; null if the destination is a cluster.</param>
-/// <param name="readObject">The source of a restore; null if the source is a cluster.</param>
-internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null, Func<LogObject, Memory<byte>>? readObject = null)
-    : ICopier
+/// <param name="objects">The source of a restore; null if the source is a cluster.</param>
+internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null, ObjectSalvage? objects = null) : ICopier
 {
     // Null for a partition that is never opened again.
     private readonly Dictionary<PartitionCopy, long?> _dueMs = [];
@@ -44,7 +44,7 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
 
     private void Open(PartitionCopy copy)
     {
-        PointPartition? stored = readObject is null ? null : copy.Topic.Partitions[copy.Index];
+        PointPartition? stored = objects is null ? null : copy.Topic.Partitions[copy.Index];
         LogRange? range = stored is not null ? new(stored.Start, stored.End) : SourceOf(copy) is { } log ? new(log.Start, log.End) : null;
         if (range is not null && backup is not null)
         {
@@ -65,7 +65,7 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
 
     private void Copy(PartitionCopy copy)
     {
-        Fetched fetched = copy.Cursor.IsAtLimit ? default : readObject is null ? Fetch(copy) : Read(copy);
+        Fetched fetched = copy.Cursor.IsAtLimit ? default : objects is null ? Fetch(copy) : Read(copy);
         Piece? piece = copy.IsOpen ? copy.Take(fetched, history.NowMs) : null;
         if (!copy.IsOpen) return;
         copy.Settle(piece);
@@ -98,7 +98,7 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
         try
         {
             return next is null ? new(default, copy.Source.Range, IsGapToEnd: true)
-                : new(readObject!(next), copy.Source.Range with { End = Math.Max(copy.Source.Range.End, next.NextOffset) });
+                : new(objects!.Read(copy.Key, next), copy.Source.Range with { End = Math.Max(copy.Source.Range.End, next.NextOffset) });
         }
         catch (LostObjectException lost)
         {

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -12,6 +13,8 @@ namespace KafkaCompatBroker.Simulation.Copies;
 /// <summary>The notes and the disk of a <see cref="ModelCluster"/> that is a destination.</summary>
 internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : IMirrorCalls
 {
+    private const int ReserveBytes = 1_000;
+
     public long DiskBytes { get; set; } = long.MaxValue / 4;
 
     public long SpareBytes => DiskBytes - cluster.Topics.Values.SelectMany(static topic => topic.Logs).Sum(static log => log.LocalBytes);
@@ -27,6 +30,9 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
     public int CountBrokers() => 1;
 
     public string? ReadBrokerProperty(string name) => name == "remote.log.storage.system.enable" ? "true" : null;
+
+    public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) =>
+        [new(1, [Math.Max(0, SpareBytes - ReserveBytes)], begun.Sum(note => cluster.Topics[note.Name].Logs.Sum(log => log.LocalBytes)))];
 
     public DescribeMirrorsResponse Describe()
     {

@@ -203,7 +203,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         StrayPlan[] plans = chosen.ToArray(topic => new StrayPlan(topic, topic.Partitions(commits), NoteOf(topic, notes)));
         PointGroup[] groups = needGroups.Length == 0 ? [] : coordinators.ReadGroups(needGroups, commits);
         Array.ForEach(plans, source.Add);
-        StraySpace space = new(cluster, _calls, CopyOptions.ReplicationFactor(given));
+        StraySpace space = new(cluster, target.Mirrors, CopyOptions.ReplicationFactor(given));
         bool hasCopied = false;
         foreach (StrayPlan[] step in given.Has(DiscardRestored.Name) ? plans.Chunk(1) : [plans])
         {

@@ -1,4 +1,6 @@
-namespace KafkaCompatBroker.Mirroring.Strays;
+using KafkaCompatBroker.Mirroring.Reports;
+
+namespace KafkaCompatBroker.Mirroring.Restores;
 
 /// <summary>The size of each partition of a topic that is to be restored, and its number of replicas.</summary>
 public sealed record TopicSize(IReadOnlyList<long> PartitionBytes, int ReplicationFactor)
@@ -13,10 +15,14 @@ public sealed record TopicSize(IReadOnlyList<long> PartitionBytes, int Replicati
 /// <param name="RestoredBytes">What it already has of the topics, from an interrupted restore.</param>
 public sealed record BrokerRoom(int Broker, IReadOnlyList<long> SpareBytes, long RestoredBytes = 0);
 
-public sealed record RoomShortage(int Broker, long NeededBytes, long SpareBytes);
+public sealed record RoomShortage(int Broker, long NeededBytes, long SpareBytes)
+{
+    public override string ToString() =>
+        $"The copy needs about {CopyReport.Size(NeededBytes)} on broker {Broker}, which has {CopyReport.Size(SpareBytes)} to spare.";
+}
 
-/// <summary>Decides whether topics fit beside their stray logs.</summary>
-public static class StrayRoom
+/// <summary>Decides whether topics fit on the disks of a cluster.</summary>
+public static class DiskRoom
 {
     /// <summary>
     /// Topics without a placement are taken together to spread evenly, and each by itself to give a broker its largest partitions. Log
