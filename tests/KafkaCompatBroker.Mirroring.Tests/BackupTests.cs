@@ -32,8 +32,8 @@ public sealed class BackupTests
     [Fact]
     public void Every_flipped_bit_of_a_point_is_noticed()
     {
-        byte[] bytes = PointFormat.Write(PointOf(Stored(Batch(0, 4))));
-        Assert.Equal(bytes, PointFormat.Write(PointFormat.Read(bytes)));
+        byte[] bytes = PointFormat.Write(PointOf(Stored(Batch(0, 4)))).ToArray();
+        Assert.Equal(bytes, PointFormat.Write(PointFormat.Read(bytes)).ToArray());
 
         for (int position = 0; position < bytes.Length; position++)
         {
@@ -45,7 +45,7 @@ public sealed class BackupTests
 
     [Fact]
     public void Arbitrary_bytes_are_no_point() => Fuzz.Bytes(
-        [PointFormat.Write(PointOf(Stored(Batch(0, 4))))],
+        [PointFormat.Write(PointOf(Stored(Batch(0, 4)))).ToArray()],
         static bytes => Record.Exception(() => PointFormat.Read(bytes)) switch
         {
             null => true,

@@ -16,25 +16,9 @@ public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupSt
         objects.ListAsync(prefix + folder, default).ToBlockingEnumerable()
             .Select(each => new ListedObject(each.Key[prefix.Length..], each.SizeBytes, each.ModifiedMs));
 
-    public Point Read(PointKey point)
-    {
-        try
-        {
-            return PointFormat.Read(objects.ReadAllAsync(prefix + point.Key, PointBytesMax, default).GetAwaiter().GetResult());
-        }
-        catch (FormatException problem)
-        {
-            throw new LostObjectException($"The object {point.Key} {problem.Message}");
-        }
-        catch (ObjectStoreException lost) when (lost.Error is ObjectStoreError.Corrupt or ObjectStoreError.NotFound)
-        {
-            throw new LostObjectException(lost.Message);
-        }
-        catch (NotSupportedException problem)
-        {
-            throw new CommandFailure($"The object {point.Key} {problem.Message}. Use a later release.");
-        }
-    }
+    public Point Read(PointKey point) => Read(point, takeObject: null);
+
+    public Point ReadOutline(PointKey point, Action<LogObject>? takeObject) => Read(point, takeObject ?? (static _ => { }));
 
     public void Write(Point point, string run) => objects.PutVerifiedAsync(
         prefix + BackupKeys.OfPoint(point.TimeMs, run), new MemoryContent(PointFormat.Write(point)), default).GetAwaiter().GetResult();
@@ -62,4 +46,25 @@ public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupSt
     public IEnumerable<ListedObject> ListUnfinished() => objects is DirectoryStore ? List(DirectoryStore.Unfinished + "/") : [];
 
     public void Dispose() => objects.Dispose();
+
+    private Point Read(PointKey point, Action<LogObject>? takeObject)
+    {
+        try
+        {
+            byte[] bytes = objects.ReadAllAsync(prefix + point.Key, PointBytesMax, default).GetAwaiter().GetResult();
+            return PointFormat.Read(bytes, takeObject);
+        }
+        catch (FormatException problem)
+        {
+            throw new LostObjectException($"The object {point.Key} {problem.Message}");
+        }
+        catch (ObjectStoreException lost) when (lost.Error is ObjectStoreError.Corrupt or ObjectStoreError.NotFound)
+        {
+            throw new LostObjectException(lost.Message);
+        }
+        catch (NotSupportedException problem)
+        {
+            throw new CommandFailure($"The object {point.Key} {problem.Message}. Use a later release.");
+        }
+    }
 }

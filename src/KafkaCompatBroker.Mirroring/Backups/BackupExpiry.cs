@@ -16,8 +16,12 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
     public void Run(long oldestMs, string? selection, Point? previous)
     {
         PointKey[] points = store.ListPoints();
-        PointKey[] own = Array.FindAll(points, key => TryRead(key) is not { } point || point.Selection == selection);
-        OldPoint[] old = KeepRules.OldPoints(own, TryRead, oldestMs, name => givenUp?.Matches(name) == true);
+
+        // The points are read only if one is old.
+        PointKey[] own = Array.FindAll(
+            points.Any(key => key.TimeMs < oldestMs) ? points : [],
+            key => TryRead(key) is not { } point || point.Selection == selection);
+        OldPoint[] old = KeepRules.OldPoints(own, key => TryRead(key), oldestMs, name => givenUp?.Matches(name) == true);
         foreach (OldPoint kept in old.Where(static point => point.Uncovered.Count > 0))
         {
             report.Warn(
@@ -28,21 +32,21 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
         PointKey[] expired = [.. old.Where(static point => point.Uncovered.Count == 0).Select(static point => point.Key)];
         foreach (PointKey point in expired) Delete(point.Key);
         HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
-        foreach (PointKey key in points.Except(expired))
-        {
-            if (TryRead(key) is not { } point)
-            {
-                report.Problem(
-                    $"No object is deleted while {key.Key} cannot be read, because it may name them. Delete it if it is damaged.");
-                return;
-            }
+        Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs)
+            .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs))
+            .ToDictionary(static stored => stored.Key);
 
-            named.UnionWith(point.AllObjects().Select(static stored => stored.Key));
+        // Another run may have added a point meanwhile.
+        foreach (PointKey key in store.ListPoints().Except(expired).TakeWhile(_ => unused.Count > 0))
+        {
+            if (TryRead(key, stored => unused.Remove(stored.Key)) is not null) continue;
+            report.Problem($"No object is deleted while {key.Key} cannot be read, because it may name them. Delete it if it is damaged.");
+            return;
         }
 
         ListedObject[] unnamed =
         [
-            .. store.List(BackupKeys.Logs).Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs)),
+            .. unused.Values,
             .. store.ListUnfinished().Where(file => report.NowMs - file.ModifiedMs > KeepRules.UnnamedAgeMs),
         ];
         foreach (ListedObject stored in unnamed) Delete(stored.Key);
@@ -52,11 +56,11 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
             + $"{CopyReport.Count(unnamed.Length, "object")} of {CopyReport.Size(unnamed.Sum(static stored => stored.SizeBytes))}.");
     }
 
-    private Point? TryRead(PointKey key)
+    private Point? TryRead(PointKey key, Action<LogObject>? takeObject = null)
     {
         try
         {
-            return store.Read(key);
+            return store.ReadOutline(key, takeObject);
         }
         catch (LostObjectException lost)
         {

@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
@@ -134,8 +136,12 @@ internal sealed class BackupPass(
     /// <summary>Lists the store, and returns a search for the first object that it lacks.</summary>
     private Func<IEnumerable<LogObject>, LogObject?> ListObjects()
     {
-        Dictionary<string, long> sizes = store.List(BackupKeys.Logs).ToDictionary(static each => each.Key, static each => each.SizeBytes);
-        return objects => objects.FirstOrDefault(stored => sizes.GetValueOrDefault(stored.Key) != stored.Bytes);
+        // Hashes take a twentieth of the memory of the keys.
+        List<ulong> listed = [.. store.List(BackupKeys.Logs).Select(static each => Hash(each.Key, each.SizeBytes))];
+        listed.Sort();
+        return objects => objects.FirstOrDefault(stored => listed.BinarySearch(Hash(stored.Key, stored.Bytes)) < 0);
+
+        static ulong Hash(string key, long bytes) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan()), seed: bytes);
     }
 
     private void Copy()

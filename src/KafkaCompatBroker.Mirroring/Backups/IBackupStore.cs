@@ -27,6 +27,9 @@ public interface IBackupStore
     /// <exception cref="CommandFailure">A later release wrote it.</exception>
     Point Read(PointKey point);
 
+    /// <summary>The same without the lists of objects, which take most of the memory. Each object is given to a callback.</summary>
+    Point ReadOutline(PointKey point, Action<LogObject>? takeObject = null);
+
     /// <summary>Fills memory from the beginning of an object, and returns the part that was read. The caller checks it.</summary>
     /// <exception cref="LostObjectException">It is missing.</exception>
     Memory<byte> Read(LogObject stored, Memory<byte> room);

@@ -35,7 +35,7 @@ public sealed class PointChoice(IBackupStore store)
     {
         try
         {
-            return store.Read(key);
+            return store.ReadOutline(key);
         }
         catch (LostObjectException lost) when (Array.FindLast(Keys, other => other.TimeMs < key.TimeMs) is { } earlier)
         {

@@ -57,7 +57,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
     private Point Extend(Point point, PointKey[] points, long atMs)
     {
         const string WayOut = "Nothing is restored. Restore without --exact";
-        PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.Read(later).Selection == point.Selection)
+        PointKey next = Array.Find(points, later => later.TimeMs > atMs && store.ReadOutline(later).Selection == point.Selection)
             ?? throw new CommandFailure(
                 $"--exact needs a later point than that of {CopyReport.Time(point.TimeMs)}. {WayOut}, or make a backup first.");
         Point exact = new ExactPoint(atMs, store.ReadVerified).Between(point, Wanted(store.Read(next)));

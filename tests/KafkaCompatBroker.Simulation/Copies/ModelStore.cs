@@ -26,6 +26,12 @@ internal sealed class ModelStore(CopyHistory history) : IBackupStore
     public StoredPoint Read(PointKey point) =>
         Points.GetValueOrDefault(point.Key) ?? throw new LostObjectException($"{point.Key} is missing.");
 
+    public StoredPoint ReadOutline(PointKey point, Action<LogObject>? takeObject)
+    {
+        foreach (LogObject stored in Read(point).AllObjects()) takeObject?.Invoke(stored);
+        return Read(point);
+    }
+
     public Memory<byte> Read(LogObject stored, Memory<byte> room)
     {
         byte[] bytes = Objects.GetValueOrDefault(stored.Key).Bytes ?? throw new LostObjectException($"{stored.Key} is missing.");
