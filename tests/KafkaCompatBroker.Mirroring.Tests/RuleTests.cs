@@ -111,6 +111,23 @@ public sealed class RuleTests
         Assert.Equal(nearest is null, rules.LeftOut(Properties(property)).Any());
     }
 
+    [Fact]
+    public void A_mirror_takes_no_right_from_an_administrator_or_from_the_user_of_a_promoted_topic()
+    {
+        Acl read = new(AclResourceType.Topic, "moved", AclPatternType.Prefixed, "User:app", "*", AclOperation.Read, AclPermission.Allow);
+        Acl other = read with { ResourceName = "mirrored" };
+        Acl own = other with { Principal = "User:mirror" };
+        Acl[] ours =
+        [
+            read, other, own, read with { ResourceType = AclResourceType.Group },
+            own with { ResourceType = AclResourceType.Cluster, Operation = AclOperation.Alter },
+        ];
+
+        AclStep[] planned = AclChanges.ForMirror([], ours, new(Properties("acls.principals=User:.*")));
+
+        Assert.Equal([other], Assert.Single(AclChanges.Spare(planned, ours, ["moved-orders"]).Steps).Acls);
+    }
+
     private static Dictionary<string, string> Properties(params string[] pairs) =>
         pairs.Select(static pair => pair.Split('=', 2)).ToDictionary(static parts => parts[0], static parts => parts[^1]);
 }

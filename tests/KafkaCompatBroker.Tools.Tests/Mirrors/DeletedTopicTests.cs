@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Testing;
+
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 public sealed class DeletedTopicTests
@@ -5,7 +7,9 @@ public sealed class DeletedTopicTests
     [Fact]
     public async Task A_deleted_topic_returns_with_the_offsets_of_its_groups_until_it_is_discarded()
     {
-        await using CopiedCluster cluster = await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000");
+        using ScratchDirectory files = new();
+        await using CopiedCluster cluster =
+            await CopiedCluster.StartAsync("delete.topic.keep.ms=3600000", "audit.events=access", $"audit.log.file={files["audit.log"]}");
         await cluster.Node.CreateTopicAsync("orders", 2, ("segment.ms", "7200000"));
         await cluster.WriteTransactionsAsync("orders");
         await cluster.CommitAsync("shop", "orders", 4);
@@ -14,6 +18,7 @@ public sealed class DeletedTopicTests
         await cluster.Node.RestartAsync();
 
         await cluster.RunAsync("restore --deleted --topics orders");
+        await UntilAsync(() => File.ReadAllText(files["audit.log"]).Contains("\"read\"", StringComparison.Ordinal));
         await cluster.WriteAsync("orders", "again");
 
         Assert.Equal(("0=first 4=second 6=again", 4), (cluster.Read("orders"), cluster.Committed("shop", "orders")));

@@ -209,6 +209,52 @@ public sealed class MirrorTests : IAsyncLifetime
         Assert.Equal((1, "0=billed 1=purged 2=later"), (_new.Committed("billing", "orders"), _new.Read("orders")));
     }
 
+    [Fact]
+    public async Task A_purge_that_took_a_marker_along_neither_stops_the_mirror_nor_its_consumers()
+    {
+        using IProducer<string, string> producer = _old.Producer("job");
+        producer.BeginTransaction();
+        await producer.ProduceAsync("orders", new() { Value = "purged" });
+        await MirrorUntilAsync("mirror describe", " ago");
+        producer.CommitTransaction(CopiedCluster.Patience);
+        await _old.UntilShownAsync("get-offsets --topic orders", "orders:0:2");
+        await _old.WriteAsync("orders", "missed", "kept");
+        string purge = _files.Write("purge.json", """{"partitions":[{"topic":"orders","partition":0,"offset":3}]}""");
+        await _old.RunAsync($"delete-records --offset-json-file {purge}");
+
+        await MirrorUntilAsync("get-offsets --topic orders --time earliest", "orders:0:3");
+
+        Assert.Equal("3=kept", _new.Read("orders"));
+        Assert.Contains("Nothing is missing", (await _new.RunAsync($"mirror verify {Source()} --records")).Output);
+    }
+
+    [Fact]
+    public async Task Promote_names_what_the_source_got_after_a_topic_was_stopped()
+    {
+        await MirrorUntilAsync("mirror describe", " ago");
+        await _new.RunAsync("mirror stop --topics .*");
+        await _new.RunAsync($"mirror promote {Source()}");
+
+        await _old.WriteAsync("orders", "late");
+        await _new.FailsAsync($"mirror promote {Source()}", "only at the source");
+        await _new.WriteAsync("orders", "here");
+        await _new.FailsAsync($"mirror promote {Source()}", "another record at offset 0");
+    }
+
+    [Theory]
+    [InlineData("classic")]
+    [InlineData("consumer")]
+    public async Task Promote_waits_for_a_member_that_has_never_committed(string protocol)
+    {
+        await using ToolRun member = new(_old.Line(
+            "console-consumer --topic orders --group shop --command-property enable.auto.commit=false "
+            + $"--command-property group.protocol={protocol}"));
+        await _old.UntilShownAsync("consumer-groups --describe --group shop", "orders");
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.FailsAsync($"mirror promote {Source()} --timeout 0", "these groups have members: shop");
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));
