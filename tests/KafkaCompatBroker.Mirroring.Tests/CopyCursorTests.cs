@@ -154,6 +154,10 @@ public sealed class CopyCursorTests
     }
 
     [Fact]
+    public void An_append_has_one_batch_however_small_the_segments_are() =>
+        Assert.Equal(5, Cursor(null, UpTo20, new() { PieceBytesMax = 1 }).Take(Fetch(UpTo20, Batch(0, 4), Batch(5, 9)))!.Range.End);
+
+    [Fact]
     public void The_start_follows_only_as_far_as_it_may()
     {
         CopyCursor cursor = Cursor(Batch(0, 4), new(0, 5), new());

@@ -17,10 +17,10 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
     {
         PointKey[] points = store.ListPoints();
 
-        // The points are read only if one is old.
+        // The points are read only if one is old. One that cannot be read stays, because it may be the last of a topic.
         PointKey[] own = Array.FindAll(
             points.Any(key => key.TimeMs < oldestMs) ? points : [],
-            key => TryRead(key) is not { } point || point.Selection == selection);
+            key => TryRead(key) is { } point && point.Selection == selection);
         OldPoint[] old = KeepRules.OldPoints(own, key => TryRead(key), oldestMs, name => givenUp?.Matches(name) == true);
         foreach (OldPoint kept in old.Where(static point => point.Uncovered.Count > 0))
         {

@@ -150,8 +150,9 @@ internal sealed class BackupPass(
         copier.Add(_copies.Values);
         CopyWait wait = new(report, copier, _copies.Values.Select(static copy => (copy, new LogRange(StartOf(copy), copy.Rules.Limit))))
         {
-            Readers = copy =>
-                (store.OpenLog(_logs[copy.Key].Objects, _logs[copy.Key].Copied.Range), offset => cluster.Topics.Read(copy.Key, offset)),
+            Readers = copy => (
+                LogObjects.AsLog(_logs[copy.Key].Finish(problem: null, report.NowMs), store.ReadVerified),
+                offset => cluster.Topics.Read(copy.Key, offset)),
         };
         wait.Run(cluster.TimeoutMs);
         Bytes = copier.Bytes;

@@ -12,6 +12,9 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
 {
     private const int PassesMax = 5;
 
+    // The topics of earlier points that the last pass could not see, and that may still exist.
+    private string[] _hidden = [];
+
     /// <summary>Letters and digits that no other run has.</summary>
     public required string Name { get; init; }
 
@@ -51,7 +54,7 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
 
         PointGroup[] later = pass.HasMetDeletions ? new GroupReader(cluster, report, filter).Read([], static _ => true).Groups : [];
         point = pass.Conclude(point, PurgedWork.Find(read, point, later));
-        point = point with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, filter) };
+        point = point with { FormerTopics = PointSuccession.FormerTopics(previous, point, keys, IsLeftOut) };
         report.Problems(point.AllProblems());
         store.Write(point, Name);
         report.Say(
@@ -59,6 +62,8 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
             + $"{CopyReport.Size(pass.Bytes)} of it new.");
         return (point, previous);
     }
+
+    private bool IsLeftOut(string topic) => !filter.HasTopic(topic) || _hidden.Contains(topic);
 
     private void RequireSameCluster(Point previous, Point point)
     {
@@ -121,7 +126,9 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         ];
         ClusterSettings settings = pattern is null ? ReadSettings(problems) : new();
         Point point = reader.Read();
-        if (previous is not null && previous.Selection == pattern?.ToString()) problems.AddRange(FindHidden(previous, point));
+        _hidden = previous is not null && previous.Selection == pattern?.ToString() ? FindHidden(previous, point) : [];
+        problems.AddRange(_hidden.Select(static name => new CopyProblem(
+            ProblemKind.Records, $"{name} is no longer listed: the user may lack DESCRIBE on it. topics.exclude leaves it out.")));
         Subject[] subjects = cluster.Registry is not { } registry ? [] : Read("schemas", registry.ReadAll, problems);
         problems.AddRange(point.Problems);
         return point with
@@ -135,10 +142,12 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
     }
 
     /// <summary>A topic that is not listed counts as deleted only if the cluster says so.</summary>
-    private IEnumerable<CopyProblem> FindHidden(Point previous, Point point) => cluster.Topics
-        .FindUndeleted([.. previous.Topics.Select(static topic => topic.Name).Except(point.Topics.Select(static topic => topic.Name))
-            .Where(filter.HasTopic)])
-        .Select(static name => new CopyProblem(ProblemKind.Records, $"{name} is no longer listed: the user may lack DESCRIBE on it."));
+    private string[] FindHidden(Point previous, Point point)
+    {
+        IEnumerable<string> known = previous.Topics.Select(static topic => topic.Name)
+            .Concat(from former in previous.FormerTopics ?? [] where former.IsLeftOut select former.Name);
+        return cluster.Topics.FindUndeleted([.. known.Except(point.Topics.Select(static topic => topic.Name)).Where(filter.HasTopic)]);
+    }
 
     private ClusterSettings ReadSettings(List<CopyProblem> problems)
     {

@@ -19,9 +19,9 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         Point point = store.Read(choice.Choose(atMs, selection));
         point = point with { Topics = [.. point.Topics.Where(topic => selection?.Matches(topic.Name) != false)] };
         string[] names = point.Topics.ToArray(static topic => topic.Name);
-        foreach (FormerTopic former in PointSuccession.StillStored(point, choice.Keys))
+        foreach (FormerTopic former in choice.FindLacking(point, selection, name => selection?.Matches(name) != false))
         {
-            if (selection?.Matches(former.Name) ?? former.IsLeftOut) report.Warn($"{former}");
+            if (selection is not null || former.IsLeftOut) report.Warn($"{former}");
         }
 
         if (selection is not null && (names.Length == 0 || selection.Unmatched(names).Any()))
@@ -31,7 +31,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         }
 
         report.Problems(point.AllProblems());
-        bool isIntact = point.IsComplete();
+        bool isIntact = true;
         long beganMs = report.NowMs;
         long total = point.Bytes();
         long done = 0;
@@ -48,7 +48,8 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         }
 
         report.ShowProgress(null);
-        report.Say($"The point {CopyReport.Time(point.TimeMs)} " + (isIntact ? $"is intact: {point.Summary()}."
+        report.Say($"The point {CopyReport.Time(point.TimeMs)} " + (isIntact && point.IsComplete() ? $"is intact: {point.Summary()}."
+            : isIntact ? "cannot be restored whole, because its backup was incomplete. backup list shows the complete points."
             : "cannot be restored whole. While the cluster has the records, move damaged objects away: the next backup copies them anew. "
                 + "Otherwise restore --accept-loss saves their intact batches."));
     }

@@ -1,11 +1,13 @@
+using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Backups;
 
 /// <summary>A point between two that were stored: the earlier one, and the batches of the later one up to a timestamp.</summary>
 /// <param name="timeMs">The timestamp.</param>
-/// <param name="read">Returns the verified bytes of an object. It is called for at most two objects of a partition.</param>
+/// <param name="read">Returns the verified bytes of an object.</param>
 public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
 {
     /// <summary>The groups and settings are those of the earlier point.</summary>
@@ -22,12 +24,13 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
         {
             PointTopic? topic = topics.GetValueOrDefault(next.Name);
             if (topic is not null && !next.Continues(topic.Name, topic.Id)) continue;
-            PointPartition[] partitions =
-                next.Partitions.ToArray((partition, i) => Extend(topic?.Partitions.ElementAtOrDefault(i), partition));
+            PointPartition[] partitions = next.Partitions.ToArray((partition, index) => Extend(
+                topic is null ? new(partition.Start, partition.Start) : topic.Partitions.ElementAtOrDefault(index) ?? new(0, 0), partition,
+                TopicProperties.IsCompacted(next.Properties)));
 
             // Without a record up to that time, nothing shows that a new topic existed then.
             if (topic is null && partitions.All(static partition => partition.Start == partition.End)) continue;
-            topics[next.Name] = (topic ?? next) with { Partitions = partitions };
+            topics[next.Name] = (topic is { Properties.Count: > 0 } ? topic : next) with { Partitions = partitions };
         }
 
         return earlier with
@@ -38,14 +41,19 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
         };
     }
 
-    private PointPartition Extend(PointPartition? earlier, PointPartition later)
+    private PointPartition Extend(PointPartition earlier, PointPartition later, bool isCompacted)
     {
-        // An empty partition has nothing that the later one could fail to continue.
-        if (earlier is null || (earlier.Start == earlier.End && later.Start > earlier.End)) earlier = new(later.Start, later.Start);
         if ((later.IsReplaced && earlier.Start < earlier.End) || later.Start > earlier.End)
         {
             string problem = $"The next point does not continue this one at offset {earlier.End}.";
             return earlier with { Problem = problem };
+        }
+
+        // A partition is copied anew when its tombstones may have gone unseen.
+        if (isCompacted && earlier.Objects is [.., var last] && !later.Objects.Contains(last)
+            && new KeyComparison(new(LogObjects.AsLog(earlier, read)), new(LogObjects.AsLog(later, read))).FindMissingKey() is { } erased)
+        {
+            return earlier with { Problem = $"The key at offset {erased} was erased between the two points, and neither tells when." };
         }
 
         List<LogObject> objects = [.. earlier.Objects];

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 
@@ -40,10 +39,6 @@ public interface IBackupStore
         byte[] bytes = new byte[stored.Bytes];
         return LogObjects.FindDamage(stored, Read(stored, bytes).Span) is { } damage ? throw new LostObjectException(damage) : bytes;
     }
-
-    /// <summary>Reads the objects of a partition as one log.</summary>
-    LogRead OpenLog(IReadOnlyList<LogObject> objects, LogRange range) => offset => new(
-        objects.FirstOrDefault(stored => stored.NextOffset > Math.Max(offset, range.Start)) is { } next ? ReadVerified(next) : [], range);
 
     void Write(Point point, string run);
 

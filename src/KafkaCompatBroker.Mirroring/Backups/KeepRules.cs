@@ -33,7 +33,7 @@ public static class KeepRules
             IReadOnlyList<PointTopic> topics = point?.Topics ?? [];
             bool isNewestComplete = !hasComplete && point?.IsComplete() == true;
             hasComplete |= isNewestComplete;
-            if (key.TimeMs < oldestMs && key != points[^1] && !isNewestComplete)
+            if (point is not null && key.TimeMs < oldestMs && key != points[^1] && !isNewestComplete)
             {
                 string[] uncovered =
                 [

@@ -49,6 +49,11 @@ public static class LogObjects
         return null;
     }
 
+    /// <summary>Reads the objects of a partition as one log.</summary>
+    public static LogRead AsLog(PointPartition partition, Func<LogObject, byte[]> read) => offset => new(
+        partition.Objects.FirstOrDefault(stored => stored.NextOffset > Math.Max(offset, partition.Start)) is { } next ? read(next) : [],
+        new(partition.Start, partition.End));
+
     private static bool TryTake(scoped ref ReadOnlySpan<byte> rest, out RecordBatchView batch)
     {
         if (RecordBatchView.TryRead(rest, out batch) != RecordBatchStatus.Ok) return false;

@@ -30,6 +30,41 @@ public sealed class PointChoice(IBackupStore store)
         }
     }
 
+    /// <summary>The wanted topics that a point lacks, and that earlier points have.</summary>
+    public List<FormerTopic> FindLacking(Point point, ITopicSelection? selection, Func<string, bool> isWanted)
+    {
+        List<FormerTopic> lacking = [.. PointSuccession.StillStored(point, Keys)];
+        HashSet<string> known = [.. point.Topics.Select(static topic => topic.Name), .. lacking.Select(static former => former.Name)];
+        HashSet<string?> seen = [point.Selection];
+
+        // Only a point of the whole cluster, or of the same --topics, tells which topics match.
+        foreach (Point earlier in point.Selection is null || point.Selection == selection?.ToString() ? [] : Before(point))
+        {
+            if (!seen.Add(earlier.Selection)) continue;
+            lacking.AddRange(earlier.Topics.Where(topic => known.Add(topic.Name))
+                .Select(topic => new FormerTopic(topic.Name, earlier.TimeMs) { IsLeftOut = true }));
+            if (earlier.Selection is null) break;
+        }
+
+        return lacking.FindAll(former => isWanted(former.Name));
+    }
+
+    /// <summary>The earlier points that can be read, newest first and without their objects.</summary>
+    public IEnumerable<Point> Before(Point point) =>
+        Keys.Where(key => key.TimeMs < point.TimeMs).Reverse().Select(TryRead).OfType<Point>();
+
+    private Point? TryRead(PointKey key)
+    {
+        try
+        {
+            return store.ReadOutline(key);
+        }
+        catch (LostObjectException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>An earlier point lacks records, so only the user may choose it in place of a damaged one.</summary>
     private Point Read(PointKey key)
     {

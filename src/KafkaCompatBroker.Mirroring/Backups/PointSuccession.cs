@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Mirroring.Points;
-using KafkaCompatBroker.Mirroring.Rules;
 
 namespace KafkaCompatBroker.Mirroring.Backups;
 
@@ -17,13 +16,13 @@ public static class PointSuccession
     /// <param name="previous">The point that is continued, or null.</param>
     /// <param name="point">The new point.</param>
     /// <param name="stored">The points that the store still has.</param>
-    /// <param name="filter">What has chosen the topics of the new point.</param>
-    public static FormerTopic[] FormerTopics(Point? previous, Point point, IEnumerable<PointKey> stored, CopyFilter filter)
+    /// <param name="isLeftOut">Whether the cluster may have a topic although the new point lacks it.</param>
+    public static FormerTopic[] FormerTopics(Point? previous, Point point, IEnumerable<PointKey> stored, Func<string, bool> isLeftOut)
     {
         if (previous is null || previous.Selection != point.Selection) return [];
         HashSet<string> present = [.. point.Topics.Select(static topic => topic.Name)];
         IEnumerable<FormerTopic> lacking = previous.TopicsLackingIn(point)
-            .Select(topic => new FormerTopic(topic.Name, previous.TimeMs) { IsLeftOut = !filter.HasTopic(topic.Name) });
+            .Select(topic => new FormerTopic(topic.Name, previous.TimeMs) { IsLeftOut = isLeftOut(topic.Name) });
         return
         [
             .. StillStored(previous, stored).Where(former => !former.IsLeftOut || !present.Contains(former.Name))

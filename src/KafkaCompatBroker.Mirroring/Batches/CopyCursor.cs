@@ -222,6 +222,7 @@ public sealed class CopyCursor
             bool isUnknown = _rules.IsForCluster && BatchRewriting.IsUnknownControl(batch);
             if (length == 0) firstOffset = batch.BaseOffset;
             if (length > 0 && (isUnknown || batch.BaseOffset < End || batch.NextOffset - firstOffset >= int.MaxValue)) break;
+            if (length > 0 && length + batch.SizeInBytes > _rules.PieceBytesMax) break;
             if (isUnknown) return Accept(BatchRewriting.Empty(batch.NextOffset), batch.NextOffset);
             if (batch.BaseOffset < End) return Accept(BatchRewriting.From(End, batch), batch.NextOffset);
             length += Accept(fetched.Batches.Slice(first + length, batch.SizeInBytes), batch.NextOffset).Length;

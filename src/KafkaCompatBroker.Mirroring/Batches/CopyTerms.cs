@@ -43,6 +43,9 @@ public sealed record CopyRules
     /// <summary>A cluster gets marked producer ids and no unknown control batches. A backup gets the batches unchanged.</summary>
     public bool IsForCluster { get; init; }
 
+    /// <summary>An append of several batches has at most this size.</summary>
+    public long PieceBytesMax { get; init; } = long.MaxValue;
+
     public bool FollowsStart { get; init; } = true;
 
     /// <summary>A mirror that follows the log start would delete what the source has deleted, so it need not have copied that.</summary>

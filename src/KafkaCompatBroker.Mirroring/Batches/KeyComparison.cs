@@ -12,7 +12,13 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
 
     // The offset of each key's last value, as long as the other log has shown neither that record nor a later one.
     private readonly Dictionary<UInt128, long> _unmatched = [];
+
+    // The records of each producer's open transaction, and the tombstones that have come after the beginning of the oldest.
     private readonly Dictionary<long, List<(KeyedRecord Record, bool IsInOther)>> _open = [];
+    private readonly Dictionary<UInt128, long> _erased = [];
+
+    // The first offset of a transaction that the log leaves open, and of which the other log has no record.
+    private long? _removedTransaction;
 
     /// <summary>Decides whether a copy that has met a gap may go on, and tells it.</summary>
     public static void Check(PartitionCopy copy, LogRead copied, LogRead source, long nowMs)
@@ -28,10 +34,11 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
         KnownDeletes known = new(deletes, deletes.Count == DeletesMax ? deletes[^1] : theirs.End);
         KeyComparison keys = new(new(copied), theirs);
         long? erased = keys.FindMissingKey();
-        long? undecided = copy.IsOverdue(nowMs) ? keys.FindRemovedTransaction() : null;
+        long? undecided = copy.IsOverdue(nowMs) ? keys._removedTransaction : null;
         copy.EndKeyCheck(
             known,
-            erased is not null ? $"The source has erased the key at offset {erased} and removed its tombstone before that was copied."
+            erased is not null ? $"The source has erased the key at offset {erased} and removed its tombstone before that was copied. "
+                + "A longer delete.retention.ms there prevents this."
             : undecided is not null ? $"The source may have removed the marker of the transaction at offset {undecided}."
             : null);
     }
@@ -47,21 +54,22 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
             Take(record, isInOther: hasMore && others.Current == record.Offset);
         }
 
+        // The cleaner keeps a marker as long as its transaction has a record.
+        _removedTransaction = _open.Values.Where(static records => records.TrueForAll(static each => !each.IsInOther))
+            .Min(static records => (long?)records[0].Record.Offset);
+        _open.Clear();
         if (_unmatched.Count == 0) return null;
         foreach (KeyedRecord record in other.Read(_unmatched.Values.Min(), KeyedRecord.Of).TakeWhile(_ => _unmatched.Count > 0))
         {
-            Apply(record, isInOther: true);
+            Take(record, isInOther: true);
         }
 
         return _unmatched.Values.Where(offset => offset >= other.Start).Min(static offset => (long?)offset);
     }
 
-    // The cleaner keeps a marker as long as its transaction has a record.
-    private long? FindRemovedTransaction() => _open.Values.Where(static records => records.TrueForAll(static each => !each.IsInOther))
-        .Min(static records => (long?)records[0].Record.Offset);
-
     private void Take(KeyedRecord record, bool isInOther)
     {
+        if (_open.Count == 0) _erased.Clear();
         if (record.Producer is not { } producer)
         {
             Apply(record, isInOther);
@@ -79,6 +87,8 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
     private void Apply(KeyedRecord record, bool isInOther)
     {
         if (record.Key is not { } key || record.Offset < _unmatched.GetValueOrDefault(key)) return;
+        if (record.Offset < _erased.GetValueOrDefault(key)) return;
+        if (record.IsTombstone && _open.Count > 0) _erased[key] = record.Offset;
         if (isInOther || record.IsTombstone) _unmatched.Remove(key);
         else _unmatched[key] = record.Offset;
     }

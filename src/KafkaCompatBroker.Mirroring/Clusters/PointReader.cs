@@ -94,7 +94,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
     /// <summary>Reads the offsets of groups and then the ends, so that every offset has its records and their markers.</summary>
     /// <param name="isWanted">Chooses among the topics of <see cref="ReadTopics"/>, which must have been called; null for all.</param>
     /// <param name="awaitsTransactions">Whether to wait for markers. Only then may the offsets be set.</param>
-    public Point Read(Func<string, bool>? isWanted = null, bool awaitsTransactions = true)
+    public Point Read(Func<PointTopic, bool>? isWanted = null, bool awaitsTransactions = true)
     {
         // The starts come before the groups, so that what a group purges meanwhile is noticed.
         LogOffsets logs = new(source, report, LeaderTimeoutMs);
@@ -116,7 +116,7 @@ public sealed class PointReader(ICluster source, CopyReport report, CopyFilter f
         KnownGroups = PointGroup.Within(Groups.Groups, same.Contains);
         return new(source.Id, report.NowMs, topics) { Groups = KnownGroups, Problems = problems };
 
-        IEnumerable<PointTopic> Wanted() => Topics.Where(topic => isWanted?.Invoke(topic.Name) != false);
+        IEnumerable<PointTopic> Wanted() => Topics.Where(topic => isWanted?.Invoke(topic) != false);
 
         IEnumerable<TopicPartition> Readable() => Wanted().Where(static each => each.IsComplete()).SelectMany(static each => each.Keys());
     }

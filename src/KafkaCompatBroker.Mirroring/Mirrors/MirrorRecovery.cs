@@ -23,7 +23,7 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
         }
 
         rounds.Reader.ReadTopics();
-        Point point = rounds.Reader.Read(name => name == topic, awaitsTransactions: false);
+        Point point = rounds.Reader.Read(each => each.Name == topic, awaitsTransactions: false);
         if (point.Topics is not [var read] || !read.IsComplete())
         {
             throw new CommandFailure(

@@ -62,7 +62,7 @@ public sealed class MirrorRounds
             TransactionWaitMs = TransactionWaitMs,
         };
         _copier = copier;
-        _offsets = new(terms.Destination, report);
+        _offsets = new(terms, report);
         _settings = new(terms, report);
         Set = new(terms, Mirrors, _copier, report);
     }
@@ -94,7 +94,7 @@ public sealed class MirrorRounds
     public Point ReadPoint(bool awaitsTransactions = true)
     {
         PointTopic[] before = Reader.Topics;
-        Point point = Reader.Read(name => !Set.IsStopped(name), awaitsTransactions);
+        Point point = Reader.Read(topic => !Set.IsStopped(topic), awaitsTransactions);
         if (!before.Select(Shape).SequenceEqual(Reader.Topics.Select(Shape))) Set.Synchronize(Reader.Topics, isFull: false);
         return point;
 
@@ -147,7 +147,7 @@ public sealed class MirrorRounds
     {
         foreach ((MirroredTopic mirror, PointTopic read) in cut.Topics)
         {
-            bool hasOffsets = cut.Obstacle is null && point.Problems.Count == 0 && !heldGroups.Contains(read.Name);
+            bool hasOffsets = cut is { Obstacle: null, Joining.Count: 0 } && point.Problems.Count == 0 && !heldGroups.Contains(read.Name);
             foreach (var (copy, partition, lack) in mirror.Copies.Zip(read.Partitions, cut.Lacks[read.Name]))
             {
                 if (lack is not null) continue;
@@ -192,10 +192,12 @@ public sealed class MirrorRounds
             // Until its first complete cut, groups may be ahead of the results that it has.
             bool isJoining = MirrorStates.Of(mirror.Note) == MirrorState.Joining && (lines.Count > 0 || cut.Joining.Contains(name));
             string detail = string.Join(' ', isJoining ? lines.Prepend(MirrorStates.JoiningDetail) : lines);
+            bool isComplete = detail == "";
+            detail = string.Join(' ', _offsets.Ahead[name].Prepend(detail)).Trim();
             detail = detail[..Math.Min(detail.Length, MirrorNote.DetailLengthMax)];
-            bool isDue = detail == "" && (_isFullRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);
+            bool isDue = isComplete && (_isFullRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);
             if (!isDue && detail == mirror.Note.Detail) continue;
-            long completeAtMs = detail == "" ? point.TimeMs : -1;
+            long completeAtMs = isComplete ? point.TimeMs : -1;
             updates.Add(new() { Name = name, TopicId = mirror.Note.TopicId, Detail = detail, CompleteAtMs = completeAtMs });
         }
 

@@ -17,15 +17,15 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
     private readonly HashSet<string> _refused = [];
 
-    // One that is deleted here after its promotion must not come back.
-    private readonly HashSet<string> _stopped = [];
+    // With their ids at the source. One that is deleted here after its promotion must not come back.
+    private readonly Dictionary<string, Uuid> _stopped = [];
 
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
     /// <summary>How many topics were mirrors of this source and have been stopped.</summary>
     public int Stopped => _stopped.Count;
 
-    public bool IsStopped(string name) => _stopped.Contains(name);
+    public bool IsStopped(PointTopic source) => _stopped.TryGetValue(source.Name, out Uuid id) && source.Continues(source.Name, id);
 
     /// <param name="source">The source's topics.</param>
     /// <param name="isFull">Whether to compare properties, and to try again what was refused.</param>
@@ -34,11 +34,12 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         if (isFull) _refused.Clear();
         MirrorData[] all = mirrors.Describe().Topics;
         List<MirrorData> notes = [.. all.Where(terms.Includes)];
-        _stopped.UnionWith(notes.Where(static note => note.IsStopped).Select(static note => note.Name));
+        foreach (MirrorData note in notes.Where(static note => note.IsStopped)) _stopped[note.Name] = note.SourceTopicId;
         notes.RemoveAll(static note => note.IsStopped);
         bool isComplete = notes.Exists(static note => note.CompleteAtMs >= 0)
             && notes.TrueForAll(static note => note.CompleteAtMs >= 0 || MirrorStates.Of(note) == MirrorState.Joining);
-        PointTopic[] added = [.. source.ExceptBy(notes.Select(static note => note.Name).Concat(_stopped), static topic => topic.Name)];
+        PointTopic[] added =
+            [.. source.Where(topic => !IsStopped(topic)).ExceptBy(notes.Select(static note => note.Name), static topic => topic.Name)];
         notes.AddRange(Create(added, isJoining: isComplete).Where(static note => !note.IsStopped));
         foreach (Uuid gone in _topics.Keys.Except(notes.Select(static note => note.TopicId)).ToArray())
         {
@@ -86,7 +87,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     /// <summary>The names of --topics that are no mirror of this source, and never were.</summary>
     public IEnumerable<string> Unmatched() =>
-        terms.Pattern?.Unmatched([.. _topics.Values.Select(static mirror => mirror.Note.Name), .. _stopped]) ?? [];
+        terms.Pattern?.Unmatched([.. _topics.Values.Select(static mirror => mirror.Note.Name), .. _stopped.Keys]) ?? [];
 
     private static string? FindProblem(MirrorData note, PointTopic? topic)
     {

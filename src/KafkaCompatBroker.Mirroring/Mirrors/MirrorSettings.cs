@@ -17,9 +17,10 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         : Attempt("Schemas were not copied.", () => terms.Destination.Registry!.Import(registry.ReadAll(), report.IsDryRun));
 
     /// <summary>These need rights that a mirror can do without, so a failure is only a warning.</summary>
-    /// <param name="isLast">Whether no more records will be copied. A default quota would throttle this command.</param>
+    /// <param name="isLast">Whether this command copies no more records. A default quota would throttle any mirror.</param>
     public void CopyQuotasAndGroupProperties(bool isLast)
     {
+        isLast = isLast && terms.Destination.Mirrors.Describe().Topics.All(note => note.IsStopped || terms.Includes(note));
         bool IsWanted(Quota quota) => isLast || quota.Entity.Any(static part => part.Name is not null);
         report.Try("Quotas are not copied.", () => _copy.AddQuotas([.. _source.ReadQuotas().Where(IsWanted)]), isOptional: true);
         report.Try(

@@ -99,10 +99,10 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
     {
         Dictionary<TopicPartition, PointPartition> compared = last?.AllPartitions() ?? [];
         Point now = rounds.Reader.Read(awaitsTransactions: false);
-        PointTopic[] late = [.. now.Topics.Where(topic => rounds.Set.IsStopped(topic.Name) || !topic.IsComplete()
+        PointTopic[] late = [.. now.Topics.Where(topic => rounds.Set.IsStopped(topic) || !topic.IsComplete()
             || topic.Keys().Any(key => compared.GetValueOrDefault(key)?.End != topic.Partitions[key.Partition].End))];
         if (late.Length > 0) _verification.Compare(now with { Topics = late });
-        foreach (PointTopic topic in late.Where(topic => !rounds.Set.IsStopped(topic.Name) && !compared.ContainsKey(new(topic.Name, 0))))
+        foreach (PointTopic topic in late.Where(topic => !rounds.Set.IsStopped(topic) && !compared.ContainsKey(new(topic.Name, 0))))
         {
             report.Problem($"{topic.Name} has just been created at the source, and is not promoted. Run this command again.");
         }

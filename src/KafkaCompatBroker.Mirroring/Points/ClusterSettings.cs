@@ -23,8 +23,10 @@ public sealed record Acl(
     AclResourceType ResourceType, string ResourceName, AclPatternType PatternType, string Principal, string Host, AclOperation Operation,
     AclPermission Permission)
 {
-    public bool Concerns(string topic) => ResourceType == AclResourceType.Topic && (PatternType == AclPatternType.Prefixed
-        ? topic.StartsWith(ResourceName, StringComparison.Ordinal) : ResourceName == topic || ResourceName == "*");
+    public bool Concerns(string topic) => ResourceType == AclResourceType.Topic && Matches(topic);
+
+    public bool Matches(string name) => PatternType == AclPatternType.Prefixed
+        ? name.StartsWith(ResourceName, StringComparison.Ordinal) : ResourceName == name || ResourceName == "*";
 
     public override string ToString() => $"{Permission} {Principal} from {Host} {Operation} on {ResourceType} {ResourceName}"
         + (PatternType == AclPatternType.Prefixed ? "*" : "");

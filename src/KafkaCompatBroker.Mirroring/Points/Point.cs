@@ -52,7 +52,7 @@ public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTop
 /// <summary>A topic that a backup no longer has, and the time of the last point that has it.</summary>
 public sealed record FormerTopic(string Name, long LastPointMs)
 {
-    /// <summary>Whether topics.include or topics.exclude has left it out, so that the cluster may still have had it.</summary>
+    /// <summary>Whether a selection or a missing right has left it out, so that the cluster may still have had it.</summary>
     public bool IsLeftOut { get; init; }
 
     public override string ToString() =>

@@ -28,7 +28,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
             origin = RestoreOrigin.OfPoint(atMs.Value, isExact: true);
         }
 
-        foreach (FormerTopic former in PointSuccession.StillStored(point, points).Where(former => terms.IsWanted(former.Name)))
+        foreach (FormerTopic former in choice.FindLacking(point, terms.Pattern, terms.IsWanted))
         {
             if (former.IsLeftOut) report.Problem($"{former}");
             else report.Warn($"{former}");
@@ -43,12 +43,14 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
 
         foreach (CopyProblem problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem.Text}");
         if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
-        ComparedSource source = new(point, terms.Filter)
+        Dictionary<TopicPartition, PointPartition> logs = point.AllPartitions();
+        ComparedSource source = new(terms.SkipsGroups ? point : EarlierOffsets.Apply(point, choice.Before(point), report), terms.Filter)
         {
-            Schemas = schemas is { Partitions: [var log, ..] } ? (schemas, store.OpenLog(log.Objects, new(log.Start, log.End))) : null,
+            OpenLog = partition => LogObjects.AsLog(logs[partition], store.ReadVerified),
+            Schemas = schemas is { Partitions: [var log, ..] } ? (schemas, LogObjects.AsLog(log, store.ReadVerified)) : null,
         };
         CopiedTopic[] topics = run.Run(source, origin);
-        if (terms.Pattern is null) RestoreSettings(point.Settings);
+        if (terms.Pattern is null && (topics.Length > 0 || !terms.AddsGroups)) RestoreSettings(point.Settings);
         if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;
         report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings.Acls, topics), isOptional: true);
     }

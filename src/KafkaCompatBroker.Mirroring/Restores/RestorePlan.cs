@@ -118,18 +118,28 @@ internal sealed class RestorePlan(
         return true;
     }
 
+    /// <summary>Whether a partition has records below an offset that its retention would still keep.</summary>
+    private bool HasUnexpired(PointTopic topic, PointPartition partition, long below) =>
+        below > partition.Start && topic.Properties.GetValueOrDefault("retention.bytes", "-1") == "-1"
+        && TopicProperties.ExpiredBeforeMs(topic.Properties, report.NowMs) is var expiredMs
+        && partition.Objects.Any(stored => expiredMs is null || (stored.NextOffset <= below && stored.MaxTimestampMs >= expiredMs));
+
     /// <summary>A client may have created a topic anew, and the restore must not seem to have brought its records back.</summary>
     private void ReportPresent(List<PointTopic> topics, Point point, Dictionary<string, Uuid> ids)
     {
         if (topics.Count == 0) return;
-        var ends = cluster.Topics.ListOffsets([.. topics.SelectMany(static topic => topic.Keys())], OffsetKind.HighWatermark);
+        TopicPartition[] partitions = [.. topics.SelectMany(static topic => topic.Keys())];
+        var starts = cluster.Topics.ListOffsets(partitions, OffsetKind.LogStart);
+        var ends = cluster.Topics.ListOffsets(partitions, OffsetKind.HighWatermark);
         foreach (PointTopic topic in topics)
         {
             bool isSame = ids[topic.Name] == topic.Id;
             bool hasLess = topic.Keys().Any(key => Math.Max(0, ends[key].Offset) < topic.Partitions[key.Partition].End);
+            bool hasDeleted = topic.Keys().Any(key => HasUnexpired(topic, topic.Partitions[key.Partition], below: starts[key].Offset));
             const string WayOut = "Delete it, or use --topics with --as.";
             if (hasLess) report.Problem($"{topic.Name} exists with less than the backup has. {WayOut}");
-            else if (isSame) report.Say($"{topic.Name} exists, and is left as it is.");
+            else if (isSame && hasDeleted) report.Problem($"{topic.Name} exists, but has deleted records that the backup has. {WayOut}");
+            else if (isSame) report.Say($"{topic.Name} exists, and is left as it is, like the offsets of its groups.");
             else report.Problem($"{topic.Name} is not restored, because another topic has its name. {WayOut}");
             if (topic.Name == PointTopic.Schemas && point.ClusterId != cluster.Id)
             {

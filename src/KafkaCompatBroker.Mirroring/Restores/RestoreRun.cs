@@ -5,6 +5,7 @@ using KafkaCompatBroker.Mirroring.Comparing;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Types;
+using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Mirroring.Restores;
 
@@ -27,20 +28,31 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         CopiedTopic[] topics = plan.Create(source.Point);
         if (report.IsDryRun) return [];
         _steps.Run(topics, watchesRoom: origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom);
+
+        // The same command may have run twice, and been faster.
+        Dictionary<Uuid, MirrorData> stopped =
+            mirrors.Describe().Topics.Where(static note => note.IsStopped).ToDictionary(static note => note.TopicId);
+        ILookup<bool, CopiedTopic> isStopped = topics.ToLookup(topic => stopped.ContainsKey(topic.Note.TopicId));
+        plan.Finished.AddRange(isStopped[true].Select(topic => topic with { Note = stopped[topic.Note.TopicId] }));
+        topics = [.. isStopped[false]];
         Array.ForEach(topics, ReportLacks);
 
         // A higher offset is set back too: a consumer that kept running may have begun at the end of a partition that was being filled.
         PointGroup[] groups = SetOffsets(source.Point, topics, static (group, ours) => group.Offsets.Except(ours));
-        PointGroup[] added = SetOffsets(source.Point, terms.AddsGroups ? [.. plan.Finished] : [], static (group, ours) =>
-            group.Offsets.ExceptBy(ours.Select(static offset => offset.Key()), static offset => offset.Key()));
         Comparison comparison = new(source with { Point = source.Point with { Groups = groups, Problems = [] } }, cluster, report);
-        Difference[] losses = comparison.Run([.. Whole(), .. origin.Kind == MirrorSourceKind.Backup ? plan.Finished : []]);
+        Difference[] losses = comparison.Run([.. Whole(), .. plan.Finished]);
         _unfinished.UnionWith(losses.Select(static loss => loss.Topic).OfType<string>());
+
+        // A topic that was accepted incomplete may have other records at the offsets of the point.
+        CopiedTopic[] finished = [.. plan.Finished.Where(topic => terms.AddsGroups && !_unfinished.Contains(topic.Note.Name))];
+        PointGroup[] added = SetOffsets(source.Point, finished, ChooseLacking);
         string[] restored = mirrors.Stop(Whole().ToArray(static topic => topic.Note));
-        foreach (string name in _unfinished.Except(plan.Finished.Select(static topic => topic.Note.Name)))
+        foreach (CopiedTopic topic in topics.Except(Whole()))
         {
-            report.Problem(
-                $"{name} is incomplete and accepts no producers. Run this again, or accept it: kafka-broker mirror stop --topics {name}");
+            string wayOut = topic.Source.IsComplete() || origin.Kind != MirrorSourceKind.Backup
+                ? "Run this again" : "Delete it and restore an earlier point with --at";
+            report.Problem($"{topic.Note.Name} is incomplete and accepts no producers. {wayOut}, or accept it: "
+                + $"kafka-broker mirror stop --topics {topic.Note.Name}");
         }
 
         report.Say(
@@ -49,6 +61,18 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         return topics;
 
         IEnumerable<CopiedTopic> Whole() => topics.Where(topic => !_unfinished.Contains(topic.Note.Name));
+    }
+
+    private IEnumerable<GroupOffset> ChooseLacking(PointGroup group, IReadOnlyList<GroupOffset> ours)
+    {
+        Dictionary<TopicPartition, long> here = ours.ToDictionary(static offset => offset.Key(), static offset => offset.Offset);
+        foreach (GroupOffset offset in group.Offsets.Where(offset => here.GetValueOrDefault(offset.Key()) > offset.Offset))
+        {
+            report.Warn($"{offset.Key()}: the group {group.Id} keeps its offset {here[offset.Key()]}, and had {offset.Offset}. "
+                + "If it began at the end of the log, it has skipped the records in between.");
+        }
+
+        return group.Offsets.Where(offset => !here.ContainsKey(offset.Key()));
     }
 
     private void ReportLacks(CopiedTopic topic)

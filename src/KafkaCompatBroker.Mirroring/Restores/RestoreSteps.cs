@@ -1,3 +1,4 @@
+using System.Globalization;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Comparing;
@@ -96,7 +97,15 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
     {
         public TopicPartition Target => new(Topic.Note.Name, Key.Partition);
 
-        public PartitionCopy UpTo(long limit) => new(Topic.Source, Key.Partition, new() { Limit = limit, IsForCluster = true })
+        // An append is never split over segments, and the last segment is never uploaded.
+        private CopyRules Rules => new()
+        {
+            IsForCluster = true,
+            PieceBytesMax = IsTiered(Topic) && Topic.Rules.ForCopy(Topic.Source.Properties).TryGetValue("segment.bytes", out string? bytes)
+                ? long.Parse(bytes, CultureInfo.InvariantCulture) : long.MaxValue,
+        };
+
+        public PartitionCopy UpTo(long limit) => new(Topic.Source, Key.Partition, Rules with { Limit = limit })
         {
             Target = (Topic.Note.Name, Topic.Note.TopicId),
 

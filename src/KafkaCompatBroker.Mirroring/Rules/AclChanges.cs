@@ -62,15 +62,19 @@ public static class AclChanges
         if (steps.Length == 0) return ([], []);
         HashSet<string> administrators = Administrators(ours);
         HashSet<string> moved = [.. from acl in ours where !IsDenial(acl) && promoted.Any(acl.Concerns) select acl.Principal];
-        Acl[] spared =
+        ILookup<bool, Acl> grants = steps.SelectMany(static step => step.Acls.Select(acl => (Grants: step.IsRemoval == IsDenial(acl), acl)))
+            .ToLookup(static each => each.Grants, static each => each.acl);
+        Acl[] restrictions =
         [
-            .. from step in steps
-               from acl in step.Acls
-               let isProtected = administrators.Contains(acl.Principal)
+            .. from acl in grants[false]
+               where promoted.Any(acl.Concerns) || administrators.Contains(acl.Principal)
                    || (acl.ResourceType != AclResourceType.Topic && moved.Contains(acl.Principal))
-               where promoted.Any(acl.Concerns) || (isProtected && step.IsRemoval != IsDenial(acl))
                select acl,
         ];
+
+        // Without its restriction, a change that grants could give a right that neither side has.
+        Acl[] spared =
+            [.. restrictions, .. grants[true].Where(acl => promoted.Any(acl.Concerns) || restrictions.Any(kept => Overlap(kept, acl)))];
         IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
         return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);
     }
@@ -86,6 +90,10 @@ public static class AclChanges
         ];
         return Array.FindAll(steps, static step => step.Acls.Count > 0);
     }
+
+    private static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && one.Permission != other.Permission
+        && (one.Principal == other.Principal || one.Principal == AclNames.AnyUser || other.Principal == AclNames.AnyUser)
+        && (one.Matches(other.ResourceName) || other.Matches(one.ResourceName));
 
     private static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
 }

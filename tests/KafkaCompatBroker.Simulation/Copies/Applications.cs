@@ -16,6 +16,7 @@ internal sealed class Applications
     public const string Events = "events";
     public const string Scratch = "scratch";
     public const string Large = "large";
+    public const string Secret = "secret";
     public const string Reader = "reader";
     public const string Auditor = "auditor";
     public const string User = "User:app";
@@ -45,6 +46,7 @@ internal sealed class Applications
         Source.Groups.Members["second"] = Middle;
         Source.Settings.Acls.Add(ModelSettings.Reading(User, "*", AclPermission.Allow));
         Source.Settings.Acls.Add(ModelSettings.Reading("User:*", Table.Name, AclPermission.Deny));
+        Source.Settings.Acls.Add(ModelSettings.Reading(User, Secret, AclPermission.Deny));
     }
 
     public Stage First { get; }
@@ -89,7 +91,9 @@ internal sealed class Applications
     {
         bool isRunning = _history.NowMs < StopAtMs && _stepsLeft-- > 0;
         if ((isRunning || !First.IsIdle) && Random.Chance(300)) First.Step(Source[Middle]);
-        if ((isRunning || !Second.IsIdle) && Random.Chance(300)) Second.Step(_outputs[^1]);
+
+        // The second stage falls behind, and then catches up at once.
+        if ((isRunning || !Second.IsIdle) && Random.Chance(Second.IsIdle ? 40 : 500)) Second.Step(_outputs[^1]);
         if (!isRunning && First.IsIdle && Second.IsIdle) Source.Groups.Members.Clear();
         switch (isRunning ? Random.Next(24) : -1)
         {
@@ -102,7 +106,7 @@ internal sealed class Applications
             case 4 when _history.Has(CopyFeatures.Compaction) || _history.Has(CopyFeatures.ShortTombstones):
                 Table.Compact();
                 break;
-            case 5 when _history.Has(CopyFeatures.Purges):
+            case 5 or > 15 when _history.Has(CopyFeatures.Purges):
                 Source[Middle].DeleteBefore(Second.Position(Source));
                 break;
             case 6 when !Moved.Contains(Jobs):

@@ -50,6 +50,7 @@ internal sealed class BackupOperator(CopyHistory history)
         if (Store.Points.Values.LastOrDefault(static point => point.Selection is null) is not { } newest) return;
         if (isCalm && history.Has(CopyFeatures.DeletedTopics) && Random.Chance(500)) RestoreDeleted();
         else if (isCalm && history.Has(CopyFeatures.DamagedStore)) RestoreDamaged(newest);
+        else if (isCalm && Random.Chance(400)) RestoreExact();
         else RestoreAll(newest, isCalm);
     }
 
@@ -111,13 +112,27 @@ internal sealed class BackupOperator(CopyHistory history)
         ModelCommand restore = Restore(Whole);
         history.HasFaults = false;
         history.SecondCommand = null;
-        if (!restore.IsSuccess) restore = Restore(Whole);
+        if (!restore.IsSuccess && !isCalm) restore = Restore(Whole);
         bool isWhole = verify.IsSuccess && !verify.Names("left out");
         Require(restore.IsSuccess == isWhole, "an intact point is restored, and no other", $"{verify}; {restore}");
+
+        // The operator may accept an incomplete point.
+        if (!history.Has(CopyFeatures.DamagedStore) && Copy.Topics.ContainsKey(Applications.Results)) _promises.CheckWork();
         if (!restore.IsSuccess || newest.Topics.Count == 1) return;
         _promises.CheckWhole(restore);
         Require(Copy[Applications.Input].End >= _savedInput, "a restore has what the last backup had", _savedInput);
         if (isCalm) _promises.CheckStrength(Copy.Topics.Keys);
+    }
+
+    /// <summary>A point that is made of two others must be a state of one log too.</summary>
+    private void RestoreExact()
+    {
+        if (Store.Points.Values.Where(static point => point.Selection is null).ToArray() is not [.., var earlier, var later]) return;
+        string topic = Random.Pick([Table.Name, Applications.Middle, Applications.Events]);
+        if (!Restore(Whole with { Pattern = new NamedTopics(topic) }, later.TimeMs - 1, isExact: true).IsSuccess) return;
+        _promises.CheckRecords();
+        long? start = earlier.Topics.FirstOrDefault(each => each.Name == topic)?.Partitions[0].Start;
+        Require(Copy[topic].Start == (start ?? Copy[topic].Start), "an exact point continues the earlier one", topic);
     }
 
     private void RestoreDamaged(StoredPoint newest)

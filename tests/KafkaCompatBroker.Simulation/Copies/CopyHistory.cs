@@ -82,6 +82,7 @@ internal sealed class CopyHistory
     public void Tell(string text) => _tell?.Invoke($"{NowMs % 100_000_000,8} {text}");
 
     public int FetchPauseMs(string topic) => topic == Applications.Large && IsLargeSlow ? 3_000
+        : HasFaults && Has(CopyFeatures.Purges) && topic is Applications.Middle or Applications.Results ? Random.Exponential(2_500)
         : HasFaults && Has(CopyFeatures.SlowLine) ? Random.Exponential(1_200) : 0;
 
     /// <summary>Runs a command until it ends, or kills it after a time.</summary>

@@ -34,6 +34,8 @@ internal sealed class CopyPromises(CopyHistory history)
     {
         foreach ((string name, ModelLog source, ModelLog copy) in Logs().Where(static each => each.Name != Table.Name))
         {
+            bool isHanging = copy.End == source.End && copy.Open.Count > source.Open.Count;
+            Require(!isHanging, "no transaction stays open that the source has ended", name);
             ModelRecord? invented = copy.Committed(source.Start).Except(source.Committed()).FirstOrDefault();
             Require(invented is null || name == PointTopic.Schemas, "a copy has only the source's records", $"{name} {invented}");
         }

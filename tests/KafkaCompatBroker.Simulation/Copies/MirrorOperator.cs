@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Mirrors;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Rules;
@@ -23,6 +24,7 @@ internal sealed class MirrorOperator(CopyHistory history)
 
     public void Run()
     {
+        Copy.Groups.Committed += CheckWork;
         for (int runs = Random.Next(2, 5); runs > 0; runs--)
         {
             history.Wait(Random.Next(20_000));
@@ -53,8 +55,14 @@ internal sealed class MirrorOperator(CopyHistory history)
         ModelCommand done =
             Run("mirror", static (rounds, terms, command) => new MirrorRun(rounds, terms, command.Copiers[0], command).Run(), ms);
         _promises.CheckRecords();
-        if (Joining().Length == 0) _promises.CheckWork();
+        CheckWork();
         return done;
+    }
+
+    /// <summary>The source may die at any moment.</summary>
+    private void CheckWork()
+    {
+        if (Joining().Length == 0) _promises.CheckWork();
     }
 
     private ModelCommand Promote(string[]? topics = null) => Run(
@@ -75,6 +83,8 @@ internal sealed class MirrorOperator(CopyHistory history)
         string[] topics = Random.Chance(500) ? [Applications.Jobs] : [Applications.Jobs, PointTopic.Schemas];
         history.Applications.Moved.UnionWith(topics);
         Promote(topics);
+        if (Random.Chance(300)) history.Source.Settings.Acls.Clear();
+        history.Source.Settings.Acls.Add(ModelSettings.Reading(Applications.User, Applications.Jobs, AclPermission.Deny));
         history.Applications.Moved.Remove(PointTopic.Schemas);
         if (Copy.Topics.GetValueOrDefault(PointTopic.Schemas)?.Note?.IsStopped == true) history.Applications.Register(Copy);
     }
@@ -125,10 +135,16 @@ internal sealed class MirrorOperator(CopyHistory history)
     /// <summary>Whether the command has named a loss that is real, and that only the operator can mend.</summary>
     private bool IsExcused(ModelCommand promote)
     {
-        var reader = (Applications.Reader, new TopicPartition(Applications.Events, 0));
-        bool isReset = Copy.Groups.Offsets.GetValueOrDefault(reader) > history.Source.Groups.Offsets.GetValueOrDefault(reader);
+        bool isRevoked = !history.Source.Settings.Acls.Exists(static acl => acl.Permission == AclPermission.Allow);
         bool hasTwoRegistries = history.Source[PointTopic.Schemas].Committed().Except(Copy[PointTopic.Schemas].Committed()).Any();
-        return (isReset && promote.Names("ERROR", Applications.Reader)) || (hasTwoRegistries && promote.Names("ERROR", "schema"));
+        return (IsReaderAhead() && promote.Names("ERROR", Applications.Reader)) || (hasTwoRegistries && promote.Names("ERROR", "schema"))
+            || (isRevoked && promote.Names("ERROR", Applications.User));
+    }
+
+    private bool IsReaderAhead()
+    {
+        var reader = (Applications.Reader, new TopicPartition(Applications.Events, 0));
+        return Copy.Groups.Offsets.GetValueOrDefault(reader) > history.Source.Groups.Offsets.GetValueOrDefault(reader, long.MaxValue);
     }
 
     private void FollowAdvice(ModelCommand mirror)
@@ -146,7 +162,9 @@ internal sealed class MirrorOperator(CopyHistory history)
     /// <summary>A copy is verified as it is, and again while it lacks a batch.</summary>
     private void CheckVerify()
     {
-        Mirror(10_000);
+        Mirror(15_000);
+        bool isNamed = Copy.Topics[Applications.Events].Note!.Detail.Contains(Applications.Reader, StringComparison.Ordinal);
+        Require(isNamed == IsReaderAhead(), "describe names a group that is ahead of its source", Applications.Reader);
         ModelCommand verify = Verify();
         Require(verify.IsSuccess || IsExcused(verify), "a complete mirror is verified", verify);
         List<ModelBatch> batches = Copy[Applications.Input].Batches;
@@ -166,10 +184,13 @@ internal sealed class MirrorOperator(CopyHistory history)
         Mirror(10_000);
         history.Applications.CreateLarge();
         history.Source.Groups.Offsets[auditor] = history.Source[Applications.Input].End;
+        long start = Copy[Applications.Events].Start;
+        history.Source[Applications.Events].DeleteBefore(start + 1);
         history.IsLargeSlow = true;
         ModelCommand mirror = Mirror(20_000);
         history.IsLargeSlow = false;
         bool follows = Copy.Groups.Offsets.GetValueOrDefault(auditor) == history.Source.Groups.Offsets[auditor];
+        Require(Copy[Applications.Events].Start == start, "log starts wait for a topic that is not in the cut", mirror);
         Require(follows, "a new topic holds back no offsets", mirror);
         Require(Copy.Topics[Applications.Large].Note!.Detail != "", "describe names a topic that is not in the cut", mirror);
     }

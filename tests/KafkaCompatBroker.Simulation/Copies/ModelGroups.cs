@@ -14,6 +14,8 @@ internal sealed class ModelGroups(ModelCluster cluster) : IGroupCalls
     private int _listingsMissed;
     private long _elections;
 
+    public event Action? Committed;
+
     public Dictionary<(string Group, TopicPartition Partition), long> Offsets { get; } = [];
 
     /// <summary>The topic of each group that has members.</summary>
@@ -65,6 +67,8 @@ internal sealed class ModelGroups(ModelCluster cluster) : IGroupCalls
             cluster.Mirrors.RequireCopying(offset.Topic, "groups");
             Offsets[(group.Id, offset.Key())] = offset.Offset;
         }
+
+        Committed?.Invoke();
     }
 
     public void Forget(Func<(string Group, TopicPartition Partition), bool> isGone)

@@ -72,6 +72,9 @@ internal sealed class ModelSettings(CopyHistory history, ModelCluster cluster) :
 
             if (!Acls.Remove(acl)) Acls.Add(acl);
         }
+
+        // The source never allows this.
+        CopyPromises.Require(!MayRead(Applications.User, Applications.Secret), "no step grants what neither side allows", step.Acls[0]);
     }
 
     public Quota[] ReadQuotas() => [];

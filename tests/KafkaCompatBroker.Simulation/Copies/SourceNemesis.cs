@@ -32,7 +32,7 @@ internal sealed class SourceNemesis(CopyHistory history)
                 Source.DownUntilMs = Math.Max(Source.DownUntilMs, untilMs);
                 break;
             case CopyFeatures.Outages:
-                Random.Pick(topic.Logs).OfflineUntilMs = untilMs;
+                Random.Pick(topic.Logs).OfflineUntilMs = untilMs + (Random.Chance(200) ? 100_000 : 0);
                 break;
             case CopyFeatures.MovingCoordinators:
                 Source.Groups.MoveCoordinator(Random.Pick(["first", "second", Applications.Auditor]), Random.Next(1, 4));

@@ -23,7 +23,7 @@ internal sealed class Stage(CopyHistory history, string group, string input, lon
         if (history.NowMs < _resumeAtMs) return;
         if (_output is null)
         {
-            if (Pending(Source).Take(5).ToArray() is not [.., var last] records) return;
+            if (Pending(Source).Take(30).ToArray() is not [.., var last] records) return;
             _output = output;
             _next = last.Offset + 1;
             output.Write(history.NowMs, records.Select(static record => (record.Key, record.Value)), producer);
@@ -32,6 +32,9 @@ internal sealed class Stage(CopyHistory history, string group, string input, lon
         {
             _output.EndTransaction(producer, isCommit: Source.Committing.Remove(producer), history.NowMs);
             _output = null;
+
+            // A restarted application has another producer id.
+            if (history.Random.Chance(200)) producer += 2;
         }
         else
         {

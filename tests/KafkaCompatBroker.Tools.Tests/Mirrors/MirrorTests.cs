@@ -255,6 +255,35 @@ public sealed class MirrorTests : IAsyncLifetime
         await _new.FailsAsync($"mirror promote {Source()} --timeout 0", "these groups have members: shop");
     }
 
+    [Fact]
+    public async Task A_new_topic_with_the_name_of_a_stopped_one_holds_back_the_cut()
+    {
+        await _old.Node.CreateTopicAsync("invoices");
+        await MirrorUntilAsync("mirror describe --topics invoices", " ago");
+        await _new.RunAsync("mirror stop --topics invoices");
+        await _old.RunAsync("topics --delete --topic invoices");
+        await _old.Node.CreateTopicAsync("invoices");
+        await _old.CommitAsync("billing", "orders", 0);
+
+        await MirrorUntilAsync("mirror describe", "held back: billing");
+
+        Assert.Equal(-1, _new.Committed("billing", "orders"));
+    }
+
+    [Fact]
+    public async Task Promoting_some_topics_renews_their_offsets_and_throttles_no_other_mirror()
+    {
+        await _old.Node.CreateTopicAsync("invoices");
+        await _old.RunAsync("configs --alter --entity-type users --entity-default --add-config producer_byte_rate=1000");
+        await _old.CommitAsync("billing", "orders", 0);
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.RunAsync($"mirror promote {Source()} --topics orders");
+
+        Assert.Equal(["__consumer_offsets:0:2"], (await _new.RunAsync("get-offsets --topic __consumer_offsets")).Lines);
+        Assert.Empty((await _new.RunAsync("configs --describe --entity-type users --entity-default")).Lines);
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));

@@ -50,7 +50,7 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal(-1, _cluster.Committed("shop", "copy"));
 
         await _cluster.RunAsync(Backup);
-        await _cluster.RunAsync($"{Restore} --add-groups");
+        Assert.Contains("moved keeps its offset 3", (await _cluster.RunAsync($"{Restore} --add-groups")).Errors);
 
         Assert.Equal((1, 3), (_cluster.Committed("shop", "copy"), _cluster.Committed("moved", "copy")));
     }
@@ -77,9 +77,81 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal(["copy:0:5"], (await small.RunAsync("get-offsets --topic copy")).Lines);
     }
 
-    private async Task DamageMiddleAsync()
+    [Fact]
+    public async Task A_pattern_names_the_topics_that_its_point_has_left_out()
     {
-        string path = Assert.Single(Directory.GetFiles(_store["logs"], "*", SearchOption.AllDirectories));
+        await _cluster.Node.CreateTopicAsync("orders-eu");
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync($"{Backup} --topics orders-eu");
+        await _cluster.RunAsync("topics --delete --topic orders.*");
+
+        await _cluster.FailsAsync($"restore --from {_store.Path} --topics orders.*", "left out orders. --at");
+    }
+
+    [Fact]
+    public async Task A_topic_that_was_accepted_incomplete_gets_no_offsets_of_the_point()
+    {
+        await _cluster.CommitAsync("shop", "orders", 3);
+        await _cluster.RunAsync(Backup);
+        await DamageMiddleAsync();
+        await _cluster.FailsAsync($"{Restore} --skip-groups", "is incomplete");
+        await _cluster.RunAsync("mirror stop --topics copy");
+        await _cluster.WriteAsync("copy", "x", "y", "z");
+
+        // The second flip mends the object.
+        await DamageMiddleAsync();
+        await _cluster.FailsAsync($"{Restore} --add-groups", "another record at offset 2");
+
+        Assert.Equal(-1, _cluster.Committed("shop", "copy"));
+    }
+
+    [Fact]
+    public async Task Adding_groups_brings_back_no_acl()
+    {
+        const string Right = "--allow-principal User:ann --operation Read --topic other";
+        await _cluster.RunAsync($"acls --add {Right}");
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync($"acls --remove --force {Right}");
+
+        await _cluster.RunAsync($"restore --from {_store.Path} --add-groups");
+
+        Assert.DoesNotContain("User:ann", (await _cluster.RunAsync("acls --list")).Output);
+    }
+
+    [Fact]
+    public async Task Every_backup_names_a_topic_that_has_become_invisible()
+    {
+        await _cluster.Node.CreateTopicAsync("other");
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync("acls --add --deny-principal User:* --operation Describe --topic orders");
+
+        for (int run = 0; run < 2; run++) await _cluster.FailsAsync(Backup, "orders is no longer listed");
+    }
+
+    [Fact]
+    public async Task Keep_leaves_a_point_that_it_cannot_read()
+    {
+        await _cluster.RunAsync(Backup);
+        await DamageMiddleAsync("points");
+
+        await _cluster.RunAsync($"{Backup} --keep 0s");
+
+        Assert.Equal(2, Directory.GetFiles(_store["points"]).Length);
+    }
+
+    [Fact]
+    public async Task A_whole_restore_names_a_topic_whose_records_were_deleted()
+    {
+        await _cluster.RunAsync(Backup);
+        string plan = _store.Write("delete.json", """{"partitions":[{"topic":"orders","partition":0,"offset":3}]}""");
+        await _cluster.RunAsync($"delete-records --offset-json-file {plan}");
+
+        await _cluster.FailsAsync($"restore --from {_store.Path}", "has deleted records that the backup has");
+    }
+
+    private async Task DamageMiddleAsync(string folder = "logs")
+    {
+        string path = Assert.Single(Directory.GetFiles(_store[folder], "*", SearchOption.AllDirectories));
         byte[] bytes = await File.ReadAllBytesAsync(path);
         bytes[bytes.Length / 2] ^= 1;
         await File.WriteAllBytesAsync(path, bytes);

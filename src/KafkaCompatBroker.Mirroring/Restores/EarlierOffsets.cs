@@ -1,0 +1,45 @@
+using KafkaCompatBroker.Mirroring.Points;
+using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Protocol.Types;
+
+namespace KafkaCompatBroker.Mirroring.Restores;
+
+/// <summary>
+/// The offsets for a point that lacks records. Any group may have written its results there, so all get the offsets of the last point
+/// that lacked none.
+/// </summary>
+internal static class EarlierOffsets
+{
+    /// <param name="point">The wanted topics of the point.</param>
+    /// <param name="earlier">The points before it, newest first.</param>
+    /// <param name="report">Gets the warning.</param>
+    public static Point Apply(Point point, IEnumerable<Point> earlier, CopyReport report)
+    {
+        PointTopic[] lacking = [.. point.Topics.Where(static topic => !topic.IsComplete())];
+        Dictionary<TopicPartition, PointPartition> partitions = point.AllPartitions();
+        PointGroup[] groups = PointGroup.Within(point.Groups, name => partitions.ContainsKey(new(name, 0)));
+        if (lacking.Length == 0 || groups.Length == 0) return point;
+        Point? cut =
+            earlier.FirstOrDefault(each => each.Selection == point.Selection && Array.TrueForAll(lacking, topic => Had(each, topic)));
+        HashSet<string> replaced = [.. (cut?.TopicsLackingIn(point) ?? []).Select(static topic => topic.Name)];
+        var before = PointGroup.Within(cut?.Groups ?? [], name => !replaced.Contains(name))
+            .SelectMany(static group => group.Offsets.Select(offset => ((group.Id, offset.Key()), offset))).ToDictionary();
+        report.Warn(
+            $"The point lacks records of {CopyReport.Some(lacking.ToArray(static topic => topic.Name))}. So that no work is skipped, "
+            + (cut is null ? "groups begin at the start of their topics" : $"groups get their offsets of {CopyReport.Time(cut.TimeMs)}")
+            + ". A restore that leaves those topics out sets the later offsets.");
+        return point with { Groups = groups.ToArray(group => group with { Offsets = group.Offsets.ToArray(each => Lower(group, each)) }) };
+
+        GroupOffset Lower(PointGroup group, GroupOffset offset)
+        {
+            GroupOffset old = before.GetValueOrDefault((group.Id, offset.Key())) ?? offset with { Offset = 0, Metadata = "" };
+            long start = partitions.GetValueOrDefault(offset.Key())?.Start ?? 0;
+            return old.Offset >= offset.Offset ? offset : old with { Offset = Math.Max(old.Offset, start) };
+        }
+    }
+
+    /// <summary>Whether a topic has all that an earlier point needs of it. A point that does not know it was made before it.</summary>
+    private static bool Had(Point earlier, PointTopic topic) => earlier.Topics.FirstOrDefault(each => each.Name == topic.Name) is { } then
+        ? then.IsComplete() && then.Partitions.Zip(topic.Partitions).All(static each => each.First.End <= each.Second.End)
+        : earlier.FormerTopics?.Any(former => former.IsLeftOut && former.Name == topic.Name) != true;
+}
