@@ -21,7 +21,7 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     [
         .. groups.GroupBy(static group => (Broker: group.Coordinator!.Value, group.Type), static group => group.Id)
             .SelectMany(same => ReadAssignments(same.Key.Broker, same.Key.Type, [.. same]))
-            .Where(each => topics.Contains(each.Topic)).Select(static each => each.Group).Distinct(),
+            .Where(each => each.Topic is null || topics.Contains(each.Topic)).Select(static each => each.Group).Distinct(),
     ];
 
     public void Commit(PointGroup group)
@@ -40,6 +40,10 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
             {
                 // The coordinator has not yet learned of a new topic.
                 throw new ServerErrorException(ErrorCode.CoordinatorLoadInProgress, refusal.Message);
+            }
+            catch (ServerErrorException refusal) when (refusal.Code is ErrorCode.GroupIdNotFound)
+            {
+                throw new ServerErrorException(refusal.Code, "a group of another type has this id. Delete that group here.");
             }
             catch (ServerErrorException refusal) when (refusal.Code
                 is ErrorCode.UnknownMemberId or ErrorCode.IllegalGeneration or ErrorCode.RebalanceInProgress or ErrorCode.NonEmptyGroup)
@@ -70,10 +74,14 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     private DescribeGroupsResponse Describe(int broker, string[] ids) =>
         cluster.Admin.CallBroker<DescribeGroupsRequest, DescribeGroupsResponse>("describeGroups", broker, new() { Groups = ids });
 
-    /// <summary>A share group has offsets as soon as it has an assignment, so it need not be described.</summary>
-    private IEnumerable<(string Group, string Topic)> ReadAssignments(int broker, string type, string[] ids) => type switch
+    /// <summary>A topic of null stands for any: a classic group shows no assignments while it rebalances.</summary>
+    private IEnumerable<(string Group, string? Topic)> ReadAssignments(int broker, string type, string[] ids) => type switch
     {
-        Share => [],
+        Share =>
+            from each in cluster.Admin.CallBroker<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
+                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from topic in each.Members.SelectMany(static member => member.SubscribedTopicNames)
+            select (each.GroupId, topic),
         "consumer" =>
             from each in cluster.Admin.CallBroker<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
                 "describeGroups", broker, new() { GroupIds = ids }).Groups
@@ -87,8 +95,9 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
         _ =>
             from each in Describe(broker, ids).Groups
             where each.ProtocolType == "consumer"
-            from partition in each.Members.SelectMany(static member => ClassicMessages.ReadAssignment(member.MemberAssignment))
-            select (each.GroupId, partition.Topic),
+            from topic in each.GroupState is "PreparingRebalance" or "CompletingRebalance" ? [null] : each.Members
+                .SelectMany(static member => ClassicMessages.ReadAssignment(member.MemberAssignment)).Select(static at => (string?)at.Topic)
+            select (each.GroupId, topic),
     };
 
     private static void AlterShareOffsets(ClusterClient client, string id, IReadOnlyList<GroupOffset> offsets)

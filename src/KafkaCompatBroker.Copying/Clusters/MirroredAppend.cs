@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Mirroring.Batches;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -37,7 +38,11 @@ internal sealed record MirroredAppend(LedPartition Partition, Piece? Piece)
         }
         catch (Exception cause) when (CallFailures.Covers(cause))
         {
-            return appends.ToArray(append => new MirroredResult(append.Partition.Key, ErrorCode.NetworkException, cause.Message, default));
+            // The user may lack the right to read that limit.
+            long bytes = appends.Sum(static append => append.Piece?.Batches.Length ?? 0L);
+            string message = bytes == 0 ? cause.Message
+                : $"{cause.Message} If that repeats, compare socket.request.max.bytes with the {CopyReport.Size(bytes)} of the request.";
+            return appends.ToArray(append => new MirroredResult(append.Partition.Key, ErrorCode.NetworkException, message, default));
         }
 
         Dictionary<(Uuid, int), AppendMirroredResponse.PartitionResult> results = [];

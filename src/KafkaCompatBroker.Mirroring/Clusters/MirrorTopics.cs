@@ -147,6 +147,7 @@ public sealed class MirrorTopics
         // Another command has just stopped or deleted the topic.
         (MirrorOperation.Update, ErrorCode.PolicyViolation or ErrorCode.UnknownTopicOrPartition or ErrorCode.InconsistentTopicId) => null,
         (_, ErrorCode.TopicAlreadyExists) => "The topic exists here and is no copy of this source. Delete it, or leave it out.",
+        (_, ErrorCode.InvalidConfig) => $"At {_cluster.Name}: {result.ErrorMessage} --config sets another value.",
         _ => _cluster.Explain(
             result.ErrorCode, result.ErrorMessage,
             (operation != MirrorOperation.Create ? "ALTER" : _report.IsDryRun ? "READ, WRITE or CREATE" : "CREATE")

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
@@ -9,11 +10,14 @@ namespace KafkaCompatBroker.Mirroring.Comparing;
 internal static class AclComparison
 {
     /// <param name="theirs">The source's ACLs.</param>
-    /// <param name="ours">The destination's; null if it has no authorizer.</param>
+    /// <param name="cluster">The destination.</param>
     /// <param name="topics">The topics.</param>
     /// <param name="filter">A right that a principal of acls.principals has only here is a loss. Other users are the operator's.</param>
-    public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, Acl[]? ours, IEnumerable<CopiedTopic> topics, CopyFilter filter)
+    public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, ICluster cluster, CopiedTopic[] topics, CopyFilter filter)
     {
+        Acl[]? ours = cluster.Settings.ReadAcls();
+        Lazy<bool> isOpen = new(() => ours is null
+            || (bool.TryParse(cluster.Mirrors.ReadBrokerProperty("allow.everyone.if.no.acl.found"), out bool allows) && allows));
         Func<string, Acl[]> there = ByTopic(theirs);
         Func<string, Acl[]> here = ByTopic(ours ?? []);
         HashSet<string> administrators = AclChanges.Administrators(ours ?? []);
@@ -24,7 +28,7 @@ internal static class AclComparison
             Acl[] now = here(copy);
             if (old.Length > 0 && now.Length == 0)
             {
-                found.Add((false, "These topics have ACLs at the source, and none here", copy));
+                found.Add((filter.HasPrincipals && isOpen.Value, "These topics have ACLs at the source, and none here", copy));
                 continue;
             }
 
@@ -40,7 +44,7 @@ internal static class AclComparison
         return found.GroupBy(static each => (each.IsLoss, each.Text), static each => each.Topic).Select(static same => new Difference(
             same.Key.IsLoss,
             $"{same.Key.Text}: {CopyReport.Some([.. same])}."
-                + (same.Key.IsLoss ? " Change the ACLs here, or leave the principal out of acls.principals." : "")));
+                + (same.Key.IsLoss ? " Change the ACLs here, or change acls.principals." : "")));
     }
 
     private static Func<string, Acl[]> ByTopic(IEnumerable<Acl> acls)

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Mirrors;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 
@@ -34,7 +35,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
             if (!found.Exists(static each => each.IsLoss) || report.NowMs >= deadlineMs) break;
         }
 
-        found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords)));
+        found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords || MirrorStates.WasCompacted(topic.Note))));
         report.ShowProgress(null);
         if (copying.Length > 0) found.AddRange(SchemaComparison.Run(source, destination, copying, report));
         found.ForEach(difference => difference.Report(report));
@@ -50,7 +51,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
         [
             .. topics.SelectMany(topic => PropertyComparison.Run(topic, properties[topic.Note.Name])),
             .. GroupComparison.Run(source, destination, [.. topics.Select(static topic => topic.Note.Name)], report),
-            .. source.Acls is { } acls ? AclComparison.Run(acls, destination.Settings.ReadAcls(), topics, source.Filter) : [],
+            .. source.Acls is { } acls ? AclComparison.Run(acls, destination, topics, source.Filter) : [],
         ];
     }
 }

@@ -14,6 +14,9 @@ namespace KafkaCompatBroker.Mirroring.Comparing;
 /// <param name="Topic">The topic at the destination; null if it concerns none or all.</param>
 internal sealed record Difference(bool IsLoss, string Text, string? Topic = null)
 {
+    /// <summary>Whether it is in records that were already copied, so that only a new copy mends it.</summary>
+    public bool NeedsNewCopy { get; init; }
+
     public void Report(CopyReport report)
     {
         if (IsLoss) report.Problem(Text);

@@ -1,7 +1,9 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
+using KafkaCompatBroker.Mirroring.Mirrors;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
@@ -44,10 +46,20 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
             string? found = null;
             LogRange range = new(readsAll ? theirs.Start : theirs.End - 1, theirs.End);
             string? failure = report.Attempt(() => found = FindOtherRecord(topic, new(source.OpenLog(key)), ours, range));
-            if (failure is not null) found = $"the records cannot be compared. {failure}";
-            if (found is not null) yield return new(IsLoss: true, $"{here}: {found}", here.Topic);
+            if (failure is not null) yield return new(IsLoss: true, $"{here}: the records cannot be compared. {failure}", here.Topic);
+            if (found is not null) yield return Lasting(topic, $"{here}: {found}");
         }
     }
+
+    private static Difference Lasting(CopiedTopic topic, string text)
+    {
+        bool isMirror = topic.Note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Cluster };
+        return new(IsLoss: true, isMirror ? $"{text} {MirrorRounds.WayOut}" : text, topic.Note.Name) { NeedsNewCopy = true };
+    }
+
+    /// <summary>Of the batch that has an offset; -1 if the log no longer has it.</summary>
+    private static long TimestampAt(LogRead read, long offset) => new LogRecords(read)
+        .Read(offset, static (batch, _) => BatchRewriting.LargestTimestamp(batch), offset + 1).FirstOrDefault(-1);
 
     private Difference? CompareRange(CopiedTopic topic, TopicPartition key)
     {
@@ -66,9 +78,10 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         long start = _starts[here];
         if (start > theirs.Start && start > Later().Start)
         {
-            return Found(
-                !topic.Rules.ExplainsEarlierDeletion(topic.Source.Properties),
-                $"the retention here has deleted the offsets {theirs.Start} to {start - 1}, which the source still has.");
+            string text = $"the retention here has deleted the offsets {theirs.Start} to {start - 1}, which the source still has.";
+            return source.OpenLog is not { } open
+                || topic.Rules.ExplainsDeletion(topic.Source.Properties, () => TimestampAt(open(key), start - 1), report.NowMs)
+                ? Found(false, text) : Lasting(topic, $"{here}: {text}");
         }
 
         if (end > theirs.End && end > Later().End) return Found(false, $"the offsets {theirs.End} to {end - 1} are only in the copy.");

@@ -36,7 +36,12 @@ public static class Failover
             if (MirrorStates.Of(note) == MirrorState.Failing) report.Warn($"{note.Name} was failing: {note.Detail}");
             if (MirrorStates.Of(note) == MirrorState.Joining)
             {
-                report.Warn($"{note.Name} had not caught up. Reset the groups that write to it, or they skip the results that it lacks.");
+                report.Warn($"{note.Name} had not caught up. Reset the groups that write to it, or they skip the results that it lacks. "
+                    + "Those that read it may have no offsets.");
+            }
+            else if (MirrorStates.Of(note) == MirrorState.Restoring)
+            {
+                report.Warn($"The restore of {note.Name} had not ended, so its groups may have no offsets. Check them before they start.");
             }
         }
     }

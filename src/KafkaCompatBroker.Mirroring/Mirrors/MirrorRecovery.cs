@@ -54,7 +54,9 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
         rounds.SynchronizeTopics();
         rounds.AwaitRecords(point, waitsForAll: true);
         return rounds.Set.Topics.Where(mirror => mirror.Note.TopicId == note.TopicId).SelectMany(static mirror => mirror.Copies)
-            .Select(static copy => copy.NeedsNewCopy).FirstOrDefault(static cause => cause is not null);
+            .Select(static copy => copy.NeedsNewCopy).FirstOrDefault(static cause => cause is not null)
+            ?? new MirrorVerification(terms, rounds.Reader, report).FindLosses(point, readsRecords: true)
+                .FirstOrDefault(static loss => loss.NeedsNewCopy)?.Text;
     }
 
     private MirrorData? Find(string topic) => Array.Find(rounds.Mirrors.Describe().Topics, note => note.Name == topic);

@@ -27,8 +27,8 @@ public sealed class MirrorRounds
     // Long enough for a new, small topic to be in the first cut that knows it.
     private const int JoinWaitMs = 2_000;
 
-    // Each note is a record in the metadata log. With more topics than this, the time is noted once a minute.
-    private const int TopicsNotedAlways = 100;
+    // With more topics than this, only a full round reads their properties and notes the time, which is a metadata record for each.
+    private const int FewTopics = 100;
 
     private readonly MirrorTerms _terms;
     private readonly CopyReport _report;
@@ -76,11 +76,11 @@ public sealed class MirrorRounds
     /// <summary>How many topics the last cut had.</summary>
     public int TopicsInCut { get; private set; }
 
-    /// <summary>Finds new topics and partitions, and once a minute changed properties and ACLs.</summary>
+    /// <summary>Finds new topics and partitions, changed properties, and once a minute changed ACLs.</summary>
     public void SynchronizeTopics(bool isFull = false)
     {
         isFull |= _report.NowMs >= _fullAtMs;
-        Set.Synchronize(Reader.ReadTopics(isFull), isFull);
+        Set.Synchronize(Reader.ReadTopics(isFull || Set.Topics.Count <= FewTopics), isFull);
         _report.Problems(Set.FindProblems());
         if (!isFull) return;
         _fullAtMs = _report.NowMs + FullRoundMs;
@@ -125,7 +125,7 @@ public sealed class MirrorRounds
             TopicsInCut = cut.Topics.Count;
         }
 
-        if (_isFullRound && (Set.Topics.Count > 0 || _report.IsDryRun)) _settings.CopyQuotasAndGroupProperties(isLast);
+        if (_isFullRound && (Set.Topics.Count > 0 || _report.IsDryRun)) _settings.CopyQuotasAndGroupProperties(point, isLast);
         _isFullRound = false;
         if (_aclProblem is not null) problems.Add(_aclProblem);
         _report.Problems(problems);
@@ -193,9 +193,8 @@ public sealed class MirrorRounds
             bool isJoining = MirrorStates.Of(mirror.Note) == MirrorState.Joining && (lines.Count > 0 || cut.Joining.Contains(name));
             string detail = string.Join(' ', isJoining ? lines.Prepend(MirrorStates.JoiningDetail) : lines);
             bool isComplete = detail == "";
-            detail = string.Join(' ', _offsets.Ahead[name].Prepend(detail)).Trim();
-            detail = detail[..Math.Min(detail.Length, MirrorNote.DetailLengthMax)];
-            bool isDue = isComplete && (_isFullRound || Set.Topics.Count <= TopicsNotedAlways || mirror.Note.CompleteAtMs < 0);
+            detail = MirrorStates.Detail(string.Join(' ', _offsets.Ahead[name].Prepend(detail)), MirrorStates.WasCompacted(mirror.Note));
+            bool isDue = isComplete && (_isFullRound || Set.Topics.Count <= FewTopics || mirror.Note.CompleteAtMs < 0);
             if (!isDue && detail == mirror.Note.Detail) continue;
             long completeAtMs = isComplete ? point.TimeMs : -1;
             updates.Add(new() { Name = name, TopicId = mirror.Note.TopicId, Detail = detail, CompleteAtMs = completeAtMs });

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
@@ -28,7 +29,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     public bool IsStopped(PointTopic source) => _stopped.TryGetValue(source.Name, out Uuid id) && source.Continues(source.Name, id);
 
     /// <param name="source">The source's topics.</param>
-    /// <param name="isFull">Whether to compare properties, and to try again what was refused.</param>
+    /// <param name="isFull">Whether to compare the properties of all topics, and to try again what was refused.</param>
     public void Synchronize(PointTopic[] source, bool isFull)
     {
         if (isFull) _refused.Clear();
@@ -63,7 +64,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
         MirroredTopic[] healthy = [.. _topics.Values.Where(static mirror => mirror.Source is not null)];
         NoteOwnProperties(healthy);
-        if (isFull) SynchronizeProperties(healthy);
+        SynchronizeProperties(Array.FindAll(healthy, mirror => isFull || mirror.HaveSourcePropertiesChanged));
         SynchronizePartitions(healthy);
     }
 
@@ -143,11 +144,22 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                     mirror.PropertiesUnder(terms).Changes(mirror.Source!.Properties, ours[name].Properties);
                 if (changes.Count == 0 || !copying.Has(mirror.Note)) return;
                 terms.Properties.Report(mirror.Source, report);
+                bool hasOtherPolicy = changes.ContainsKey("cleanup.policy");
+                if (hasOtherPolicy && !TopicProperties.IsCompacted(mirror.Source.Properties)) NoteCompaction(mirror);
                 report.Change(
                     $"{string.Join(", ", changes.Keys)} of {name}", "change",
                     () => terms.Destination.Settings.Alter(ConfigResourceType.Topic, name, changes));
             });
         }
+    }
+
+    /// <summary>The copy may have compacted records that the source keeps for good. That is noted first, so it survives a kill.</summary>
+    private void NoteCompaction(MirroredTopic mirror)
+    {
+        MirrorData note = mirror.Note;
+        if (MirrorStates.WasCompacted(note)) return;
+        note.Detail = MirrorStates.Detail(note.Detail, wasCompacted: true);
+        mirrors.Alter(MirrorOperation.Update, [new() { Name = note.Name, TopicId = note.TopicId, Detail = note.Detail }]);
     }
 
     private void SynchronizePartitions(MirroredTopic[] topics)

@@ -17,15 +17,21 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         : Attempt("Schemas were not copied.", () => terms.Destination.Registry!.Import(registry.ReadAll(), report.IsDryRun));
 
     /// <summary>These need rights that a mirror can do without, so a failure is only a warning.</summary>
+    /// <param name="point">Has the groups of the topics that are still mirrors.</param>
     /// <param name="isLast">Whether this command copies no more records. A default quota would throttle any mirror.</param>
-    public void CopyQuotasAndGroupProperties(bool isLast)
+    public void CopyQuotasAndGroupProperties(Point point, bool isLast)
     {
-        isLast = isLast && terms.Destination.Mirrors.Describe().Topics.All(note => note.IsStopped || terms.Includes(note));
+        MirrorData[] notes = terms.Destination.Mirrors.Describe().Topics;
+        isLast = isLast && notes.All(note => note.IsStopped || terms.Includes(note));
         bool IsWanted(Quota quota) => isLast || quota.Entity.Any(static part => part.Name is not null);
         report.Try("Quotas are not copied.", () => _copy.AddQuotas([.. _source.ReadQuotas().Where(IsWanted)]), isOptional: true);
+
+        // Once a topic is promoted, any other group may have moved here.
+        bool hasPromoted = notes.Any(note => note.IsStopped && terms.IsOfSource(note));
+        bool IsAtSource(NamedProperties group) => !hasPromoted || point.Groups.Any(each => each.Id == group.Name);
         report.Try(
-            "Properties of groups are not copied.", () => _copy.AddGroupProperties(_source.ReadGroupProperties(terms.Filter)),
-            isOptional: true);
+            "Properties of groups are not copied.",
+            () => _copy.AddGroupProperties([.. _source.ReadGroupProperties(terms.Filter).Where(IsAtSource)]), isOptional: true);
     }
 
     public CopyProblem? CopyAcls() => !terms.Filter.HasPrincipals ? null : Attempt("ACLs were not copied.", () =>

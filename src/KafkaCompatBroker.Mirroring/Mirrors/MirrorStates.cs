@@ -21,10 +21,22 @@ public static class MirrorStates
     /// <summary>A note stores <see cref="MirrorState.Joining"/> as this beginning of its detail, which older releases show too.</summary>
     public const string JoiningDetail = "It is catching up, and the offsets of groups do not wait for it.";
 
+    /// <summary>A note keeps this at the end of its detail once the source has turned compaction off.</summary>
+    public const string CompactedDetail = "It was compacted for longer than its source, so promote compares all its records.";
+
+    public static bool WasCompacted(MirrorData note) => !note.IsStopped && note.Detail.EndsWith(CompactedDetail, StringComparison.Ordinal);
+
+    /// <summary>A text as the detail of a note.</summary>
+    public static string Detail(string text, bool wasCompacted)
+    {
+        string end = wasCompacted ? $" {CompactedDetail}" : "";
+        return (text[..Math.Min(text.Length, MirrorNote.DetailLengthMax - end.Length)] + end).Trim();
+    }
+
     public static MirrorState Of(MirrorData note) =>
         note.SourceKind != (sbyte)MirrorSourceKind.Cluster ? (note.IsStopped ? MirrorState.Restored : MirrorState.Restoring)
         : note.IsStopped ? MirrorState.Stopped
         : note.CompleteAtMs < 0 && note.Detail.StartsWith(JoiningDetail, StringComparison.Ordinal) ? MirrorState.Joining
-        : note.Detail == "" ? MirrorState.Mirroring
+        : note.Detail is "" or CompactedDetail ? MirrorState.Mirroring
         : MirrorState.Failing;
 }

@@ -22,7 +22,8 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
         foreach (string name in unmatched) report.Problem($"The source does not show the topic {name} of --topics.");
         AskForOwnGroups();
         Point point = reader.Read(awaitsTransactions: false);
-        bool isWhole = Compare(point, readsRecords, CatchUpMs) & CompareUnlisted(names) & CompareRegistries() && unmatched.Length == 0;
+        bool isWhole = (FindLosses(point, readsRecords, CatchUpMs) is []) & CompareUnlisted(names) & CompareRegistries()
+            && unmatched.Length == 0;
         report.Say(
             $"Compared {(readsRecords ? "all records of " : "")}{CopyReport.Count(point.Topics.Count, "topic")} and the offsets of "
             + $"{CopyReport.Count(point.Groups.Count, "group")}. " + (isWhole ? "Nothing is missing." : "The copy is not complete."));
@@ -35,13 +36,15 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
         reader.KnownGroups = new GroupReader(terms.Destination, report, terms.Filter).Read([], key => mirrors.Contains(key.Topic)).Groups;
     }
 
-    /// <summary>Reports the differences, and returns whether nothing is lost.</summary>
-    internal bool Compare(Point point, bool readsRecords = false, int settleMs = 1_000)
+    /// <summary>Reports the differences, and returns those that lose something.</summary>
+    internal Difference[] FindLosses(Point point, bool readsRecords = false, int settleMs = 1_000)
     {
         Dictionary<string, MirrorData> notes = Notes().ToDictionary(static note => note.Name);
         ILookup<bool, PointTopic> isCopied = point.Topics.ToLookup(
             topic => notes.GetValueOrDefault(topic.Name) is { } note && topic.Continues(note.SourceTopic, note.SourceTopicId));
-        foreach (PointTopic topic in isCopied[false]) report.Problem($"{topic.Name}: this cluster has no copy of the source's topic.");
+        Difference[] missing = isCopied[false]
+            .ToArray(static topic => new Difference(IsLoss: true, $"{topic.Name}: this cluster has no copy of the source's topic."));
+        Array.ForEach(missing, loss => loss.Report(report));
         CopiedTopic[] topics = isCopied[true].ToArray(
             topic => new CopiedTopic(topic, notes[topic.Name], terms.Properties.With(notes[topic.Name].OwnProperties)));
         ComparedSource source = new(point, terms.Filter)
@@ -54,7 +57,7 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
                 ? (schemas, offset => terms.Source.Topics.Read(SchemaComparison.Log, offset)) : null,
         };
         Comparison comparison = new(source, terms.Destination, report) { ReadsRecords = readsRecords, SettleMs = settleMs };
-        return comparison.Run(topics).Length == 0 && !isCopied.Contains(false);
+        return [.. missing, .. comparison.Run(topics)];
     }
 
     private IEnumerable<MirrorData> Notes() => new MirrorTopics(terms.Destination, report).Describe().Topics.Where(terms.Includes);

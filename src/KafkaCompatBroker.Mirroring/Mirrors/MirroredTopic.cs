@@ -21,6 +21,10 @@ public sealed class MirroredTopic(MirrorData note)
     /// <summary>Why its properties were not copied when that was last tried.</summary>
     public string? PropertiesProblem { get; set; }
 
+    /// <summary>Whether <see cref="Source"/> has other properties than the topic that the copies were last given.</summary>
+    public bool HaveSourcePropertiesChanged => Copies is [var copy, ..] && Source is { } now && now.Properties != copy.Topic.Properties
+        && !now.Properties.ToHashSet().SetEquals(copy.Topic.Properties);
+
     /// <summary>What this command and the earlier ones have set for the topic.</summary>
     public TopicProperties PropertiesUnder(MirrorTerms terms) => terms.Properties.With(Note.OwnProperties);
 

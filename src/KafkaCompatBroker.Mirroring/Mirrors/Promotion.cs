@@ -71,7 +71,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
         MirroredTopic[] mirrors =
             [.. rounds.Set.Topics.IntersectBy(point.Topics.Select(static topic => topic.Name), static mirror => mirror.Note.Name)];
         if (!report.IsDryRun) AwaitStarts(mirrors);
-        if (!report.IsDryRun && !_verification.Compare(point)) throw Refusal();
+        if (!report.IsDryRun && _verification.FindLosses(point).Length > 0) throw Refusal();
         string[] stopped = rounds.Mirrors.Stop(mirrors.ToArray(static mirror => mirror.Note));
         report.Say($"{(report.IsDryRun ? "Would promote" : "Promoted")} {CopyReport.Count(stopped.Length, "topic")}, "
             + $"with the offsets of {CopyReport.Count(point.Groups.Count, "group")}: {string.Join(", ", stopped)}");
@@ -101,7 +101,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
         Point now = rounds.Reader.Read(awaitsTransactions: false);
         PointTopic[] late = [.. now.Topics.Where(topic => rounds.Set.IsStopped(topic) || !topic.IsComplete()
             || topic.Keys().Any(key => compared.GetValueOrDefault(key)?.End != topic.Partitions[key.Partition].End))];
-        if (late.Length > 0) _verification.Compare(now with { Topics = late });
+        if (late.Length > 0) _verification.FindLosses(now with { Topics = late });
         foreach (PointTopic topic in late.Where(topic => !rounds.Set.IsStopped(topic) && !compared.ContainsKey(new(topic.Name, 0))))
         {
             report.Problem($"{topic.Name} has just been created at the source, and is not promoted. Run this command again.");

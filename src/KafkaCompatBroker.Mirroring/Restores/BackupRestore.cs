@@ -36,6 +36,11 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
 
         terms.RequireTopics(point.Topics.ToArray(static topic => topic.Name), "--dry-run without --topics", report);
         report.Say($"From the point {CopyReport.Time(point.TimeMs)} of the cluster {point.ClusterId}.");
+        if (Array.FindLast(points, each => each.TimeMs > key.TimeMs && each.TimeMs <= (atMs ?? long.MaxValue)) is { } newer)
+        {
+            report.Warn($"The point {CopyReport.Time(newer.TimeMs)} is newer, and may have more of some topics. backup list shows which.");
+        }
+
         if (terms.Pattern is null && point.Selection is not null)
         {
             report.Warn($"It was made with --topics {point.Selection}, and has no ACLs.");
@@ -81,7 +86,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
             ours = cluster.Settings.ReadAcls();
         }
 
-        foreach (Difference difference in AclComparison.Run(acls, ours, topics, terms.Filter)) difference.Report(report);
+        foreach (Difference difference in AclComparison.Run(acls, cluster, topics, terms.Filter)) difference.Report(report);
     }
 
     private bool Concerns(CopyProblem problem) => problem.Kind == ProblemKind.Offsets ? !terms.SkipsGroups : terms.Pattern is null;

@@ -44,8 +44,9 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         _unfinished.UnionWith(losses.Select(static loss => loss.Topic).OfType<string>());
 
         // A topic that was accepted incomplete may have other records at the offsets of the point.
-        CopiedTopic[] finished = [.. plan.Finished.Where(topic => terms.AddsGroups && !_unfinished.Contains(topic.Note.Name))];
-        PointGroup[] added = SetOffsets(source.Point, finished, ChooseLacking);
+        CopiedTopic[] finished = [.. plan.Finished.Where(topic => !_unfinished.Contains(topic.Note.Name))];
+        if (!terms.AddsGroups) SetOffsets(source.Point, finished, WarnOfLacking);
+        PointGroup[] added = terms.AddsGroups ? SetOffsets(source.Point, finished, ChooseLacking) : [];
         string[] restored = mirrors.Stop(Whole().ToArray(static topic => topic.Note));
         foreach (CopiedTopic topic in topics.Except(Whole()))
         {
@@ -57,10 +58,17 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
 
         report.Say(
             $"Restored {CopyReport.Count(restored.Length, "topic")} with {CopyReport.Size(_steps.Bytes)}, "
-            + $"and the offsets of {CopyReport.Count(groups.UnionBy(added, static group => group.Id).Count(), "group")}.");
+            + $"and the offsets of {CopyReport.Count(groups.Concat(added).DistinctBy(static each => each.Id).Count(), "group")}.");
         return topics;
 
         IEnumerable<CopiedTopic> Whole() => topics.Where(topic => !_unfinished.Contains(topic.Note.Name));
+    }
+
+    private IEnumerable<GroupOffset> WarnOfLacking(PointGroup group, IReadOnlyList<GroupOffset> ours)
+    {
+        TopicPartition[] lacking = [.. group.Offsets.Select(static each => each.Key()).Except(ours.Select(static each => each.Key()))];
+        if (lacking.Length > 0) report.Warn($"The group {group.Id} has no offset in {CopyReport.Some(lacking)}; --add-groups sets it.");
+        return [];
     }
 
     private IEnumerable<GroupOffset> ChooseLacking(PointGroup group, IReadOnlyList<GroupOffset> ours)

@@ -62,10 +62,10 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         Own = [.. Own.Union(own.Split(',', StringSplitOptions.RemoveEmptyEntries)).Order(StringComparer.Ordinal)],
     };
 
-    /// <summary>Whether the copy may begin after its source: its retention was chosen, or expires segments of other sizes.</summary>
-    public bool ExplainsEarlierDeletion(IReadOnlyDictionary<string, string> source) => !FollowsStart
-        ? Own.Contains(RetentionMs) || Own.Contains(RetentionBytes)
-        : HasPolicy(source, "delete") && (Number(source, RetentionMs) != -1 || Number(source, RetentionBytes) >= 0);
+    /// <summary>Whether the copy may lack a batch that its source has: its retention was chosen, or that of both has expired it.</summary>
+    public bool ExplainsDeletion(IReadOnlyDictionary<string, string> source, Func<long> readTimestampMs, long nowMs) =>
+        Own.Contains(RetentionMs) || Own.Contains(RetentionBytes) || (HasPolicy(source, "delete") && Number(source, RetentionBytes) >= 0)
+        || (ExpiredBeforeMs(source, nowMs) is { } beforeMs && readTimestampMs() < beforeMs);
 
     public bool IsOverridden(string name) => overrides.ContainsKey(name);
 

@@ -119,6 +119,7 @@ internal sealed class MirrorOperator(CopyHistory history)
         FollowAdvice(Mirror(40_000));
         if (history.Has(CopyFeatures.LargeTopic)) AddLargeTopic();
         CheckVerify();
+        if (history.Has(CopyFeatures.ChangedSettings)) CleanByOldProperties();
         string[] mirrored = [.. Copy.Topics.Keys.Where(name => !Copy.Topics[name].Note!.IsStopped)];
         ModelCommand promote = Promote();
         if (!promote.IsSuccess)
@@ -154,8 +155,7 @@ internal sealed class MirrorOperator(CopyHistory history)
         {
             bool isNeeded = topic == Applications.Scratch || (topic == Table.Name && history.Applications.Table.HasLostTombstones);
             Require(isNeeded, $"the mirror of {topic} goes on without help", mirror);
-            Run("recover", (rounds, terms, command) => new MirrorRecovery(rounds, terms, command).Run(topic, static _ => true), 100_000);
-            Require(!Mirror(30_000).Names($"ERROR {topic}"), "an advised command works", $"--recover {topic}");
+            Recover(topic);
         }
     }
 
@@ -176,6 +176,26 @@ internal sealed class MirrorOperator(CopyHistory history)
         ModelCommand Verify() => Run(
             "verify", static (rounds, terms, command) => new MirrorVerification(terms, rounds.Reader, command).Run(readsRecords: true),
             killAfterMs: 600_000);
+    }
+
+    /// <summary>The source begins to keep more, and the copy has just deleted or compacted by what it knew.</summary>
+    private void CleanByOldProperties()
+    {
+        string topic = Random.Pick([Table.Name, Applications.Events]);
+        history.Source.Topics[topic].Properties["cleanup.policy"] = "delete";
+        history.Source.Topics[topic].Properties["retention.ms"] = "86400000";
+        if (topic == Table.Name) Copy[topic].Compact(tombstonesBefore: 0);
+        else Copy[topic].DeleteBefore(Copy[topic].Start + 1);
+        Mirror(Random.Next(2_000));
+        if (!history.Source[topic].Committed().Except(Copy[topic].Committed()).Any()) return;
+        Require(Promote().Names($"ERROR {topic}", "--recover"), "promote names records that the copy has removed", topic);
+        Recover(topic);
+    }
+
+    private void Recover(string topic)
+    {
+        Run("recover", (rounds, terms, command) => new MirrorRecovery(rounds, terms, command).Run(topic, static _ => true), 100_000);
+        Require(!Mirror(30_000).Names($"ERROR {topic}"), "an advised command works", $"--recover {topic}");
     }
 
     private void AddLargeTopic()

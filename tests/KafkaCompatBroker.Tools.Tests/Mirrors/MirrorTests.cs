@@ -284,6 +284,15 @@ public sealed class MirrorTests : IAsyncLifetime
         Assert.Empty((await _new.RunAsync("configs --describe --entity-type users --entity-default")).Lines);
     }
 
+    [Fact]
+    public async Task Promote_refuses_a_topic_that_only_the_source_protects()
+    {
+        await _old.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic orders");
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.FailsAsync($"mirror promote {Source("acls.principals=User:ann")}", "have ACLs at the source, and none here");
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));

@@ -46,7 +46,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await _cluster.RunAsync(Backup);
         await _cluster.RunAsync($"{Restore} --skip-groups");
         await _cluster.CommitAsync("moved", "copy", 3);
-        await _cluster.RunAsync(Restore);
+        Assert.Contains("shop has no offset in copy-0", (await _cluster.RunAsync(Restore)).Errors);
         Assert.Equal(-1, _cluster.Committed("shop", "copy"));
 
         await _cluster.RunAsync(Backup);
@@ -86,6 +86,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await _cluster.RunAsync("topics --delete --topic orders.*");
 
         await _cluster.FailsAsync($"restore --from {_store.Path} --topics orders.*", "left out orders. --at");
+        await _cluster.FailsAsync($"restore --from {_store.Path}", "is newer");
     }
 
     [Fact]
@@ -95,7 +96,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await _cluster.RunAsync(Backup);
         await DamageMiddleAsync();
         await _cluster.FailsAsync($"{Restore} --skip-groups", "is incomplete");
-        await _cluster.RunAsync("mirror stop --topics copy");
+        Assert.Contains("groups may have no offsets", (await _cluster.RunAsync("mirror stop --topics copy")).Errors);
         await _cluster.WriteAsync("copy", "x", "y", "z");
 
         // The second flip mends the object.
