@@ -22,12 +22,12 @@ public sealed class CopyPace(long? bytesPerSecond)
         (int)Math.Clamp(Math.Min(BuffersBytes / 2, bytesPerSecond ?? long.MaxValue) / Math.Max(1, lanes), ReadBytesMin, ReadBytesMax);
 
     /// <summary>Waits until the rate allows these bytes.</summary>
-    public void Count(long bytes, CancellationToken stop)
+    public void Count(long bytes, CancellationToken stop, bool isCopied = true)
     {
         double waitMs;
         lock (_lock)
         {
-            Bytes += bytes;
+            if (isCopied) Bytes += bytes;
             if (bytesPerSecond is not { } rate) return;
 
             // The time that the read took counts, but no more than a second of idleness.

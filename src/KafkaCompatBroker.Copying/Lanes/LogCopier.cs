@@ -33,6 +33,8 @@ public sealed class LogCopier : ICopier
 
     public bool IsThrottled => _pace.IsHoldingBack;
 
+    public void Throttle(long bytes) => _pace.Count(bytes, _stop.Token, isCopied: false);
+
     public void Add(IEnumerable<PartitionCopy> copies) => _closed.Add(([.. copies], 0));
 
     public void Dispose()

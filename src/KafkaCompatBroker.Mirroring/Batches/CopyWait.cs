@@ -67,7 +67,9 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
             {
                 report.ShowProgress(() => $"Comparing the keys of {copy.Key}, at offset {offset}.");
                 report.Pause(0);
-                return source(offset);
+                Fetched fetched = source(offset);
+                copier.Throttle(fetched.Batches.Length);
+                return fetched;
             }
         }
 

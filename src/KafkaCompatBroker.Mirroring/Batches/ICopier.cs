@@ -9,5 +9,8 @@ public interface ICopier : IDisposable
     /// <summary>Whether it is waiting because of --bytes-per-second.</summary>
     bool IsThrottled { get; }
 
+    /// <summary>Waits until --bytes-per-second allows bytes that were read beside the copy.</summary>
+    void Throttle(long bytes);
+
     void Add(IEnumerable<PartitionCopy> copies);
 }

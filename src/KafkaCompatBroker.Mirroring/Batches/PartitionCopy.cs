@@ -115,8 +115,8 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
             return false;
         }
 
-        // Another command may have passed a gap since this one last confirmed its end.
-        if (source.Range.Start > End) SkippedTo = source.Range.Start;
+        // Another command may have passed a gap since this one last confirmed its end. A new leader may have a lower start.
+        SkippedTo = source.Range.Start > End ? source.Range.Start : Math.Min(SkippedTo, source.Range.Start);
         if (TopicProperties.IsCompacted(Topic.Properties) && copied.Range.End > End) NeededEnd = source.Range.End;
         if (rules.SkipsDeleted && source.Range.Start > copied.Range.End && copied.Range.End > 0)
         {

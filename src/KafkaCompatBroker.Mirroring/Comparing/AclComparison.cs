@@ -16,8 +16,9 @@ internal static class AclComparison
     public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, ICluster cluster, CopiedTopic[] topics, CopyFilter filter)
     {
         Acl[]? ours = cluster.Settings.ReadAcls();
-        Lazy<bool> isOpen = new(() => ours is null
-            || (bool.TryParse(cluster.Mirrors.ReadBrokerProperty("allow.everyone.if.no.acl.found"), out bool allows) && allows));
+
+        // As in Kafka, a broker shows that this property is set, but not its value.
+        Lazy<bool> mayBeOpen = new(() => ours is null || cluster.Mirrors.ReadBrokerProperty("allow.everyone.if.no.acl.found") is not null);
         Func<string, Acl[]> there = ByTopic(theirs);
         Func<string, Acl[]> here = ByTopic(ours ?? []);
         HashSet<string> administrators = AclChanges.Administrators(ours ?? []);
@@ -28,7 +29,7 @@ internal static class AclComparison
             Acl[] now = here(copy);
             if (old.Length > 0 && now.Length == 0)
             {
-                found.Add((filter.HasPrincipals && isOpen.Value, "These topics have ACLs at the source, and none here", copy));
+                found.Add((filter.HasPrincipals && mayBeOpen.Value, "These topics have ACLs at the source, and none here", copy));
                 continue;
             }
 

@@ -8,6 +8,7 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier copier, CopyReport report)
 {
     private const int RoundMs = 5_000;
+    private const int OutdatedPauseMs = 200;
     private const int SayEveryMs = 60_000;
 
     /// <summary>Whether the last round lacked nothing. It gives the exit code.</summary>
@@ -28,7 +29,12 @@ public sealed class MirrorRun(MirrorRounds rounds, MirrorTerms terms, ICopier co
                 if (!report.IsDryRun) rounds.SynchronizeTopics();
                 problems = rounds.Apply(rounds.ReadPoint());
             });
-            if (hasRun && problems is null) continue;
+            if (hasRun && problems is null)
+            {
+                report.Pause(OutdatedPauseMs);
+                continue;
+            }
+
             IsHealthy = problems is [];
             if (report.IsDryRun) return;
             if (!IsHealthy) sayAtMs = 0;

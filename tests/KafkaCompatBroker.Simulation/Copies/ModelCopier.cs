@@ -19,6 +19,8 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
 
     public bool IsThrottled => false;
 
+    public void Throttle(long bytes) => history.Turn(bytes / 100);
+
     public void Add(IEnumerable<PartitionCopy> copies)
     {
         foreach (PartitionCopy copy in copies) _dueMs[copy] = 0;
