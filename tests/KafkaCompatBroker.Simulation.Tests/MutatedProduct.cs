@@ -25,7 +25,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
     private static readonly Mutant[] Mutants =
     [
         .. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants,
-        .. TieredHistoryTests.Mutants, .. MirrorHistoryTests.Mutants,
+        .. TieredHistoryTests.Mutants, .. MirrorHistoryTests.Mutants, .. CopyHistoryTests.Mutants,
     ];
 
     private static readonly MutatedProduct Shared = new();
@@ -83,6 +83,9 @@ internal sealed class MutatedProduct : AssemblyLoadContext
             var relative = Path.GetRelativePath(folder, path).Replace('\\', '/');
             if (relative.StartsWith("obj/", StringComparison.Ordinal) || relative.StartsWith("bin/", StringComparison.Ordinal)) continue;
             var text = File.ReadAllText(path);
+
+            // Generators do not run here, and no simulation reads JSON.
+            if (text.Contains(": JsonSerializerContext", StringComparison.Ordinal)) continue;
             trees.Add(Parse(mutants.Contains(relative) ? MutantSwitches.Insert(text, mutants[relative]) : text, relative));
         }
 
