@@ -10,7 +10,7 @@ import org.apache.kafka.streams.*;
 public class MirrorClients {
     public static void main(String[] arguments) throws Exception {
         if (arguments[0].equals("streams")) {
-            copyExactlyOnce(arguments[1], arguments[2]);
+            copyExactlyOnce(arguments[1], arguments[2], arguments.length > 3 ? arguments[3] : "job");
             return;
         }
         for (String isolation : List.of("read_uncommitted", "read_committed")) {
@@ -50,13 +50,14 @@ public class MirrorClients {
         if (bytes != null) sum.update(bytes);
     }
 
-    /** Copies the topic job-in to job-out until it is ended. */
-    static void copyExactlyOnce(String servers, String state) {
+    /** Copies the topic NAME-in to NAME-out, through a repartition topic that it purges every second, until it is ended. */
+    static void copyExactlyOnce(String servers, String state, String name) {
         var properties = new Properties();
-        properties.putAll(Map.of("bootstrap.servers", servers, "application.id", "job", "processing.guarantee", "exactly_once_v2",
+        properties.putAll(Map.of("bootstrap.servers", servers, "application.id", name, "processing.guarantee", "exactly_once_v2",
             "state.dir", state, "default.key.serde", Serdes.ByteArraySerde.class, "default.value.serde", Serdes.ByteArraySerde.class));
+        properties.putAll(Map.of("repartition.purge.interval.ms", 1000, "session.timeout.ms", 10000));
         var builder = new StreamsBuilder();
-        builder.stream("job-in").to("job-out");
+        builder.stream(name + "-in").repartition().to(name + "-out");
         new KafkaStreams(builder.build(), properties).start();
     }
 }

@@ -72,9 +72,9 @@ class Side:
                              on_delivery=lambda error, _: error and errors.append(error))
         check(producer.flush(PATIENCE_SECONDS) == 0 and not errors, f"writing to {topic}: {errors[:1]}")
 
-    def read(self, topic):
-        """The committed values of partition 0."""
-        done = subprocess.run(["kcat", "-C", "-q", "-e", "-b", self.servers, "-t", topic, "-p", "0", "-o", "beginning"],
+    def read(self, topic, field="%s"):
+        """The committed values of partition 0, or another field of kcat."""
+        done = subprocess.run(["kcat", "-C", "-q", "-e", "-b", self.servers, "-t", topic, "-p", "0", "-o", "beginning", "-f", f"{field} "],
                               capture_output=True, text=True, check=True, timeout=PATIENCE_SECONDS)
         return done.stdout.split()
 
