@@ -49,6 +49,22 @@ internal static class BrokerCommands
             Decision<BrokerRegistrationResponse>.WithoutRecords(new BrokerRegistrationResponse { ErrorCode = code });
     }
 
+    /// <summary>
+    /// Whether a registration would leave a partition to brokers that this controller has not heard from. They may never return, and the
+    /// restarted broker would not be eligible although it has lost nothing. The wait ends with their sessions at the latest.
+    /// </summary>
+    public static bool MustAwaitSilentBrokers(ControllerContext context, BrokerRegistrationRequest request)
+    {
+        return request.ClusterId == context.Settings.ClusterId
+            && context.Image.Brokers.GetValueOrDefault(request.BrokerId) is { IsActive: true } before && IsRestartOf(request, before)
+            && context.Image.TopicsById.Values.Any(topic => topic.Partitions.Any(partition => IsLeftToSilent(topic, partition)));
+
+        bool IsLeftToSilent(TopicImage topic, PartitionImage partition) =>
+            partition.Isr.Contains(request.BrokerId)
+            && partition.Isr.All(id => id == request.BrokerId || (context.Image.IsActive(id) && !context.Sessions.HasHeardFrom(id)))
+            && partition.Isr.Length > context.MinInSyncReplicas(topic.Name, partition.Replicas.Length);
+    }
+
     // Only the process that holds the lock on the previous incarnation's log directories knows its epoch, and a process with a copy of them
     // could not listen on the same address. So the previous incarnation has ended, even though the restart was too quick for its listeners
     // to be found closed.

@@ -12,6 +12,7 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly Dictionary<int, long> _lastContactMs = [];
     private readonly Dictionary<int, long> _readOffsets = [];
     private readonly Dictionary<int, (long Epoch, long Offset)> _leaving = [];
+    private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _refusing = [];
     private readonly HashSet<int> _removedEarly = [];
 
@@ -20,6 +21,7 @@ internal sealed class BrokerSessions(int timeoutMs)
         _lastContactMs.Clear();
         _readOffsets.Clear();
         _leaving.Clear();
+        _heard.Clear();
         _refusing.Clear();
         _removedEarly.Clear();
     }
@@ -27,9 +29,13 @@ internal sealed class BrokerSessions(int timeoutMs)
     public void Renew(int broker, long nowMs)
     {
         _lastContactMs[broker] = nowMs;
+        _heard.Add(broker);
         _refusing.Remove(broker);
         _removedEarly.Remove(broker);
     }
+
+    /// <summary>Whether a broker has contacted this controller since it became active.</summary>
+    public bool HasHeardFrom(int broker) => _heard.Contains(broker);
 
     /// <summary>Notes that a broker's listeners refuse connections, and whether it was taken out of service for that.</summary>
     public void NoteRefusal(int broker, bool isRemoved)

@@ -146,6 +146,13 @@ public sealed class MetadataController
     /// <param name="nextOffset">Offset of the next record, from which the broker epoch is derived.</param>
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
+        if (BrokerCommands.MustAwaitSilentBrokers(Context, request))
+        {
+            // The others are then fenced first. Kafka responds likewise until the session of the previous incarnation has expired.
+            _sessions.Renew(request.BrokerId, nowMs);
+            return Decision<BrokerRegistrationResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration });
+        }
+
         bool hasLiveSession = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
             || (_sessions.IsAlive(request.BrokerId, nowMs) && !_sessions.RefusesConnections(request.BrokerId)));
         Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, hasLiveSession);
