@@ -150,7 +150,7 @@ class Play:
         cluster, earlier = self.cluster, self.history.mishaps[place - 1] if place else None
         cluster.note(str(mishap))
         if mishap.ending == "power cut":
-            self._cut_power(mishap.down)
+            self._cut_power(mishap)
         else:
             (cluster.stop if mishap.ending == "stop" else cluster.kill)(mishap.down)
         if mishap.kind in ("remove", "wipe", "roll back"):
@@ -175,8 +175,10 @@ class Play:
         # As a service manager starts a node again that has ended by itself.
         cluster.start(cluster.nodes)
 
-    def _cut_power(self, ids: tuple[int, ...]) -> None:
-        volumes = [volume for id in ids for volume in self.cluster.disks[id].volumes]
+    def _cut_power(self, mishap: Mishap) -> None:
+        """A node that never returns keeps its records. No other node can see what its disk has lost, so none may count on that."""
+        ids = mishap.down
+        volumes = [volume for id in (ids[:-1] if mishap.over == "never" else ids) for volume in self.cluster.disks[id].volumes]
         self.cluster.signal(ids, signal.SIGSTOP)
         # What a broker has synced before its acknowledgement is no power cut's to take.
         with contextlib.nullcontext() if self.history.syncs_every_record else self._noting_losses():
