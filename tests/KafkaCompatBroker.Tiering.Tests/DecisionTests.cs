@@ -117,6 +117,16 @@ public sealed class DecisionTests
         Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, Replica(0)));
     }
 
+    [Fact]
+    public void Another_broker_has_time_for_its_upload_also_below_the_log_start()
+    {
+        RemoteSegment unfinished = Add(0, 10, isCopied: false);
+        ReplicaExtent replica = Replica(0) with { LogStartOffset = 10 };
+
+        Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, NowMs: 0).In(Segments, replica));
+        Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, replica));
+    }
+
     [Theory]
     [InlineData(0, -1, true)]
     [InlineData(-1, -1, false)]

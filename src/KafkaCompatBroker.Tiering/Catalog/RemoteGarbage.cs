@@ -25,11 +25,11 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long 
     {
         if (segment.State == RemoteSegmentState.DeleteStarted) return true;
         if (segment.LastEpoch > LeaderEpoch) return false;
+        if (!segment.IsCopied && segment.BrokerId != BrokerId && NowMs - segment.StartedMs < ForeignCopyMs) return false;
         if (segment.NextOffset <= replica.LogStartOffset) return true;
         if (segment.IsCopied) return RetentionMs >= 0 && NowMs - segment.MaxTimestampMs > RetentionMs && replica.DivergesFrom(segment);
 
         // The record that finishes a copy may still arrive or may have been lost, and replicas may have deleted their local segments.
-        return (segment.BrokerId == BrokerId || NowMs - segment.StartedMs >= ForeignCopyMs)
-            && replica.HasWholeCopies(segments, Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset);
+        return replica.HasWholeCopies(segments, Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset);
     }
 }
