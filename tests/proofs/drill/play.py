@@ -18,6 +18,8 @@ from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, STUC
 # How long the next mishap waits for the cluster, and how long the cluster has to come back after the last one.
 SETTLE_SECONDS, RECOVERY_SECONDS = 12, 30
 LATE_SECONDS, FULL_SECONDS, COPY_SECONDS = 6, 3, 2
+# How long a running broker may take to stop when the controller is back with less metadata: three fetch timeouts, and its shutdown.
+NOTICE_SECONDS = 10
 # A mishap strikes while the producers still write at their full rate.
 RECORDS_BEFORE_MISHAP = load.RECORDS_PER_PHASE - 4
 # A power cut has no `what`.
@@ -31,6 +33,8 @@ class Play:
         self.history, self.cluster = history, Cluster(history, site)
         self.producers: list[load.Producer] = []
         self.phase, self.outcome, self.losses = 0, Outcome(), Losses()
+        # The topics that the current mishap has taken from every voter.
+        self.forgotten: set[str] = set()
 
     def run(self, ends_with_kill: bool) -> Outcome:
         cluster = self.cluster
@@ -169,11 +173,23 @@ class Play:
             cluster.start(mishap.down[:-1])
             self._wait_for_writes(1, LATE_SECONDS)
         cluster.start(mishap.down)
+        self._note_forgotten_records(mishap)
         if earlier and earlier.over == "later":
             self._wait_for_writes(1, LATE_SECONDS)
             self._end(earlier, mishap)
         # As a service manager starts a node again that has ended by itself.
         cluster.start(cluster.nodes)
+
+    def _note_forgotten_records(self, mishap: Mishap) -> None:
+        """Brokers acknowledge records while no controller is up, and cannot know that it will return without their topics."""
+        if self.forgotten:
+            spared = [self.cluster.nodes[id] for id in self.history.brokers if id not in mishap.down]
+            until(lambda: not any(node.is_running for node in spared), NOTICE_SECONDS)
+        for producer in self.producers:
+            if producer.topic in self.forgotten:
+                for record in producer.sent:
+                    self.losses.forced.setdefault((producer.name, record.number), FORGOTTEN)
+        self.forgotten.clear()
 
     def _cut_power(self, mishap: Mishap) -> None:
         """A node that never returns keeps its records. No other node can see what its disk has lost, so none may count on that."""
@@ -215,13 +231,11 @@ class Play:
         remaining = [id for id in cluster.nodes if id not in cluster.gone]
         reachable = cluster.stored(remaining) if cluster.gone else before
         yield
-        after, forgotten = cluster.stored(cluster.nodes), topics - cluster.topics_in_metadata()
+        after = cluster.stored(cluster.nodes)
+        self.forgotten |= topics - cluster.topics_in_metadata()
         lost = reachable - (cluster.stored(remaining) if cluster.gone else after)
         forced.update(dict.fromkeys(lost, LEFT) | dict.fromkeys(before - after, TAKEN))
         for producer in self.producers:
-            if producer.topic in forgotten:
-                for record in producer.sent:
-                    forced.setdefault((producer.name, record.number), FORGOTTEN)
             if producer.topic == "transactional":
                 edges = [number for name, number in lost if name == producer.name] + [len(producer.sent)] * bool(lost)
                 self.losses.unmarked |= {(producer.name, edge + step) for edge in edges for step in (-2, -1, 0, 1)}
