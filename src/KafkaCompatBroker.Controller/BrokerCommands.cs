@@ -16,7 +16,7 @@ internal static class BrokerCommands
 
     /// <param name="nextOffset">Offset of the next record; by convention the broker epoch is the offset of the registration record.</param>
     public static Decision<BrokerRegistrationResponse> Register(
-        ControllerContext context, BrokerRegistrationRequest request, long nextOffset, bool hasLiveSession)
+        ControllerContext context, BrokerRegistrationRequest request, long nextOffset, bool hasLiveSession, bool isRolledBack)
     {
         if (request.ClusterId != context.Settings.ClusterId) return Refuse(ErrorCode.InconsistentClusterId);
         BrokerImage? before = context.Image.Brokers.GetValueOrDefault(request.BrokerId);
@@ -38,7 +38,7 @@ internal static class BrokerCommands
         List<IMessage> records = before is null
             ? []
             : [.. LeadershipChanges.BrokerLeaves(
-                context, request.BrokerId, isUncleanShutdown: request.PreviousBrokerEpoch != before.Epoch)];
+                context, request.BrokerId, isUncleanShutdown: request.PreviousBrokerEpoch != before.Epoch, isRolledBack)];
         long newEpoch = nextOffset + records.Count;
         records.Add(Registration(context, request, newEpoch));
         return new Decision<BrokerRegistrationResponse>(

@@ -15,9 +15,11 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _refusing = [];
     private readonly HashSet<int> _removedEarly = [];
+    private bool _isFromCopy;
 
-    public void Forget()
+    public void Forget(bool isFromCopy)
     {
+        _isFromCopy = isFromCopy;
         _lastContactMs.Clear();
         _readOffsets.Clear();
         _leaving.Clear();
@@ -36,6 +38,9 @@ internal sealed class BrokerSessions(int timeoutMs)
 
     /// <summary>Whether a broker has contacted this controller since it became active.</summary>
     public bool HasHeardFrom(int broker) => _heard.Contains(broker);
+
+    /// <summary>Whether all that this controller knows of a broker comes from a copy of a metadata log.</summary>
+    public bool IsKnownOnlyFromCopy(int broker) => _isFromCopy && !HasHeardFrom(broker);
 
     /// <summary>Notes that a broker's listeners refuse connections, and whether it was taken out of service for that.</summary>
     public void NoteRefusal(int broker, bool isRemoved)

@@ -14,7 +14,9 @@ internal static class LeadershipChanges
 
     /// <summary>Removes a broker from every ISR and moves its leaderships.</summary>
     /// <param name="isUncleanShutdown">True after an unclean shutdown, in which the broker may have lost its last writes.</param>
-    public static IEnumerable<IMessage> BrokerLeaves(ControllerContext context, int broker, bool isUncleanShutdown)
+    /// <param name="isRolledBack">True if the broker may have run with later metadata than this.</param>
+    public static IEnumerable<IMessage> BrokerLeaves(
+        ControllerContext context, int broker, bool isUncleanShutdown, bool isRolledBack = false)
     {
         foreach (TopicImage topic in InOrder(context.Image, partition => partition.Replicas.Contains(broker)))
         {
@@ -23,7 +25,12 @@ internal static class LeadershipChanges
                 PartitionImage partition = topic.Partitions[index];
                 bool isEligible = partition.EligibleLeaderReplicas.Contains(broker);
                 if (partition.Leader != broker && !partition.Isr.Contains(broker) && !(isUncleanShutdown && isEligible)) continue;
-                PartitionChangeRecord? record = new PartitionTransition(context, topic, index)
+
+                // A member that stays and runs with this metadata vouches for it.
+                bool isOutdated = (isRolledBack || partition.Isr.Any(context.Sessions.IsKnownOnlyFromCopy))
+                    && !partition.Isr.Any(id => id != broker && context.Sessions.HasRead(id, 0));
+                PartitionChangeRecord? record = isOutdated ? UncleanRecovery.BeginAfterRollback(context, topic, index) : null;
+                record ??= new PartitionTransition(context, topic, index)
                 {
                     TargetIsr = [.. partition.Isr.Where(id => id != broker)],
                     LeavingBroker = broker,

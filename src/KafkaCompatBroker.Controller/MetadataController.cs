@@ -91,9 +91,10 @@ public sealed class MetadataController
     }
 
     /// <summary>Clears all broker sessions. A newly active controller gives every broker a fresh one.</summary>
-    public void ForgetSessions()
+    /// <param name="isFromCopy">Whether it was elected with a copy of a metadata log, whose original may have gone on.</param>
+    public void ForgetSessions(bool isFromCopy = false)
     {
-        _sessions.Forget();
+        _sessions.Forget(isFromCopy);
         _reportedLogs.Forget();
     }
 
@@ -146,16 +147,19 @@ public sealed class MetadataController
     /// <param name="nextOffset">Offset of the next record, from which the broker epoch is derived.</param>
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
-        if (BrokerCommands.MustAwaitSilentBrokers(Context, request))
+        bool isRolledBack = Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? before)
+            && (request.PreviousBrokerEpoch > before.Epoch || (before.IsActive && _sessions.IsKnownOnlyFromCopy(before.Id)));
+        if (!isRolledBack && BrokerCommands.MustAwaitSilentBrokers(Context, request))
         {
             // The others are then fenced first. Kafka responds likewise until the session of the previous incarnation has expired.
             _sessions.Renew(request.BrokerId, nowMs);
             return Decision<BrokerRegistrationResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration });
         }
 
+        bool hasEnded = _sessions.RefusesConnections(request.BrokerId) || (isRolledBack && !_sessions.HasHeardFrom(request.BrokerId));
         bool hasLiveSession = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
-            || (_sessions.IsAlive(request.BrokerId, nowMs) && !_sessions.RefusesConnections(request.BrokerId)));
-        Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, hasLiveSession);
+            || (_sessions.IsAlive(request.BrokerId, nowMs) && !hasEnded));
+        Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, hasLiveSession, isRolledBack);
         if (decision.Response.ErrorCode == ErrorCode.None) _sessions.Renew(request.BrokerId, nowMs);
         return decision;
     }

@@ -194,8 +194,8 @@ internal sealed class PartitionTransition(ControllerContext context, TopicImage 
         }
 
         // No replica is known to have all committed records; the last known leader had the most (KIP-966).
-        if (_image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0 && partition.LastKnownElr is [var last]
-            && TargetReplicas.Contains(last) && IsUp(last))
+        if (_image.HasEligibleLeaderReplicas && isr.Length == 0 && elr.Length == 0
+            && Array.FindAll(partition.LastKnownElr, id => TargetReplicas.Contains(id) && IsUp(id)) is [var last, ..])
         {
             return Recover(last, isr);
         }

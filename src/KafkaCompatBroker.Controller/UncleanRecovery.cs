@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using static KafkaCompatBroker.Protocol.Messages.ReportReplicasRequest;
 
@@ -11,6 +12,28 @@ namespace KafkaCompatBroker.Controller;
 /// </summary>
 internal readonly struct UncleanRecovery(ControllerContext context, TopicIdPartition id, PartitionImage partition)
 {
+    /// <summary>
+    /// Gives up the ISR and ELR of metadata that was rolled back, because any of their members may have led alone since. Null if their
+    /// logs cannot be compared.
+    /// </summary>
+    public static PartitionChangeRecord? BeginAfterRollback(ControllerContext context, TopicImage topic, int index)
+    {
+        MetadataImage image = context.Image;
+        PartitionImage before = topic.Partitions[index];
+        int[] candidates = [.. before.Isr.Union(before.EligibleLeaderReplicas).Union(before.LastKnownElr)];
+        bool canCompare = image.HasEligibleLeaderReplicas && image.AcceptsReplicaReports(context.Settings.NodeId)
+            && candidates.Length > 1 && candidates.All(broker => image.Brokers.GetValueOrDefault(broker)?.ReportsReplicas() == true);
+        return !canCompare ? null : new()
+        {
+            TopicId = topic.Id,
+            PartitionId = index,
+            Leader = PartitionImage.NoLeader,
+            Isr = [],
+            EligibleLeaderReplicas = [],
+            LastKnownElr = candidates,
+        };
+    }
+
     /// <summary>Whether a replica has not lost records, as far as its broker knows. False while its report is awaited.</summary>
     public bool IsComplete(int broker) => !IsSilent(broker) && LogOf(broker) is not { IsIncomplete: true };
 
@@ -48,10 +71,10 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         if (election == ElectionKind.Forced) return false;
 
         // The records that the last leader has lost may be on any other replica, and nowhere else.
-        bool needsAll = election != ElectionKind.Unclean && !IsComplete(first);
+        bool needsAll = election != ElectionKind.Unclean && (partition.IsLastLeaderUnknown || !IsComplete(first));
         foreach (int broker in needsAll ? down : [])
         {
-            if (!IsKnownToBeBehind(broker, first)) return true;
+            if (partition.IsLastLeaderUnknown ? MayHaveLedLast(broker, live) : !IsKnownToBeBehind(broker, first)) return true;
         }
 
         foreach (int broker in live)
@@ -67,6 +90,14 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
 
     // Only the last leader is certain to have seen it, if that broker came back in between.
     private bool IsKnownToBeBehind(int down, int lastLeader) => LogOf(lastLeader)?.AheadOf.Contains(down) == true;
+
+    // A log that is behind another was not there to see whether that broker came back.
+    private bool MayHaveLedLast(int down, int[] live)
+    {
+        LogData[] logs = [.. live.Select(LogOf).OfType<LogData>()];
+        return partition.LastKnownElr.Contains(down)
+            && !logs.Any(log => log.AheadOf.Contains(down) && !logs.Any(other => IsAhead(other, log)));
+    }
 
     // A log whose records have all expired has no last epoch, but it is still ahead of one that ends before it.
     private static bool IsAhead(LogData log, LogData other) =>

@@ -41,6 +41,9 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     /// <summary>What an accepted loss has undone.</summary>
     public UndoneRecords Undone => _files.Undone;
 
+    /// <inheritdoc cref="RaftLogAdapter.EpochAfterCopy"/>
+    public int EpochAfterCopy => _files.Log.EpochAfterCopy;
+
     /// <summary>kraft.version: 0 with configured voters, 1 with voters in the log (KIP-853).</summary>
     public short KRaftVersion => _driver is { AreVotersRecorded: true } ? MetadataBatches.DynamicVotersVersion : (short)0;
 

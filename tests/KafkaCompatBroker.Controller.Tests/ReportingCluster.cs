@@ -26,10 +26,10 @@ internal sealed class ReportingCluster
 
     private Uuid TopicId => Fixture.Image.Topic("t")!.Id;
 
-    /// <summary>Starts a broker as after an unclean shutdown.</summary>
-    public void Start(int id, bool reports = true)
+    /// <summary>Starts a broker, by default as after an unclean shutdown.</summary>
+    public void Start(int id, bool reports = true, long previousEpoch = -1)
     {
-        BrokerRegistrationRequest request = Fixture.Registration(id);
+        BrokerRegistrationRequest request = Fixture.Registration(id, previousEpoch: previousEpoch);
         if (reports) request.Features = [.. request.Features, new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }];
         Assert.Equal(ErrorCode.None, Fixture.Run(Fixture.Controller.RegisterBroker(request, Fixture.Image.Offset + 1, _nowMs)).ErrorCode);
         Fixture.Heartbeat(id);

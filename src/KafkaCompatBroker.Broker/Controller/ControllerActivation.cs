@@ -24,7 +24,8 @@ internal sealed class ControllerActivation(
         try
         {
             int undoneCount = log.Undone.Count;
-            await leading.ActivateAsync(epoch, log.BootstrapRecords, undoneCount).WithoutHostPool();
+            await leading.ActivateAsync(epoch, log.BootstrapRecords, undoneCount, isFromCopy: log.EpochAfterCopy == epoch)
+                .WithoutHostPool();
             if (undoneCount > 0) log.Undone.Clear();
             BrokerLog.ControllerActive(logger, nodeId, epoch);
         }

@@ -100,8 +100,9 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
     /// <param name="epoch">The leader epoch.</param>
     /// <param name="bootstrap">Records for a cluster that has none yet.</param>
     /// <param name="undoneCount">See <see cref="UndoneRecords"/>.</param>
+    /// <param name="isFromCopy">Whether this node was elected with a copy of a metadata log.</param>
     /// <exception cref="NotLeaderException">Leadership was lost meanwhile.</exception>
-    public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap, int undoneCount = 0)
+    public async Task ActivateAsync(int epoch, IReadOnlyList<IMessage> bootstrap, int undoneCount = 0, bool isFromCopy = false)
     {
         lock (_gate) _leadingEpoch = epoch;
         await _turn.EnterAsync().WithoutHostPool();
@@ -110,7 +111,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             IReadOnlyList<IMessage> records;
             lock (_gate)
             {
-                controller.ForgetSessions();
+                controller.ForgetSessions(isFromCopy);
                 records = [.. AcceptedLoss.Records(controller.Image, undoneCount), .. controller.Activate(bootstrap)];
             }
 

@@ -37,6 +37,9 @@ public sealed record PartitionImage
 
     public required int PartitionEpoch { get; init; }
 
+    /// <summary>True after the metadata was rolled back, while any of <see cref="LastKnownElr"/> may have been the last leader.</summary>
+    public bool IsLastLeaderUnknown => Leader == NoLeader && LastKnownElr.Length > 1;
+
     /// <summary>True while replicas are being added or removed.</summary>
     public bool IsReassigning => RemovingReplicas.Length > 0 || AddingReplicas.Length > 0;
 }

@@ -17,7 +17,7 @@ internal sealed class FencedReplicas(int brokerId, LogStore logs)
         IEnumerable<Uuid> topics = image.Brokers.Values.All(static broker => !broker.IsFenced) ? []
             : haveBrokersChanged ? image.TopicsById.Keys : changes.ChangedTopics;
         logs.Absent.Change(
-            topics.Select(image.Topic).OfType<TopicImage>().SelectMany(topic => FindIn(image, topic)),
+            topics.Select(image.Topic).OfType<TopicImage>().SelectMany(topic => FindIn(image, topic)).Concat(FindAfterRollback(image)),
             logs.Absent.Ends.Select(static each => each.Key).Where(absent => !IsCurrent(image, absent)));
     }
 
@@ -26,10 +26,26 @@ internal sealed class FencedReplicas(int brokerId, LogStore logs)
         Array.FindAll(placement.Replicas, other => image.Brokers.GetValueOrDefault(other) is { IsFenced: true } broker
             && logs.Absent.Ends.TryGetValue(new(id, other, broker.Epoch), out long most) && most <= endOffset);
 
+    // Metadata that was rolled back may know only an earlier incarnation of the broker that went down.
+    private IEnumerable<(AbsentReplica, long)> FindAfterRollback(MetadataImage image)
+    {
+        foreach ((AbsentReplica absent, long end) in logs.Absent.Ends)
+        {
+            if (PlacementOf(image, absent) is { IsLastLeaderUnknown: true }
+                && image.Brokers.GetValueOrDefault(absent.BrokerId) is { } broker && broker.Epoch < absent.BrokerEpoch)
+            {
+                yield return (absent with { BrokerEpoch = broker.Epoch }, end);
+            }
+        }
+    }
+
+    private static PartitionImage? PlacementOf(MetadataImage image, AbsentReplica absent) =>
+        image.Topic(absent.Partition.TopicId)?.Partition(absent.Partition.Partition);
+
     // A fenced broker can return in the same epoch, and a replica outside the ISR may have been down meanwhile.
     private bool IsCurrent(MetadataImage image, AbsentReplica absent) =>
-        image.Brokers.GetValueOrDefault(absent.BrokerId) is { IsFenced: true } broker && broker.Epoch == absent.BrokerEpoch
-        && image.Topic(absent.Partition.TopicId)?.Partition(absent.Partition.Partition) is { } placement
+        image.Brokers.GetValueOrDefault(absent.BrokerId) is { } broker && broker.Epoch == absent.BrokerEpoch
+        && PlacementOf(image, absent) is { } placement && (broker.IsFenced || placement.IsLastLeaderUnknown)
         && (placement.Leader == PartitionImage.NoLeader || placement.Isr.Contains(brokerId));
 
     private IEnumerable<(AbsentReplica, long)> FindIn(MetadataImage image, TopicImage topic)

@@ -1,0 +1,91 @@
+using KafkaCompatBroker.Metadata.Image;
+
+namespace KafkaCompatBroker.Controller.Tests;
+
+/// <summary>The metadata is from when all replicas were in sync.</summary>
+public sealed class RolledBackElectionTests
+{
+    private const long LostEpoch = 5_000;
+
+    private readonly ReportingCluster _cluster = new([1, 2, 3]);
+
+    public RolledBackElectionTests() => _cluster.Fixture.Controller.ForgetSessions();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_most_recent_log_wins_over_a_replica_that_was_in_sync_then(bool isFromCopy)
+    {
+        _cluster.Fixture.Controller.ForgetSessions(isFromCopy);
+        ExpireSession(nowMs: 0);
+        _cluster.Start(2, previousEpoch: isFromCopy ? _cluster.Fixture.Image.Brokers[2].Epoch : LostEpoch);
+        _cluster.Fence(3);
+        _cluster.Start(1, previousEpoch: _cluster.Fixture.Image.Brokers[1].Epoch);
+        _cluster.ReportLog(1, lastEpoch: 0, end: 50, aheadOf: 3);
+        _cluster.ReportLog(2, lastEpoch: 0, end: 90);
+        Assert.Equal(PartitionImage.NoLeader, _cluster.Partition.Leader);
+
+        _cluster.Start(3);
+        _cluster.ReportLog(3, lastEpoch: 0, end: 100);
+        Assert.Equal(3, _cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replica_that_is_down_is_given_up_if_it_is_behind_or_by_an_operator(bool isBehind)
+    {
+        _cluster.Start(2, previousEpoch: LostEpoch);
+        _cluster.Start(1);
+        _cluster.Fence(3);
+        _cluster.ReportLog(1, lastEpoch: 0, end: 50);
+        _cluster.ReportLog(2, lastEpoch: 0, end: 90, aheadOf: isBehind ? [3] : []);
+        if (!isBehind) _cluster.Elect(isUnclean: true);
+
+        Assert.Equal(2, _cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Brokers_that_start_late_stay_candidates_unless_one_has_kept_running(bool hasKeptRunning)
+    {
+        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        ExpireSession(nowMs: 0);
+        if (hasKeptRunning) _cluster.Fixture.Heartbeat(3, nowMs: 8_000);
+        ExpireSession(nowMs: 9_000);
+
+        Assert.Equal(hasKeptRunning ? [] : [1, 2, 3], _cluster.Partition.LastKnownElr);
+    }
+
+    [Fact]
+    public void A_leader_that_stops_hands_nothing_to_brokers_that_are_active_only_in_the_copy()
+    {
+        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        _cluster.Heartbeat(1);
+        _cluster.Fixture.Heartbeat(1, wantShutDown: true);
+
+        Assert.Equal([1, 2, 3], _cluster.Partition.LastKnownElr);
+    }
+
+    [Fact]
+    public void A_broker_that_has_run_with_the_copy_restarts_as_usual()
+    {
+        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        _cluster.Heartbeat(1, 2, 3);
+        _cluster.Start(2, previousEpoch: _cluster.Fixture.Image.Brokers[2].Epoch);
+
+        Assert.Equal(1, _cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void A_partition_that_has_gone_on_without_the_broker_keeps_its_leader()
+    {
+        _cluster.Fence(2);
+        _cluster.Start(2, previousEpoch: LostEpoch);
+
+        Assert.Equal(1, _cluster.Partition.Leader);
+    }
+
+    private void ExpireSession(long nowMs) => _cluster.Fixture.Commit(_cluster.Fixture.Controller.FenceExpiredBroker(nowMs));
+}
