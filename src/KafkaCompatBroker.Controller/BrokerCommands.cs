@@ -62,7 +62,8 @@ internal static class BrokerCommands
         bool IsLeftToSilent(TopicImage topic, PartitionImage partition) =>
             partition.Isr.Contains(request.BrokerId)
             && partition.Isr.All(id => id == request.BrokerId || (context.Image.IsActive(id) && !context.Sessions.HasHeardFrom(id)))
-            && partition.Isr.Length > context.MinInSyncReplicas(topic.Name, partition.Replicas.Length);
+            && partition.Isr.Length
+                > (!context.Image.HasEligibleLeaderReplicas ? 1 : context.MinInSyncReplicas(topic.Name, partition.Replicas.Length));
     }
 
     // Only the process that holds the lock on the previous incarnation's log directories knows its epoch, and a process with a copy of them

@@ -22,7 +22,8 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         PartitionImage before = topic.Partitions[index];
         int[] candidates = [.. before.Isr.Union(before.EligibleLeaderReplicas).Union(before.LastKnownElr)];
         bool canCompare = image.HasEligibleLeaderReplicas && image.AcceptsReplicaReports(context.Settings.NodeId)
-            && candidates.Length > 1 && candidates.All(broker => image.Brokers.GetValueOrDefault(broker)?.ReportsReplicas() == true);
+            && image.Controllers.Keys.All(image.AcceptsReplicaReports) && before.Replicas.Length > 1
+            && candidates.All(broker => image.Brokers.GetValueOrDefault(broker)?.ReportsReplicas() == true);
         return !canCompare ? null : new()
         {
             TopicId = topic.Id,
@@ -74,7 +75,7 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         bool needsAll = election != ElectionKind.Unclean && (partition.IsLastLeaderUnknown || !IsComplete(first));
         foreach (int broker in needsAll ? down : [])
         {
-            if (partition.IsLastLeaderUnknown ? MayHaveLedLast(broker, live) : !IsKnownToBeBehind(broker, first)) return true;
+            if (partition.IsLastLeaderUnknown ? MayHaveMore(broker, live) : !IsKnownToBeBehind(broker, first)) return true;
         }
 
         foreach (int broker in live)
@@ -91,12 +92,16 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
     // Only the last leader is certain to have seen it, if that broker came back in between.
     private bool IsKnownToBeBehind(int down, int lastLeader) => LogOf(lastLeader)?.AheadOf.Contains(down) == true;
 
-    // A log that is behind another was not there to see whether that broker came back.
-    private bool MayHaveLedLast(int down, int[] live)
+    private bool MayHaveMore(int down, int[] live)
     {
+        // An acknowledged record is on min.insync.replicas replicas, so one of the complete logs has it if fewer are missing.
         LogData[] logs = [.. live.Select(LogOf).OfType<LogData>()];
-        return partition.LastKnownElr.Contains(down)
-            && !logs.Any(log => log.AheadOf.Contains(down) && !logs.Any(other => IsAhead(other, log)));
+        int missing = partition.Replicas.Length - logs.Count(static log => !log.IsIncomplete);
+        if (missing < context.MinInSyncReplicas(context.Image.Topic(id.TopicId)!.Name, partition.Replicas.Length)) return false;
+
+        // Any of the most recent logs may be the only one that was there when that broker came back.
+        LogData[] recent = Array.FindAll(logs, log => !logs.Any(other => IsAhead(other, log)));
+        return partition.LastKnownElr.Contains(down) && (recent.Length == 0 || !recent.All(log => log.AheadOf.Contains(down)));
     }
 
     // A log whose records have all expired has no last epoch, but it is still ahead of one that ends before it.

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Controller.Tests;
 
@@ -6,6 +7,7 @@ namespace KafkaCompatBroker.Controller.Tests;
 public sealed class RolledBackElectionTests
 {
     private const long LostEpoch = 5_000;
+    private const string MinInSync = "min.insync.replicas";
 
     private readonly ReportingCluster _cluster = new([1, 2, 3]);
 
@@ -85,6 +87,46 @@ public sealed class RolledBackElectionTests
         _cluster.Start(2, previousEpoch: LostEpoch);
 
         Assert.Equal(1, _cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void One_of_two_equal_logs_does_not_excuse_a_replica_that_is_down()
+    {
+        ReportEqualLogsWithoutTheThird(aheadOf: 3);
+
+        Assert.Equal(PartitionImage.NoLeader, _cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void No_replica_is_awaited_if_fewer_than_min_insync_replicas_are_down()
+    {
+        _cluster.Fixture.Commit(
+            [new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = "t", Name = MinInSync, Value = "2" }]);
+        ReportEqualLogsWithoutTheThird();
+
+        Assert.Equal(1, _cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void The_only_member_of_an_outdated_isr_does_not_win_over_a_longer_log()
+    {
+        _cluster.Fence(2, 3);
+        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        _cluster.Start(2, previousEpoch: LostEpoch);
+        _cluster.Start(1, previousEpoch: _cluster.Fixture.Image.Brokers[1].Epoch);
+        _cluster.ReportLog(1, lastEpoch: 0, end: 50);
+        _cluster.ReportLog(2, lastEpoch: 0, end: 90);
+
+        Assert.Equal(2, _cluster.Partition.Leader);
+    }
+
+    private void ReportEqualLogsWithoutTheThird(params int[] aheadOf)
+    {
+        _cluster.Start(2, previousEpoch: LostEpoch);
+        _cluster.Start(1);
+        _cluster.Fence(3);
+        _cluster.ReportLog(1, lastEpoch: 0, end: 50, aheadOf: aheadOf);
+        _cluster.ReportLog(2, lastEpoch: 0, end: 50);
     }
 
     private void ExpireSession(long nowMs) => _cluster.Fixture.Commit(_cluster.Fixture.Controller.FenceExpiredBroker(nowMs));
