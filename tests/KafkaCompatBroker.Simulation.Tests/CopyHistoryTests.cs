@@ -25,7 +25,7 @@ public sealed class CopyHistoryTests(ITestOutputHelper output)
         new("leaves_out_denials_for_everyone", "Rules/AclChanges.cs", "if (filter.HasPrincipal(AclNames.AnyUser)) return", "return"),
         new("changes_the_acls_of_a_promoted_topic", "Rules/AclChanges.cs", "where promoted.Any(acl.Concerns) || ", "where "),
         new("grants_beside_a_kept_restriction", "Rules/AclChanges.cs", " || restrictions.Any(kept => Overlap(kept, acl))", ""),
-        new("restores_offsets_without_their_results", "Restores/EarlierOffsets.cs", "lacking.Length == 0 ||", "true ||"),
+        new("restores_offsets_without_their_results", "Restores/EarlierOffsets.cs", "names.Length == 0 ||", "true ||"),
         new("promotes_without_comparing", "Mirrors/Promotion.cs", "_verification.FindLosses(point).Length > 0", "false"),
     ]);
 

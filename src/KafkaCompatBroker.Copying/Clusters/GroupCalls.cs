@@ -21,7 +21,8 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     [
         .. groups.GroupBy(static group => (Broker: group.Coordinator!.Value, group.Type), static group => group.Id)
             .SelectMany(same => ReadAssignments(same.Key.Broker, same.Key.Type, [.. same]))
-            .Where(each => each.Topic is null || topics.Contains(each.Topic)).Select(static each => each.Group).Distinct(),
+            .Where(each => each.Topic is { } topic ? topics.Contains(topic) : !groups.First(group => group.Id == each.Group).HasOffsets)
+            .Select(static each => each.Group).Distinct(),
     ];
 
     public void Commit(PointGroup group)

@@ -26,6 +26,7 @@ public static class PointSuccession
         return
         [
             .. StillStored(previous, stored).Where(former => !former.IsLeftOut || !present.Contains(former.Name))
+                .Select(former => former with { IsLeftOut = former.IsLeftOut && isLeftOut(former.Name) })
                 .Concat(lacking).TakeLast(FormerTopicsMax),
         ];
     }

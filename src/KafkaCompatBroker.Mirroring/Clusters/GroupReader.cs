@@ -20,7 +20,8 @@ internal sealed class GroupReader(ICluster cluster, CopyReport report, CopyFilte
     public HashSet<string> ListedIds { get; } = [];
 
     /// <summary>The groups that had members before their offsets were read.</summary>
-    public IEnumerable<ListedGroup> Active => _groups.Values.Select(static each => each.Group).Where(static group => group.HasMembers);
+    public IEnumerable<ListedGroup> Active =>
+        from each in _groups.Values where each.Group.HasMembers select each.Group with { HasOffsets = each.Fetched.Offsets.Count > 0 };
 
     /// <summary>Whether consumers have committed in this cluster, as far as that can be seen.</summary>
     public bool HasConsumed(string group) =>

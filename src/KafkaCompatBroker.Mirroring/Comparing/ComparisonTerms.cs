@@ -25,7 +25,12 @@ internal sealed record Difference(bool IsLoss, string Text, string? Topic = null
 }
 
 /// <summary>A topic of the source, with the note of its copy and the rules for that copy's properties.</summary>
-internal sealed record CopiedTopic(PointTopic Source, MirrorData Note, TopicProperties Rules);
+internal sealed record CopiedTopic(PointTopic Source, MirrorData Note, TopicProperties Rules)
+{
+    public bool IsTiered =>
+        TopicProperties.IsTiered(Rules.ForCopy(Source.Properties))
+        || (Rules.Own.Contains(TopicProperties.RemoteStorage) && !Rules.IsOverridden(TopicProperties.RemoteStorage));
+}
 
 /// <summary>A cluster or a backup, as one side of a <see cref="Comparison"/>.</summary>
 /// <param name="Point">What it had. The offsets of its groups name the topics of the destination.</param>

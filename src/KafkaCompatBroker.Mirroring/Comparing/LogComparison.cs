@@ -57,9 +57,27 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         return new(IsLoss: true, isMirror ? $"{text} {MirrorRounds.WayOut}" : text, topic.Note.Name) { NeedsNewCopy = true };
     }
 
-    /// <summary>Of the batch that has an offset; -1 if the log no longer has it.</summary>
-    private static long TimestampAt(LogRead read, long offset) => new LogRecords(read)
-        .Read(offset, static (batch, _) => BatchRewriting.LargestTimestamp(batch), offset + 1).FirstOrDefault(-1);
+    /// <summary>Whether the source's retention would delete the records below an offset too, if its segments ended there.</summary>
+    private bool HasExpired(CopiedTopic topic, TopicPartition key, long below)
+    {
+        if (source.OpenLog is not { } open || topic.Rules.HasOwnRetention) return true;
+        TopicPartition here = new(topic.Note.Name, key.Partition);
+
+        // Retention by size leaves at least the limit. The size of a tiered copy is not known, and compaction changes it.
+        if (TopicProperties.RetainedBytes(topic.Source.Properties) is { } bytes && (below < _ends[here] || bytes == 0)
+            && (TopicProperties.IsCompacted(topic.Source.Properties) || topic.IsTiered
+                || destination.Topics.ReadSizes([here]).GetValueOrDefault(here, bytes) >= bytes))
+        {
+            return true;
+        }
+
+        // Compaction may have removed the last of these records, and then the first one has to tell.
+        return TopicProperties.ExpiredBeforeMs(topic.Source.Properties, report.NowMs) is { } beforeMs
+            && TimestampsFrom(below - 1).Concat(TimestampsFrom(0)).FirstOrDefault(-1) < beforeMs;
+
+        IEnumerable<long> TimestampsFrom(long offset) =>
+            new LogRecords(open(key)).Read(offset, static (_, record) => record.TimestampMs, below);
+    }
 
     private Difference? CompareRange(CopiedTopic topic, TopicPartition key)
     {
@@ -79,9 +97,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         if (start > theirs.Start && start > Later().Start)
         {
             string text = $"the retention here has deleted the offsets {theirs.Start} to {start - 1}, which the source still has.";
-            return source.OpenLog is not { } open
-                || topic.Rules.ExplainsDeletion(topic.Source.Properties, () => TimestampAt(open(key), start - 1), report.NowMs)
-                ? Found(false, text) : Lasting(topic, $"{here}: {text}");
+            return HasExpired(topic, key, start) ? Found(false, text) : Lasting(topic, $"{here}: {text}");
         }
 
         if (end > theirs.End && end > Later().End) return Found(false, $"the offsets {theirs.End} to {end - 1} are only in the copy.");

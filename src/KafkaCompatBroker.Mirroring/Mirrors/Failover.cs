@@ -33,6 +33,7 @@ public static class Failover
                 : note.CompleteAtMs < 0 ? "It was never noted as complete."
                 : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
             report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
+            if (MirrorStates.WasCompacted(note)) report.Warn($"{note.Name} may have compacted records that the source has kept.");
             if (MirrorStates.Of(note) == MirrorState.Failing) report.Warn($"{note.Name} was failing: {note.Detail}");
             if (MirrorStates.Of(note) == MirrorState.Joining)
             {

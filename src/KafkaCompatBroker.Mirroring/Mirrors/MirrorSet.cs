@@ -101,6 +101,13 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     {
         _refused.IntersectWith(topics.Select(static topic => topic.Name));
         topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
+        foreach (PointTopic topic in topics.Where(topic => _stopped.ContainsKey(topic.Name)))
+        {
+            report.Problem($"{topic.Name} was promoted or stopped here, and the source has a new topic of that name. Delete that at the "
+                + "source, or leave it out with topics.exclude.");
+        }
+
+        topics = Array.FindAll(topics, topic => !_stopped.ContainsKey(topic.Name));
         foreach (PointTopic topic in topics)
         {
             if (topic.Partitions[0].Problem is { } problem) report.Problem($"{topic.Name}: {problem}");

@@ -13,6 +13,8 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 /// <summary>restore --from: chooses a point of a backup, and restores its schemas, its topics and its settings.</summary>
 public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreTerms terms, RestoreRun run, CopyReport report)
 {
+    private readonly ObjectSalvage _intact = new(store, report, terms.AcceptsLoss);
+
     public void Run(long? atMs, bool isExact)
     {
         PointChoice choice = new(store);
@@ -28,7 +30,8 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
             origin = RestoreOrigin.OfPoint(atMs.Value, isExact: true);
         }
 
-        foreach (FormerTopic former in choice.FindLacking(point, terms.Pattern, terms.IsWanted))
+        List<FormerTopic> lacking = choice.FindLacking(point, terms.Pattern, terms.IsWanted);
+        foreach (FormerTopic former in lacking)
         {
             if (former.IsLeftOut) report.Problem($"{former}");
             else report.Warn($"{former}");
@@ -49,12 +52,15 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         foreach (CopyProblem problem in point.Problems.Where(Concerns)) report.Problem($"The backup is incomplete. {problem.Text}");
         if (point.Subjects.Count > 0) report.Try("The schemas were not restored.", () => RestoreSchemas(point.Subjects));
         Dictionary<TopicPartition, PointPartition> logs = point.AllPartitions();
-        ComparedSource source = new(terms.SkipsGroups ? point : EarlierOffsets.Apply(point, choice.Before(point), report), terms.Filter)
+        ComparedSource source = new(point, terms.Filter)
         {
-            OpenLog = partition => LogObjects.AsLog(logs[partition], store.ReadVerified),
+            OpenLog = partition => LogObjects.AsLog(logs[partition], stored => _intact.Read(partition, stored).ToArray()),
             Schemas = schemas is { Partitions: [var log, ..] } ? (schemas, LogObjects.AsLog(log, store.ReadVerified)) : null,
         };
-        CopiedTopic[] topics = run.Run(source, origin);
+
+        // A topic that a selection has left out was not meant to be in the cut. One that could not be read was.
+        EarlierOffsets earlier = new(choice.Before(point), lacking.FindAll(former => former.IsLeftOut && point.Problems.Count > 0), report);
+        CopiedTopic[] topics = run.Run(source, origin, terms.SkipsGroups ? null : earlier);
         if (terms.Pattern is null && (topics.Length > 0 || !terms.AddsGroups)) RestoreSettings(point.Settings);
         if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;
         report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings.Acls, topics), isOptional: true);

@@ -5,30 +5,32 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Restores;
 
 /// <summary>
-/// The offsets for a point that lacks records. Any group may have written its results there, so all get the offsets of the last point
-/// that lacked none.
+/// The offsets for a restore that lacks records. Any group may have written its results there, so all get the offsets of the last point
+/// of which nothing is lacking.
 /// </summary>
-internal static class EarlierOffsets
+/// <param name="earlier">The points before the restored one, newest first.</param>
+/// <param name="leftOut">The wanted topics that only earlier points have.</param>
+/// <param name="report">Gets the warning.</param>
+internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<FormerTopic> leftOut, CopyReport report)
 {
-    /// <param name="point">The wanted topics of the point.</param>
-    /// <param name="earlier">The points before it, newest first.</param>
-    /// <param name="report">Gets the warning.</param>
-    public static Point Apply(Point point, IEnumerable<Point> earlier, CopyReport report)
+    /// <param name="point">The wanted topics. A partition that lacks records has a problem, and ends where they begin.</param>
+    public IReadOnlyList<PointGroup> Choose(Point point)
     {
         PointTopic[] lacking = [.. point.Topics.Where(static topic => !topic.IsComplete())];
+        string[] names = [.. lacking.Select(static topic => topic.Name), .. leftOut.Select(static former => former.Name)];
         Dictionary<TopicPartition, PointPartition> partitions = point.AllPartitions();
         PointGroup[] groups = PointGroup.Within(point.Groups, name => partitions.ContainsKey(new(name, 0)));
-        if (lacking.Length == 0 || groups.Length == 0) return point;
-        Point? cut =
-            earlier.FirstOrDefault(each => each.Selection == point.Selection && Array.TrueForAll(lacking, topic => Had(each, topic)));
+        if (names.Length == 0 || groups.Length == 0) return groups;
+        Point? cut = earlier.FirstOrDefault(each => (each.Selection is null || each.Selection == point.Selection)
+            && leftOut.All(former => each.TimeMs <= former.LastPointMs) && Array.TrueForAll(lacking, topic => Had(each, topic)));
         HashSet<string> replaced = [.. (cut?.TopicsLackingIn(point) ?? []).Select(static topic => topic.Name)];
         var before = PointGroup.Within(cut?.Groups ?? [], name => !replaced.Contains(name))
             .SelectMany(static group => group.Offsets.Select(offset => ((group.Id, offset.Key()), offset))).ToDictionary();
         report.Warn(
-            $"The point lacks records of {CopyReport.Some(lacking.ToArray(static topic => topic.Name))}. So that no work is skipped, "
+            $"The restore lacks records of {CopyReport.Some(names)}. So that no work is skipped, "
             + (cut is null ? "groups begin at the start of their topics" : $"groups get their offsets of {CopyReport.Time(cut.TimeMs)}")
-            + ". A restore that leaves those topics out sets the later offsets.");
-        return point with { Groups = groups.ToArray(group => group with { Offsets = group.Offsets.ToArray(each => Lower(group, each)) }) };
+            + ". A repeated restore that has those records, or leaves those topics out, sets the later offsets.");
+        return groups.ToArray(group => group with { Offsets = group.Offsets.ToArray(each => Lower(group, each)) });
 
         GroupOffset Lower(PointGroup group, GroupOffset offset)
         {

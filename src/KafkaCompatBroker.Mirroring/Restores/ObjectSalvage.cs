@@ -32,8 +32,8 @@ public sealed class ObjectSalvage(IBackupStore store, CopyReport report, bool ac
         if (lost.Count == 0) report.Warn($"{damage} All its records are intact.");
         foreach (LogRange range in lost)
         {
-            report.Problem($"{partition}: the offsets {range.Start} to {range.End - 1} are lost. {damage} A key that was erased there "
-                + "returns, and a transaction that ended there now ends as its producer's next one does.");
+            report.Problem($"{partition}: the offsets {range.Start} to {range.End - 1} are lost. {damage} No group writes them again. "
+                + "A key that was erased there returns, and a transaction that ended there now ends as its producer's next one does.");
         }
 
         return intact;

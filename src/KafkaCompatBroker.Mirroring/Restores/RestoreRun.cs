@@ -18,10 +18,13 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
     private readonly RestoreSteps _steps = new(cluster, report, startCopier);
     private readonly SortedSet<string> _unfinished = new(StringComparer.Ordinal);
 
-    public void Run(Point point, RestoreOrigin origin) => Run(new ComparedSource(point, terms.Filter), origin);
+    // The unfinished topics that lack nothing themselves.
+    private readonly HashSet<string> _held = [];
+
+    public void Run(Point point, RestoreOrigin origin) => Run(new ComparedSource(point, terms.Filter), origin, earlier: null);
 
     /// <summary>Returns the topics that it has worked on.</summary>
-    internal CopiedTopic[] Run(ComparedSource source, RestoreOrigin origin)
+    internal CopiedTopic[] Run(ComparedSource source, RestoreOrigin origin, EarlierOffsets? earlier)
     {
         MirrorTopics mirrors = new(cluster, report);
         RestorePlan plan = new(cluster, mirrors, report, terms.PropertiesOf(source.Point, cluster), origin, terms);
@@ -36,6 +39,7 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         plan.Finished.AddRange(isStopped[true].Select(topic => topic with { Note = stopped[topic.Note.TopicId] }));
         topics = [.. isStopped[false]];
         Array.ForEach(topics, ReportLacks);
+        if (earlier is not null) source = source with { Point = HoldBack(source.Point, topics, earlier) };
 
         // A higher offset is set back too: a consumer that kept running may have begun at the end of a partition that was being filled.
         PointGroup[] groups = SetOffsets(source.Point, topics, static (group, ours) => group.Offsets.Except(ours));
@@ -48,20 +52,33 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         if (!terms.AddsGroups) SetOffsets(source.Point, finished, WarnOfLacking);
         PointGroup[] added = terms.AddsGroups ? SetOffsets(source.Point, finished, ChooseLacking) : [];
         string[] restored = mirrors.Stop(Whole().ToArray(static topic => topic.Note));
-        foreach (CopiedTopic topic in topics.Except(Whole()))
-        {
-            string wayOut = topic.Source.IsComplete() || origin.Kind != MirrorSourceKind.Backup
-                ? "Run this again" : "Delete it and restore an earlier point with --at";
-            report.Problem($"{topic.Note.Name} is incomplete and accepts no producers. {wayOut}, or accept it: "
-                + $"kafka-broker mirror stop --topics {topic.Note.Name}");
-        }
-
+        foreach (CopiedTopic topic in topics.Except(Whole())) ReportUnfinished(topic, origin);
         report.Say(
             $"Restored {CopyReport.Count(restored.Length, "topic")} with {CopyReport.Size(_steps.Bytes)}, "
             + $"and the offsets of {CopyReport.Count(groups.Concat(added).DistinctBy(static each => each.Id).Count(), "group")}.");
         return topics;
 
         IEnumerable<CopiedTopic> Whole() => topics.Where(topic => !_unfinished.Contains(topic.Note.Name));
+    }
+
+    /// <summary>A topic whose groups get earlier offsets stays a copy, so that a later command may still set those of the point.</summary>
+    private Point HoldBack(Point point, CopiedTopic[] topics, EarlierOffsets earlier)
+    {
+        PointTopic[] restored = point.Topics.ToArray(topic => topic with
+        {
+            Partitions = topic.Keys().ToArray(key => !_steps.Failures.TryGetValue(key, out string? failure)
+                ? topic.Partitions[key.Partition]
+                : topic.Partitions[key.Partition] with { Problem = failure, End = _steps.Ends.GetValueOrDefault(key) }),
+        });
+        IReadOnlyList<PointGroup> groups = earlier.Choose(point with { Topics = restored });
+        HashSet<string> lowered = [.. Positions(groups).Except(Positions(point.Groups)).Select(static each => each.Offset.Topic)];
+        _held.UnionWith(
+            topics.Where(topic => lowered.Contains(topic.Source.Name)).Select(static topic => topic.Note.Name).Except(_unfinished));
+        _unfinished.UnionWith(_held);
+        return point with { Groups = groups };
+
+        static IEnumerable<(string, GroupOffset Offset)> Positions(IEnumerable<PointGroup> all) =>
+            all.SelectMany(static group => group.Offsets.Select(offset => (group.Id, offset)));
     }
 
     private IEnumerable<GroupOffset> WarnOfLacking(PointGroup group, IReadOnlyList<GroupOffset> ours)
@@ -81,6 +98,17 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         }
 
         return group.Offsets.Where(offset => !here.ContainsKey(offset.Key()));
+    }
+
+    private void ReportUnfinished(CopiedTopic topic, RestoreOrigin origin)
+    {
+        string name = topic.Note.Name;
+        string state = _held.Contains(name) ? "is whole, but accepts no producers while its groups have earlier offsets"
+            : "is incomplete and accepts no producers";
+        string wayOut = _held.Contains(name) ? "Run this again without the incomplete topics"
+            : topic.Source.IsComplete() || origin.Kind != MirrorSourceKind.Backup ? "Run this again"
+            : "Delete it and restore an earlier point with --at";
+        report.Problem($"{name} {state}. {wayOut}, or accept it: kafka-broker mirror stop --topics {name}");
     }
 
     private void ReportLacks(CopiedTopic topic)

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Comparing;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
-using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Restores;
@@ -33,12 +32,12 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
         // One that has a problem may still have earlier records. Tiered topics come last, because they take whatever room there is.
         List<Pending> pending =
         [
-            .. from topic in topics.OrderBy(IsTiered)
+            .. from topic in topics.OrderBy(static topic => topic.IsTiered)
                from key in topic.Source.Keys()
                where topic.Source.Partitions[key.Partition] is not { Problem: not null, End: 0 }
                select new Pending(topic, key, topic.Source.Partitions[key.Partition]),
         ];
-        int timeoutMs = topics.Any(IsTiered) ? UploadTimeoutMs : 0;
+        int timeoutMs = topics.Any(static topic => topic.IsTiered) ? UploadTimeoutMs : 0;
         for (long sinceMs = report.NowMs; pending.Count > 0;)
         {
             PartitionCopy[] step = watchesRoom ? [.. PlanStep(pending)] : pending.ToArray(static each => each.UpTo(each.Stored.End));
@@ -58,8 +57,6 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
         report.ShowProgress(null);
         foreach (Pending each in pending) Failures[each.Key] = "A disk is nearly full. Make room, or take the risk with --force.";
     }
-
-    private static bool IsTiered(CopiedTopic topic) => TopicProperties.IsTiered(topic.Rules.ForCopy(topic.Source.Properties));
 
     private IEnumerable<PartitionCopy> PlanStep(List<Pending> pending)
     {
@@ -101,7 +98,7 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
         private CopyRules Rules => new()
         {
             IsForCluster = true,
-            PieceBytesMax = IsTiered(Topic) && Topic.Rules.ForCopy(Topic.Source.Properties).TryGetValue("segment.bytes", out string? bytes)
+            PieceBytesMax = Topic.IsTiered && Topic.Rules.ForCopy(Topic.Source.Properties).TryGetValue("segment.bytes", out string? bytes)
                 ? long.Parse(bytes, CultureInfo.InvariantCulture) : long.MaxValue,
         };
 

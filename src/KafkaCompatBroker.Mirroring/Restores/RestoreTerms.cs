@@ -22,6 +22,8 @@ public sealed record RestoreTerms(CopyFilter Filter, IReadOnlyDictionary<string,
     /// <summary>Whether topics that have already been restored get the offsets that their groups lack.</summary>
     public bool AddsGroups { get; init; }
 
+    public bool AcceptsLoss { get; init; }
+
     public bool IgnoresRoom { get; init; }
 
     /// <summary>A dot in a pattern stands for any character, but with --as the one name is meant.</summary>

@@ -16,7 +16,7 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
     private const string DeleteRetentionMs = "delete.retention.ms";
     private const string CleanupPolicy = "cleanup.policy";
     private const string MinInSyncReplicas = "min.insync.replicas";
-    private const string RemoteStorage = "remote.storage.enable";
+    public const string RemoteStorage = "remote.storage.enable";
     private const long DeleteRetentionDefaultMs = 86_400_000;
 
     /// <summary>Whether the source is the same cluster, whose defaults the topic was set against.</summary>
@@ -62,10 +62,12 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         Own = [.. Own.Union(own.Split(',', StringSplitOptions.RemoveEmptyEntries)).Order(StringComparer.Ordinal)],
     };
 
-    /// <summary>Whether the copy may lack a batch that its source has: its retention was chosen, or that of both has expired it.</summary>
-    public bool ExplainsDeletion(IReadOnlyDictionary<string, string> source, Func<long> readTimestampMs, long nowMs) =>
-        Own.Contains(RetentionMs) || Own.Contains(RetentionBytes) || (HasPolicy(source, "delete") && Number(source, RetentionBytes) >= 0)
-        || (ExpiredBeforeMs(source, nowMs) is { } beforeMs && readTimestampMs() < beforeMs);
+    /// <summary>Whether the operator has set the copy's retention.</summary>
+    public bool HasOwnRetention => Own.Contains(RetentionMs) || Own.Contains(RetentionBytes);
+
+    /// <summary>The size beyond which retention deletes segments; null if it deletes none for their size.</summary>
+    public static long? RetainedBytes(IReadOnlyDictionary<string, string> properties) =>
+        HasPolicy(properties, "delete") && Number(properties, RetentionBytes) is >= 0 and var bytes ? bytes : null;
 
     public bool IsOverridden(string name) => overrides.ContainsKey(name);
 

@@ -21,6 +21,7 @@ internal sealed class RestoreTarget(GivenOptions given, ClusterAccess cluster, C
         ReplicationFactor = CopyOptions.ReplicationFactor(given) ?? -1,
         SkipsGroups = given.Has(SkipGroups.Name),
         AddsGroups = given.Has(AddGroups.Name),
+        AcceptsLoss = given.Has(AcceptLoss.Name),
         IgnoresRoom = given.Has(Force.Name),
     };
 

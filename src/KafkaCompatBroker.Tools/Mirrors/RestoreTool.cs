@@ -34,7 +34,7 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
     {
         using BackupStore store =
             StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
-        RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, given.Has(AcceptLoss.Name))));
+        RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, Terms.AcceptsLoss)));
         new BackupRestore(cluster, store, Terms, run, report).Run(CopyOptions.Time(given), given.Has(Exact.Name));
     }
 

@@ -90,11 +90,11 @@ internal sealed class BackupOperator(CopyHistory history)
         Require(backup.IsSuccess, "a healthy source can be backed up", backup);
     }
 
-    private ModelCommand Restore(RestoreTerms terms, long? atMs = null, bool isExact = false, bool acceptsLoss = false) => history.Run(
+    private ModelCommand Restore(RestoreTerms terms, long? atMs = null, bool isExact = false) => history.Run(
         "restore",
         command =>
         {
-            RestoreRun run = new(Copy, terms, command, () => command.Start(new(history, null, new(Store, command, acceptsLoss))));
+            RestoreRun run = new(Copy, terms, command, () => command.Start(new(history, null, new(Store, command, terms.AcceptsLoss))));
             new BackupRestore(Copy, Store, terms, run, command).Run(atMs, isExact);
         },
         history.DrawKill(3_000));
@@ -105,6 +105,7 @@ internal sealed class BackupOperator(CopyHistory history)
         long large = newest.Topics.FirstOrDefault(static topic => topic.Name == Applications.Large)
             ?.AllObjects().Sum(each => each.Bytes) ?? 0;
         if (large > 20_000) Copy.Mirrors.DiskBytes = newest.Bytes() - (large / 2);
+        if (history.Has(CopyFeatures.DamagedStore) && Store.Objects.Count > 0 && Random.Chance(500)) Store.Objects.Remove(DrawObject());
         ModelCommand verify = history.Run("verify", command => new BackupVerification(Store, command, static _ => { }).Run(atMs: null));
         Require(verify.Lines[^1].Contains(CopyReport.Time(newest.TimeMs), StringComparison.Ordinal), "one rule chooses a point", verify);
         if (history.Has(CopyFeatures.TwoCommands)) history.SecondCommand = () => Restore(Whole);
@@ -117,7 +118,7 @@ internal sealed class BackupOperator(CopyHistory history)
         Require(restore.IsSuccess == isWhole, "an intact point is restored, and no other", $"{verify}; {restore}");
 
         // The operator may accept an incomplete point.
-        if (!history.Has(CopyFeatures.DamagedStore) && Copy.Topics.ContainsKey(Applications.Results)) _promises.CheckWork();
+        if (Copy.Topics.ContainsKey(Applications.Results)) _promises.CheckWork();
         if (!restore.IsSuccess || newest.Topics.Count == 1) return;
         _promises.CheckWhole(restore);
         Require(Copy[Applications.Input].End >= _savedInput, "a restore has what the last backup had", _savedInput);
@@ -141,7 +142,7 @@ internal sealed class BackupOperator(CopyHistory history)
         byte[] bytes = Store.Objects[Random.Pick(objects).Key].Bytes;
         bytes[Random.Next(bytes.Length)] ^= (byte)(1 << Random.Next(8));
         Require(!Restore(Whole).IsSuccess, "damage is named", Applications.Input);
-        ModelCommand restore = Restore(Whole, acceptsLoss: true);
+        ModelCommand restore = Restore(Whole with { AcceptsLoss = true });
         _promises.CheckRecords();
         HashSet<ModelRecord> restored = [.. Copy[Applications.Input].Committed()];
         int lost = history.Source[Applications.Input].Batches.Count(batch => !restored.IsSupersetOf(batch.Records));

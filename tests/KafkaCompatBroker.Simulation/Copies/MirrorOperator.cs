@@ -184,6 +184,7 @@ internal sealed class MirrorOperator(CopyHistory history)
         string topic = Random.Pick([Table.Name, Applications.Events]);
         history.Source.Topics[topic].Properties["cleanup.policy"] = "delete";
         history.Source.Topics[topic].Properties["retention.ms"] = "86400000";
+        if (Random.Chance(500)) history.Source.Topics[topic].Properties["retention.bytes"] = "1000000000";
         if (topic == Table.Name) Copy[topic].Compact(tombstonesBefore: 0);
         else Copy[topic].DeleteBefore(Copy[topic].Start + 1);
         Mirror(Random.Next(2_000));

@@ -268,6 +268,7 @@ public sealed class MirrorTests : IAsyncLifetime
         await MirrorUntilAsync("mirror describe", "held back: billing");
 
         Assert.Equal(-1, _new.Committed("billing", "orders"));
+        await _new.FailsAsync($"mirror promote {Source()}", "Delete that at the source");
     }
 
     [Fact]

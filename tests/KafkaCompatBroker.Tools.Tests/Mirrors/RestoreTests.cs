@@ -28,14 +28,16 @@ public sealed class RestoreTests : IAsyncLifetime
     [Fact]
     public async Task One_damaged_batch_costs_that_batch()
     {
+        await _cluster.CommitAsync("shop", "orders", 2);
         await _cluster.RunAsync(Backup);
         await DamageMiddleAsync();
 
-        await _cluster.FailsAsync(Restore, "--accept-loss restores");
-        await _cluster.FailsAsync($"{Restore} --accept-loss", "the offsets 1 to 1 are lost");
+        await _cluster.FailsAsync($"{Restore} --skip-groups", "--accept-loss restores");
+        await _cluster.FailsAsync($"{Restore} --accept-loss --skip-groups", "the offsets 1 to 1 are lost");
+        await _cluster.FailsAsync($"{Restore} --accept-loss --add-groups", "are lost");
         await _cluster.WriteAsync("copy", "here");
 
-        Assert.Equal("0=a 2=c 3=here", _cluster.Read("copy"));
+        Assert.Equal(("0=a 2=c 3=here", 2), (_cluster.Read("copy"), _cluster.Committed("shop", "copy")));
     }
 
     [Fact]
@@ -148,6 +150,25 @@ public sealed class RestoreTests : IAsyncLifetime
         await _cluster.RunAsync($"delete-records --offset-json-file {plan}");
 
         await _cluster.FailsAsync($"restore --from {_store.Path}", "has deleted records that the backup has");
+        await _cluster.CommitAsync("purger", "orders", 3);
+        await _cluster.RunAsync($"restore --from {_store.Path}");
+    }
+
+    [Fact]
+    public async Task A_topic_that_could_not_be_read_holds_back_the_offsets_until_it_is_left_out()
+    {
+        await _cluster.Node.CreateTopicAsync("invoices");
+        await _cluster.CommitAsync("billing", "orders", 1);
+        await _cluster.RunAsync(Backup);
+        await _cluster.RunAsync("acls --add --deny-principal User:* --operation Describe --topic invoices");
+        await _cluster.CommitAsync("billing", "orders", 3);
+        await _cluster.FailsAsync(Backup, "no longer listed");
+        await _cluster.RunAsync("topics --delete --topic orders");
+
+        await _cluster.FailsAsync($"restore --from {_store.Path}", "its groups have earlier offsets");
+        Assert.Equal(1, _cluster.Committed("billing", "orders"));
+        await _cluster.RunAsync($"restore --from {_store.Path} --topics orders");
+        Assert.Equal(3, _cluster.Committed("billing", "orders"));
     }
 
     private async Task DamageMiddleAsync(string folder = "logs")
