@@ -22,6 +22,7 @@ internal static class Program
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
         try
         {
+            using BackupHeap? heap = arguments is ["backup", ..] ? new() : null;
             return arguments is [var name, .. var rest] && Toolbox.Run(name, rest, ToolStreams.Open) is { } exitCode
                 ? exitCode : Run(HostOptions.Parse(arguments));
         }
