@@ -313,6 +313,21 @@ public sealed class BackupTests : IAsyncLifetime
         Assert.Contains("earliest", (await _new.RunAsync("configs --describe --group queue")).Output);
     }
 
+    /// <summary>Its newest point is an incomplete one of --topics, and only its oldest has the topic "gone".</summary>
+    [Fact]
+    public async Task A_store_that_the_build_545b2a84_wrote_is_restored()
+    {
+        string recorded = Path.Combine(Folders.Repository, "tests", "KafkaCompatBroker.Tools.Tests", "Mirrors", "format-1-545b2a84");
+        const string Advice = "--at 2026-12-29T14:48:06.555Z --topics gone";
+
+        await ToolRun.OutputAsync($"backup verify --from {recorded}");
+        Assert.Contains(Advice, (await _new.RunAsync($"restore --from {recorded}")).Errors);
+        await _new.RunAsync($"restore --from {recorded} {Advice}");
+
+        Assert.Equal(("0=a 1=b", "0=last", 1), (_new.Read("orders"), _new.Read("gone"), _new.Committed("shop", "orders")));
+        Assert.EndsWith("1=", _new.Read("table"));
+    }
+
     [SeaweedFact]
     public async Task A_bucket_holds_backups()
     {
