@@ -44,6 +44,20 @@ public sealed class BackupTests
     }
 
     [Fact]
+    public void An_outline_hands_out_every_object_and_keeps_none()
+    {
+        Point point = PointOf(Stored(Batch(0, 4), Batch(5, 9)));
+        List<LogObject> first = [];
+        List<LogObject> second = [];
+
+        Assert.Empty(PointFormat.Read(PointFormat.Write(point), first.Add).AllObjects());
+        PointFormat.Read(PointFormat.Write(point), second.Add);
+
+        Assert.Equal(point.AllObjects(), first);
+        Assert.Equal(point.AllObjects(), second);
+    }
+
+    [Fact]
     public void Arbitrary_bytes_are_no_point() => Fuzz.Bytes(
         [PointFormat.Write(PointOf(Stored(Batch(0, 4)))).ToArray()],
         static bytes => Record.Exception(() => PointFormat.Read(bytes)) switch

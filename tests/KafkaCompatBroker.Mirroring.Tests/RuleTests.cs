@@ -101,6 +101,7 @@ public sealed class RuleTests
     [InlineData("retention.ms=-1", "-1")]
     [InlineData("segment.bytes=14", "1048576")]
     [InlineData("segment.bytes=18446744073709551615", "2147483647")]
+    [InlineData("cleanup.policy=none", "")]
     [InlineData("compression.type=none", "uncompressed")]
     [InlineData("min.cleanable.dirty.ratio=-1", null)]
     public void A_value_of_another_product_becomes_the_nearest_that_is_allowed(string property, string? nearest)

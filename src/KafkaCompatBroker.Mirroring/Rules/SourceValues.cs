@@ -12,6 +12,9 @@ internal static class SourceValues
         if (ConfigDefinitions.Topic.Find(name) is not { } definition) return null;
         if (IsValid(value)) return value;
         if (name == "compression.type" && value == "none") return "uncompressed";
+
+        // In Kafka 4, an empty policy keeps all records.
+        if (name == "cleanup.policy" && value == "none") return "";
         if (!Int128.TryParse(value, CultureInfo.InvariantCulture, out Int128 wanted)
             || !Int128.TryParse(definition.Default, CultureInfo.InvariantCulture, out Int128 valid))
         {

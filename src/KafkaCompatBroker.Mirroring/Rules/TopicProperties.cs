@@ -103,7 +103,7 @@ public sealed class TopicProperties(CopyFilter filter, IReadOnlyDictionary<strin
         foreach ((string name, string value) in source.Properties.Where(property => IsCopied(property.Key)))
         {
             if (SourceValues.Nearest(name, value) is not { } nearest || nearest == value) continue;
-            report.Warn($"{source.Name}: {name}={value} is not allowed here, and becomes {nearest}; --config sets another value.");
+            report.Warn($"{source.Name}: {name}={value} is not allowed here, and becomes {name}={nearest}; --config sets another.");
         }
     }
 
