@@ -245,14 +245,17 @@ internal sealed class TlsTransport : ITransport
                 await _ciphertext.WriteAsync(CertificateAlert).AsTask().WaitAsync(_factory.ShutdownTimeout, Workers.Time).WithoutHostPool();
             }
         }
-        catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException)
+        catch (Exception cause) when (IsEnd(cause) || cause is TimeoutException or CryptographicException or AuthenticationException)
         {
-            // The peer closed first.
+            // The peer closed first, or a damaged record has ended the session.
         }
-
-        _socket.Dispose();
-        _output.Complete();
-        await _stream.DisposeAsync().WithoutHostPool();
+        finally
+        {
+            // What a failed session throws depends on the system's TLS library, and nobody else closes the socket.
+            _socket.Dispose();
+            _output.Complete();
+            await _stream.DisposeAsync().WithoutHostPool();
+        }
     }
 
     private static bool IsEnd(Exception cause) =>

@@ -169,6 +169,25 @@ public class TransportTests
         Assert.Equal("the handshake took too long", await failure.Task);
     }
 
+    [Fact]
+    public async Task A_damaged_tls_record_closes_the_socket()
+    {
+        await using TestServer server = Start(TestServer.Echo, hasTls: true);
+        using RawClient client = server.Connect();
+        await using NetworkStream ciphertext = new(client.Socket);
+        await using SslStream stream = new(ciphertext, true, static (_, shown, _, _) => shown?.Subject == "CN=test");
+        await stream.AuthenticateAsClientAsync("test");
+        byte[] frame = RawClient.Frame([1]);
+        await stream.WriteAsync(frame);
+        await stream.ReadExactlyAsync(frame);
+
+        client.Send([23, 3, 3, 0, 64, .. new byte[64]]);
+
+        // Some systems send an alert before the close.
+        await ciphertext.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.True(client.IsClosedByServer());
+    }
+
     private static byte[] RandomBytes(Random random, int count)
     {
         byte[] bytes = new byte[count];
