@@ -175,8 +175,7 @@ public class TransportTests
         await using TestServer server = Start(TestServer.Echo, hasTls: true);
         using RawClient client = server.Connect();
         await using NetworkStream ciphertext = new(client.Socket);
-        await using SslStream stream = new(ciphertext, true, static (_, shown, _, _) => shown?.Subject == "CN=test");
-        await stream.AuthenticateAsClientAsync("test");
+        await using SslStream stream = await HandshakeAsync(ciphertext);
         byte[] frame = RawClient.Frame([1]);
         await stream.WriteAsync(frame);
         await stream.ReadExactlyAsync(frame);
@@ -208,8 +207,12 @@ public class TransportTests
     private static async Task<Stream> ConnectAsync(TestServer server, bool hasTls)
     {
         NetworkStream plaintext = new(server.Connect(receiveBufferBytes: 64 * 1024).Socket, ownsSocket: true);
-        if (!hasTls) return plaintext;
-        SslStream stream = new(plaintext, false, static (_, shown, _, _) => shown?.Subject == "CN=test");
+        return hasTls ? await HandshakeAsync(plaintext) : plaintext;
+    }
+
+    private static async Task<SslStream> HandshakeAsync(NetworkStream connection)
+    {
+        SslStream stream = new(connection, false, static (_, shown, _, _) => shown?.Subject == "CN=test");
         await stream.AuthenticateAsClientAsync("test");
         return stream;
     }
