@@ -48,6 +48,7 @@ internal sealed class Housekeeping(
         if (IsDue(ref schedule.TickMs, options.HousekeepingMs, nowMs))
         {
             ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
+            directory.Environment.RecoveryStates?.Tick();
             DeleteDirectories(directory, nowMs);
             directory.Attempt("delete kept records", () => directory.Kept.Tick(nowMs));
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -50,6 +51,8 @@ internal sealed record LoadedLog(
     public LostRange[] Lost { get; init; } = [];
 
     public required UnflushedEnds UnflushedEnds { get; init; }
+
+    public required RecoveryStateFile RecoveryState { get; init; }
 
     public required ReplayMarks ReplayMarks { get; init; }
 }

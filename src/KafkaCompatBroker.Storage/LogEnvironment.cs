@@ -5,6 +5,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Recovery;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -36,6 +37,9 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     /// <summary>Null outside a log store.</summary>
     internal KeptLogs? Kept { get; set; }
+
+    /// <summary>Null outside a log store.</summary>
+    internal RecoveryStateQueue? RecoveryStates { get; set; }
 
     /// <summary>The logs that have changed since their last periodic work.</summary>
     internal ConcurrentQueue<TopicPartition> Changed { get; } = new();

@@ -96,7 +96,7 @@ internal sealed class LogFiles
             }
 
             bool deleted = name.EndsWith(SegmentName.DeletedSuffix, StringComparison.Ordinal)
-                && !name.EndsWith(SegmentName.ChecksumSuffix, StringComparison.Ordinal);
+                && !name.EndsWith(SegmentName.ChecksumSuffix, StringComparison.Ordinal) && name != RecoveryState.FileName;
             if (cleaned || (deleted && !SegmentName.TryParse(name, UnflushedEnds.Suffix, out _)))
             {
                 store.Delete(Path.Combine(directory, name));

@@ -1,7 +1,9 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -9,7 +11,8 @@ namespace KafkaCompatBroker.Storage;
 /// <summary>
 /// Loads a log from its files. After a clean shutdown it only finds the end. Otherwise it reads every segment that reaches above the
 /// recovery point, and rebuilds indexes, producer state and epochs. Damage below the recovery point affects no other batch. Above it, the
-/// log is truncated at the first batch that is torn, damaged or out of order, and the truncated bytes are set aside.
+/// log is truncated at the first batch that is torn, damaged or out of order, and the truncated bytes are set aside. A
+/// <see cref="RecoveryState"/> saves the reading of what it covers.
 /// </summary>
 internal sealed class LogRecovery
 {
@@ -32,6 +35,8 @@ internal sealed class LogRecovery
 
     // The segments from which producer state was made over damage, and must be made again.
     private readonly ReplayMarks _replayMarks;
+
+    private readonly RecoveryStateFile _stateFile;
 
     // The epochs as their file had them, before recovery changes any. They tell the epochs of damaged batches.
     private readonly EpochHistory _checkpointedEpochs = new();
@@ -68,6 +73,7 @@ internal sealed class LogRecovery
         _epochs = new EpochLog(environment, directory);
         _unflushed = new UnflushedEnds(environment.Store, directory);
         _setAside = new SetAsideFiles(environment, directory, nowMs);
+        _stateFile = new RecoveryStateFile(environment.Store, directory);
         _replayMarks = new ReplayMarks(environment.Store, directory);
     }
 
@@ -105,10 +111,11 @@ internal sealed class LogRecovery
         {
             UnflushedEnds = _unflushed,
             ReplayMarks = _replayMarks,
+            RecoveryState = _stateFile,
         };
     }
 
-    private LoadedLog Load(in LogCheckpoint checkpoint)
+    private LogFiles CollectFiles()
     {
         LogFiles files = LogFiles.Collect(_environment.Store, _directory);
         _mayHaveGaps = _config.IsCompacted || files.HasGapMark;
@@ -118,6 +125,12 @@ internal sealed class LogRecovery
         _indexed = files.Indexed;
         _epochs.Load(files);
         _checkpointedEpochs.Load(_epochs.History.Entries);
+        return files;
+    }
+
+    private LoadedLog Load(in LogCheckpoint checkpoint)
+    {
+        LogFiles files = CollectFiles();
         _highWatermark = Math.Max(0, checkpoint.HighWatermark);
         _cleanEnd = checkpoint.CleanShutdown ? checkpoint.RecoveryPoint : 0;
         _segments.Replace(files.BaseOffsets.ToArray(OpenSegment));
@@ -131,11 +144,13 @@ internal sealed class LogRecovery
             AddEmpty(logStartOffset);
         }
 
-        long trustedEnd = Math.Min(checkpoint.CleanShutdown ? long.MaxValue : checkpoint.RecoveryPoint, _replayMarks.First);
+        RecoveredPrefix? prefix = ConfirmState(files, checkpoint, logStartOffset);
+        long syncedEnd = Math.Max(checkpoint.RecoveryPoint, prefix?.LastBaseOffset ?? 0);
+        long trustedEnd = Math.Min(checkpoint.CleanShutdown ? long.MaxValue : syncedEnd, _replayMarks.First);
         int trusted = trustedEnd == long.MaxValue ? LoadClean(files.BaseOffsets) : LoadTrusted(files.BaseOffsets, trustedEnd);
-        long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : Math.Max(checkpoint.RecoveryPoint, files.SnapshotEnd);
+        long flushedEnd = checkpoint.CleanShutdown ? long.MaxValue : Math.Max(syncedEnd, files.SnapshotEnd);
         long logEndOffset = trusted == files.BaseOffsets.Length
-            ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset, flushedEnd);
+            ? _segments.Active.End.NextOffset : Recover(files.BaseOffsets, trusted, logStartOffset, flushedEnd, prefix);
         if (logEndOffset < Math.Max(logStartOffset, checkpoint.HighWatermark))
         {
             _environment.Run.NoteLoss();
@@ -152,12 +167,13 @@ internal sealed class LogRecovery
         }
 
         CheckEnd(logEndOffset);
+        _stateFile.DeleteIfAbove(logEndOffset);
         _producers.RemoveStray(_segments.All.ToArray().Select(segment => segment.BaseOffset).ToHashSet());
         _epochs.RebuildIfDamaged(_segments.All, isRequired: _config.Tiering is not null);
         _epochs.Changed(_epochs.History.TruncateFromEnd(logEndOffset));
         _epochs.Changed(_epochs.History.TruncateFromStart(logStartOffset));
         bool clean = checkpoint.CleanShutdown && trusted == files.BaseOffsets.Length;
-        long recoveryPoint = clean ? logEndOffset : Math.Min(checkpoint.RecoveryPoint, logEndOffset);
+        long recoveryPoint = clean ? logEndOffset : Math.Min(syncedEnd, logEndOffset);
         if (_unflushed.Remove(end => end <= recoveryPoint || end > logEndOffset))
         {
             _environment.Store.SyncDirectory(_directory);
@@ -167,6 +183,7 @@ internal sealed class LogRecovery
         {
             UnflushedEnds = _unflushed,
             ReplayMarks = _replayMarks,
+            RecoveryState = _stateFile,
             IsCheckpointAhead = trusted < files.BaseOffsets.Length && checkpoint.RecoveryPoint > files.BaseOffsets[trusted],
             Lost = files.Lost,
             HasGapMark = files.HasGapMark,
@@ -176,6 +193,17 @@ internal sealed class LogRecovery
             IsRecovered = !checkpoint.CleanShutdown,
             IsCheckpointBeyondEnd = checkpoint.RecoveryPoint > logEndOffset,
         };
+    }
+
+    // Null unless recovery is needed, and may begin at the state.
+    private RecoveredPrefix? ConfirmState(LogFiles files, in LogCheckpoint checkpoint, long logStartOffset)
+    {
+        if (_stateFile.Load(files) is not { } state || checkpoint.CleanShutdown || _replayMarks.First != long.MaxValue) return null;
+        int at = Array.IndexOf(files.BaseOffsets, state.BaseOffset);
+        long passed = Math.Max(checkpoint.RecoveryPoint, state.End.NextOffset - 1);
+        bool isOutdated = at < 0 || (at + 1 < files.BaseOffsets.Length && files.BaseOffsets[at + 1] <= passed);
+        return isOutdated
+            ? null : RecoveredPrefix.TryConfirm(_environment.Store, state, _segments.All[at], _checkpointedEpochs, logStartOffset);
     }
 
     // A log that has never had a record below its first segment has lost none: it was moved here, or began at its leader's start.
@@ -343,12 +371,14 @@ internal sealed class LogRecovery
         return true;
     }
 
-    private long Recover(long[] baseOffsets, int first, long logStartOffset, long flushedEnd)
+    private long Recover(long[] baseOffsets, int first, long logStartOffset, long flushedEnd, RecoveredPrefix? prefix)
     {
         long start = baseOffsets[first];
         _segments.Replace(_segments.All[..(first + 1)].ToArray());
         RebuildBefore(start, logStartOffset);
-        _epochs.Changed(_epochs.History.TruncateFromEnd(start));
+        if (prefix is null) _stateFile.DeleteIfAbove(0);
+        else _producers.States.Load(prefix.State.Producers, prefix.State.End.NextOffset);
+        _epochs.Changed(_epochs.History.TruncateFromEnd(prefix?.LastBaseOffset ?? start));
         for (int at = first; at < baseOffsets.Length; at++)
         {
             Segment segment = at == first ? _segments.Active : OpenSegment(baseOffsets[at]);
@@ -374,7 +404,7 @@ internal sealed class LogRecovery
                 continue;
             }
 
-            SegmentTail tail = recovery.Recover(flushedEnd, _cleanEnd);
+            SegmentTail tail = recovery.Recover(flushedEnd, _cleanEnd, at == first ? prefix : null);
             int valid = segment.SizeBytes;
             bool isCut = tail != SegmentTail.Empty;
             bool isTorn = isLast && tail == SegmentTail.Torn;

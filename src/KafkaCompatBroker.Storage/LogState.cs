@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -34,6 +35,7 @@ internal sealed class LogState
         Producers = loaded.Producers;
         Epochs = loaded.Epochs;
         Flusher = new LogFlusher(environment, directory, loaded);
+        RecoveryState = loaded.RecoveryState;
         Gaps = new GapMark(environment.Store, loaded.HasGapMark);
         RecoveredEnd = loaded.IsRecovered ? loaded.LogEndOffset : 0;
         _config = config;
@@ -71,6 +73,8 @@ internal sealed class LogState
     public EpochLog Epochs { get; }
 
     public LogFlusher Flusher { get; }
+
+    public RecoveryStateFile RecoveryState { get; }
 
     public GapMark Gaps { get; }
 

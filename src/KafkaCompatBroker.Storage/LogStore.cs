@@ -52,6 +52,7 @@ public sealed class LogStore : IDisposable
         Futures = new FutureLogs(_logs, _deletions, _housekeeping, logger);
         foreach (LogDirectory directory in directories)
         {
+            directory.Environment.RecoveryStates = new(directory.Environment.Lane, time, options);
             directory.Environment.Failed += _ => OnDirectoryFailed();
             directory.Environment.CleanedOffsetLowered += () => _housekeeping.RequireCleaned(directory);
             directory.Environment.RecoveryPointLowered += () => _housekeeping.WriteLoweredRecoveryPoint(directory);

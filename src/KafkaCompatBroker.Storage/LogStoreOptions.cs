@@ -44,6 +44,12 @@ public sealed record LogStoreOptions
     /// <summary>How often flush.ms, delayed deletions and idle segments are looked at.</summary>
     public long HousekeepingMs { get; init; } = 1_000;
 
+    /// <summary>A log gets a new recovery state when a start after a crash would have to read this much of its active segment.</summary>
+    public int RecoveryStateBytesMin { get; init; } = 256 * 1024;
+
+    /// <summary>How long the log waits for that state. Linux writes dirty pages after the same time, so the sync adds few writes.</summary>
+    public long RecoveryStateMs { get; init; } = 30_000;
+
     /// <summary>A segment that is unused for this long releases its descriptor and indexes.</summary>
     public long IdleMs { get; init; } = 60_000;
 

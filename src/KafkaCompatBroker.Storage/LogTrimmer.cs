@@ -36,6 +36,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
         log.Environment.CompleteOrFence("truncate", () =>
         {
+            log.RecoveryState.DeleteIfAbove(offset);
             Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
             kept?.Take(removed);
             Drop(removed);
@@ -192,6 +193,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         Segment[] old = NewestFirst(log.Segments.All.ToArray());
         log.Environment.CompleteOrFence("truncate", () =>
         {
+            log.RecoveryState.DeleteIfAbove(0);
             kept?.Take(old);
             DelayedDeletions.MarkNow(old);
         });

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 
@@ -22,6 +23,7 @@ public sealed class PartitionLog : IDisposable
     private readonly LogReader _reader;
     private readonly LogAppender _appender;
     private readonly LogTrimmer _trimmer;
+    private readonly RecoveryStateWriter _recoveryStates;
     private readonly int _lastLoadedEpoch;
     private volatile AppendedBatch? _appended;
     private bool _lacksOldestSegments;
@@ -38,6 +40,7 @@ public sealed class PartitionLog : IDisposable
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);
+        _recoveryStates = new RecoveryStateWriter(_log);
         Compactor = new LogCompactor(_log, _reader, _trimmer.Deletions);
         Damage = new LogDamage(_log, _reader, _appender, Compactor, loaded.Lost);
         _lacksOldestSegments = loaded.LacksOldestSegments;
@@ -409,6 +412,7 @@ public sealed class PartitionLog : IDisposable
             _log.Flusher.Exclusive(() => _trimmer.Deletions.Run(nowMs));
         }
 
+        _recoveryStates.Tick(nowMs);
         _appender.ExtendIndexFilesSoon();
         lock (_log.Lock)
         {

@@ -58,6 +58,7 @@ internal static class ProducerReplay
         lock (log.Lock)
         {
             if (log.IsClosed) return;
+            log.RecoveryState.DeleteIfAbove(0);
             lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
         }
     });

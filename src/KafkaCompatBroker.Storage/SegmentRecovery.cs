@@ -1,7 +1,9 @@
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage;
@@ -20,16 +22,19 @@ internal enum SegmentTail
 }
 
 /// <summary>
-/// Reads one segment in full at a start, and makes its indexes, aborted transactions, producer state and epochs anew.
+/// Reads one segment at a start, and makes its indexes, aborted transactions, producer state and epochs anew.
 /// <paramref name="checkpointed"/> has the epochs of the checkpoint file, which is complete below the recovery point.
 /// </summary>
 internal sealed class SegmentRecovery(
     LogEnvironment environment, Segment segment, ProducerStates producers, EpochLog epochs, EpochHistory checkpointed, LogConfig config)
 {
-    private readonly IndexBuilder _indexes = new(segment.BaseOffset, config.IndexIntervalBytes);
-    private readonly TransactionIndex _transactions = new();
     private readonly List<DamagedRange> _damage = [];
+    private IndexBuilder _indexes = new(segment.BaseOffset, config.IndexIntervalBytes);
+    private TransactionIndex _transactions = new();
     private long _nextOffset = segment.BaseOffset;
+
+    // The state from which the recovery continues; null if it reads the whole segment.
+    private RecoveryState? _resumed;
 
     /// <inheritdoc cref="BatchScanner.ExpectsNoGap"/>
     public bool ExpectsNoGap { get; init; }
@@ -57,12 +62,21 @@ internal sealed class SegmentRecovery(
     /// </summary>
     /// <param name="flushedEnd">Everything below was on the device.</param>
     /// <param name="cleanEnd">See <see cref="BatchScanner.CleanEnd"/>.</param>
-    public SegmentTail Recover(long flushedEnd, long cleanEnd)
+    /// <param name="prefix">What need not be read. The producers must have its state.</param>
+    public SegmentTail Recover(long flushedEnd, long cleanEnd, RecoveredPrefix? prefix)
     {
+        if (prefix is not null)
+        {
+            _indexes = new(prefix.Indexes, prefix.State.Largest, config.IndexIntervalBytes);
+            (_resumed, _nextOffset, _transactions) = (prefix.State, prefix.LastBaseOffset, prefix.Transactions);
+        }
+
         ISegmentFile file = segment.File;
         int length = file.FileLength;
-        using var scanner = new BatchScanner(file.ReadInto, length, segment.BaseOffset, segment.OffsetLimit)
+        using var scanner = new BatchScanner(file.ReadInto, length, _nextOffset, segment.OffsetLimit)
         {
+            // The last batch of the prefix is read too, because each batch is checked against the one before it.
+            Position = _resumed?.LastBatchPosition ?? 0,
             CleanEnd = cleanEnd,
             ExpectsNoGap = ExpectsNoGap,
             MayEndInLowerEpoch = true,
@@ -131,7 +145,7 @@ internal sealed class SegmentRecovery(
     {
         segment.StartLoaded(nextOffset, sizeBytes, _indexes.Finish(), _transactions);
         segment.IndexesWritten = false;
-        segment.Verified.OnlyFrom(0);
+        segment.Verified.OnlyFrom(_resumed?.LastBatchPosition ?? 0);
         segment.Damage = new SegmentDamage([.. _damage]) { HasBadSectors = hasBadSectors };
         segment.StateMadeOverDamage = _damage.Count > 0 ? made : DerivedState.None;
         segment.Damage.LogOnce(environment.Logger, segment.PathOf(SegmentName.LogSuffix));
@@ -139,9 +153,10 @@ internal sealed class SegmentRecovery(
 
     private void Visit(in RecordBatchView batch, int position)
     {
-        _indexes.Note(position, batch.LastOffset, batch.MaxTimestamp);
         _nextOffset = batch.NextOffset;
         NoteEpoch(batch.PartitionLeaderEpoch, batch.BaseOffset);
+        if (position < _resumed?.End.SizeBytes) return;
+        _indexes.Note(position, batch.LastOffset, batch.MaxTimestamp);
         ProducerReplay.Apply(producers, batch, _transactions);
     }
 

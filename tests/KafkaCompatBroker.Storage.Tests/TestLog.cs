@@ -87,6 +87,14 @@ internal sealed class TestLog : IDisposable
         }
     }
 
+    /// <summary>Waits for the background work that was posted so far.</summary>
+    public void WaitForLane()
+    {
+        using var done = new ManualResetEventSlim();
+        Store.Directories[0].Environment.Lane.Post(done.Set);
+        done.Wait();
+    }
+
     public void Kill() => Store.Dispose();
 
     public void Dispose()

@@ -42,6 +42,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
 
     public int Flushes { get; private set; }
 
+    /// <summary>What was read from segments by calls that may wait for the device.</summary>
+    public long BytesRead { get; private set; }
+
     /// <summary>The lengths for which a segment's write-back was started.</summary>
     public IList<int> WriteBacks { get; } = [];
 
@@ -203,6 +206,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
         {
             store.ThrowIf(store.FailsRead, "read");
             store.DuringDeviceRead?.Invoke();
+            store.BytesRead += destination.Length;
             return inner.ReadInto(position, destination);
         }
 

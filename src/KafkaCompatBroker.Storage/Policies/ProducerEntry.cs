@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Storage.Policies;
 
@@ -102,6 +103,41 @@ public sealed class ProducerEntry(long producerId)
 
     internal ProducerRecord ToRecord() => new(
         ProducerId, ProducerEpoch, LastSequence, LastOffset, LastOffsetDelta, LastTimestampMs, CoordinatorEpoch, TransactionFirstOffset);
+
+    internal static ProducerEntry Load(ref WireReader reader)
+    {
+        var entry = new ProducerEntry(reader.ReadInt64())
+        {
+            ProducerEpoch = reader.ReadInt16(),
+            CoordinatorEpoch = reader.ReadInt32(),
+            LastTimestampMs = reader.ReadInt64(),
+            TransactionFirstOffset = reader.ReadInt64(),
+            _count = reader.ReadInt8(),
+        };
+        for (int at = 0; at < entry._count; at++)
+        {
+            entry._batches[at] = new WrittenBatch(reader.ReadInt32(), reader.ReadInt64(), reader.ReadInt32(), reader.ReadInt64());
+        }
+
+        return entry;
+    }
+
+    internal void Save(WireBuffer buffer)
+    {
+        buffer.WriteInt64(ProducerId);
+        buffer.WriteInt16(ProducerEpoch);
+        buffer.WriteInt32(CoordinatorEpoch);
+        buffer.WriteInt64(LastTimestampMs);
+        buffer.WriteInt64(TransactionFirstOffset);
+        buffer.WriteInt8((sbyte)_count);
+        foreach (WrittenBatch batch in _batches[.._count])
+        {
+            buffer.WriteInt32(batch.LastSequence);
+            buffer.WriteInt64(batch.LastOffset);
+            buffer.WriteInt32(batch.OffsetDelta);
+            buffer.WriteInt64(batch.TimestampMs);
+        }
+    }
 
     private void TakeEpoch(short epoch)
     {

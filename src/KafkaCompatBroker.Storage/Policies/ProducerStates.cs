@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Wire;
+
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>
@@ -249,17 +251,38 @@ public sealed class ProducerStates
         {
             ProducerEntry entry = ProducerEntry.Restore(record);
             HasCopiedMarkers |= entry is { ProducerId: >= CopiedProducerIdMin, CoordinatorEpoch: >= 0 };
-            if (IsExpired(entry, nowMs, expirationMs))
-            {
-                continue;
-            }
-
-            _producers[entry.ProducerId] = entry;
-            if (entry.TransactionFirstOffset >= 0)
-            {
-                _ongoing[entry.TransactionFirstOffset] = entry.ProducerId;
-            }
+            if (!IsExpired(entry, nowMs, expirationMs)) Add(entry);
         }
+    }
+
+    /// <summary>All that a replay of the log would find, including the markers that are not replicated yet.</summary>
+    public byte[] Save()
+    {
+        using WireBuffer buffer = new();
+        buffer.WriteInt32(_producers.Count);
+        foreach (ProducerEntry entry in _producers.Values) entry.Save(buffer);
+        foreach ((long firstOffset, long markerOffset) in _unreplicated)
+        {
+            buffer.WriteInt64(firstOffset);
+            buffer.WriteInt64(markerOffset);
+        }
+
+        return buffer.ToArray();
+    }
+
+    /// <summary>Starts over from what <see cref="Save"/> has returned at <paramref name="endOffset"/>.</summary>
+    public void Load(ReadOnlyMemory<byte> saved, long endOffset)
+    {
+        Clear(endOffset);
+        WireReader reader = new(saved);
+        for (int left = reader.ReadInt32(); left > 0; left--) Add(ProducerEntry.Load(ref reader));
+        while (reader.Remaining > 0) _unreplicated.Add(reader.ReadInt64(), reader.ReadInt64());
+    }
+
+    private void Add(ProducerEntry entry)
+    {
+        _producers[entry.ProducerId] = entry;
+        if (entry.TransactionFirstOffset >= 0) _ongoing[entry.TransactionFirstOffset] = entry.ProducerId;
     }
 
     private static ProducerVerdict CheckMarker(ProducerEntry entry, short producerEpoch, in EndMarker marker, short version)

@@ -1,11 +1,19 @@
 namespace KafkaCompatBroker.Storage.Segments;
 
 /// <summary>Makes both indexes of a segment from its batches, with the entries that appending them would have made.</summary>
-internal sealed class IndexBuilder(long baseOffset, int intervalBytes)
+/// <param name="indexes">The entries of the batches before the first that is noted.</param>
+/// <param name="largest">The largest timestamp of those batches.</param>
+/// <param name="intervalBytes">index.interval.bytes</param>
+internal sealed class IndexBuilder(SegmentIndexes indexes, TimeEntry largest, int intervalBytes)
 {
-    private readonly SegmentIndexes _indexes = new(baseOffset);
-    private TimeEntry _largest = new(-1, -1);
-    private int _lastIndexed;
+    private readonly SegmentIndexes _indexes = indexes;
+    private TimeEntry _largest = largest;
+    private int _lastIndexed = indexes.Offsets.Last.Position;
+
+    public IndexBuilder(long baseOffset, int intervalBytes)
+        : this(new(baseOffset), new(-1, -1), intervalBytes)
+    {
+    }
 
     public void Note(int position, long lastOffset, long maxTimestampMs)
     {

@@ -25,6 +25,9 @@ internal sealed class OffsetIndex(long baseOffset)
 
     public int Count => Volatile.Read(ref _count);
 
+    /// <summary>Describes the entries that it has now. For the writer.</summary>
+    public IndexPrefix Prefix => IndexPrefix.Of(Published);
+
     public IndexEntry Last => _count == 0 ? IndexEntry.Start : EntryOf(_entries[_count - 1]);
 
     /// <summary>The last entry at or below the offset.</summary>

@@ -17,6 +17,9 @@ internal sealed class TimeIndex(long baseOffset)
 
     public int Count => Volatile.Read(ref _count);
 
+    /// <summary>Describes the entries that it has now. For the writer.</summary>
+    public IndexPrefix Prefix => IndexPrefix.Of<TimeEntry>(_entries.AsSpan(0, _count));
+
     public TimeEntry? Last => _count == 0 ? null : _entries[_count - 1];
 
     /// <summary>The last entry whose timestamp is at or below the target; null when there is none.</summary>

@@ -21,6 +21,9 @@ internal sealed class TransactionIndex
 
     public int Count => Volatile.Read(ref _published).Count;
 
+    /// <summary>Describes the entries that it has now. For the writer.</summary>
+    public IndexPrefix Prefix => IndexPrefix.Of(Entries);
+
     /// <summary>-1 without entries.</summary>
     public long LastMarkerOffset => Entries is [.., var last] ? last.LastOffset : -1;
 

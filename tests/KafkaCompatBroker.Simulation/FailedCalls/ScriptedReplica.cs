@@ -181,6 +181,8 @@ internal sealed class ScriptedReplica
             RetentionCheckMs = 1,
             InitialTaskDelayMs = 1,
             HousekeepingMs = 1,
+            RecoveryStateMs = 0,
+            RecoveryStateBytesMin = 1,
         };
         LogStore store = LogStore.Open(options, _time, NullLogger.Instance, _ => Disk, _ => _lane);
         store.Load(_ => _config);

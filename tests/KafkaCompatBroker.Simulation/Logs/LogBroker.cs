@@ -55,6 +55,9 @@ internal sealed class LogBroker
             ReserveBytes = 0,
             IdleMs = random.Next(2) * 10_000,
         };
+
+        // A recovery state syncs the log, which would hide a missing sync elsewhere if every history wrote one.
+        if (_options.IdleMs > 0) _options = _options with { RecoveryStateMs = 0, RecoveryStateBytesMin = 1 };
         (Store, Log) = Start();
     }
 

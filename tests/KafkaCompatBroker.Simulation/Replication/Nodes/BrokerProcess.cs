@@ -29,6 +29,8 @@ internal sealed class BrokerProcess : Actor
         LogStartCheckpointMs = 2_000,
         InitialTaskDelayMs = 1_000,
         RetentionCheckMs = 2_000,
+        RecoveryStateMs = 3_000,
+        RecoveryStateBytesMin = 1,
     };
 
     private static readonly BrokerRegistrationRequest.Feature[] Features =

@@ -1,0 +1,186 @@
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Testing;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+/// <summary>The rule: a start from a recovery state ends as one that reads every batch does, whatever has become of the files.</summary>
+public sealed class RecoveryStateTests : IDisposable
+{
+    private const int LargeBytes = 300_000;
+    private static readonly LogConfig Config = TestLog.Config() with { IndexIntervalBytes = 200, SegmentBytes = 4 * LargeBytes };
+
+    private readonly TestDirectory _home = new();
+    private long _nowMs = TestLog.NowMs;
+    private int _epoch;
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 20)];
+
+    private string StatePath => PathOf(RecoveryState.FileName);
+
+    public void Dispose() => _home.Dispose();
+
+    [Fact]
+    public void A_start_after_a_kill_reads_only_what_follows_the_state()
+    {
+        WriteAndKill();
+
+        Assert.InRange(AssertAsFullRecovery(), 1, LargeBytes / 10);
+    }
+
+    [Fact]
+    public void The_state_outlasts_a_clean_restart()
+    {
+        WriteAndKill();
+        using (TestLog test = TestLog.Open(_home.Path, Config)) test.Store.Close(clean: true);
+        using (TestLog test = TestLog.Open(_home.Path, Config)) AppendSome(test, new Random(2));
+
+        Assert.InRange(AssertAsFullRecovery(), 1, LargeBytes / 10);
+    }
+
+    [Theory]
+    [InlineData(RecoveryState.FileName)]
+    [InlineData("00000000000000000000.index")]
+    [InlineData("00000000000000000000.timeindex")]
+    [InlineData("00000000000000000000.txnindex")]
+    [InlineData(EpochCheckpoint.FileName)]
+    public void A_damaged_file_means_the_full_recovery(string name)
+    {
+        WriteAndKill();
+        byte[] content = File.ReadAllBytes(PathOf(name));
+        content[7] ^= 3;
+        File.WriteAllBytes(PathOf(name), content);
+
+        Assert.True(AssertAsFullRecovery() > LargeBytes);
+    }
+
+    [Fact]
+    public void The_state_of_another_log_with_the_same_sizes_is_not_used()
+    {
+        WriteAndKill();
+        byte[] state = File.ReadAllBytes(StatePath);
+        using (TestLog test = TestLog.Open(_home.Path, Config)) test.Log.TruncateTo(0, _nowMs);
+        Assert.False(File.Exists(StatePath));
+        WriteAndKill();
+        File.WriteAllBytes(StatePath, state);
+
+        Assert.True(AssertAsFullRecovery() > LargeBytes);
+    }
+
+    [Fact]
+    public void Damage_in_what_the_start_has_not_read_is_not_served()
+    {
+        WriteAndKill();
+        string segment = PathOf(SegmentName.Of(0, SegmentName.LogSuffix));
+        byte[] content = File.ReadAllBytes(segment);
+        content[LargeBytes / 2] ^= 1;
+        File.WriteAllBytes(segment, content);
+
+        using TestLog test = TestLog.Open(_home.Path, Config);
+
+        Assert.Equal(ReadStatus.Corrupt, test.Log.Read(0, int.MaxValue, long.MaxValue, atLeastOneBatch: true).Status);
+        Assert.Equal(test.Log.LogEndOffset - 1, TestLog.ReadAll(test.Log, 1).Count);
+    }
+
+    [Fact]
+    public void A_retry_of_any_of_the_last_five_batches_is_still_a_duplicate()
+    {
+        byte[][] batches = [.. Enumerable.Range(0, ProducerEntry.BatchesKept).Select(sequence => Batches.Produced(1, 0, sequence))];
+        using (TestLog test = TestLog.Open(_home.Path, Config))
+        {
+            test.Append(Batches.Sized(LargeBytes));
+            Array.ForEach(batches, batch => test.Append(batch));
+            PassTime(test);
+        }
+
+        using TestLog reopened = TestLog.Open(_home.Path, Config);
+
+        Assert.True(File.Exists(StatePath));
+        Assert.All(batches, batch => Assert.True(reopened.Append(batch).IsDuplicate));
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Any_history_of_appends_truncations_and_restarts_keeps_the_rule(int seed)
+    {
+        Random random = new(seed);
+        for (int run = 0; run < 3; run++)
+        {
+            using (TestLog test = TestLog.Open(_home.Path, Config))
+            {
+                for (int step = random.Next(1, 5); step > 0; step--)
+                {
+                    test.Append(Batches.Sized(LargeBytes), _epoch);
+                    AppendSome(test, random);
+                    if (random.Next(3) > 0) PassTime(test);
+                    if (random.Next(2) == 0) AppendSome(test, random);
+                    if (random.Next(3) == 0) test.Log.TruncateTo(Math.Max(0, test.Log.LogEndOffset - random.Next(60)), _nowMs);
+                }
+
+                if (random.Next(4) == 0) test.Store.Close(clean: true);
+            }
+
+            AssertAsFullRecovery();
+        }
+    }
+
+    private static string[] Describe(PartitionLog log) =>
+    [
+        $"end {log.LogEndOffset}, {log.SizeBytes} bytes, {log.MaxTimestamp()}, {string.Join(' ', log.Epochs)}",
+        .. log.Producers.Active().Select(producer => $"{producer}").Order(StringComparer.Ordinal),
+        .. log.AbortedTransactions(0, long.MaxValue).Select(transaction => $"{transaction}"),
+        .. Enumerable.Range(0, 20).Select(step => $"{log.FindByTimestamp(step * 500)}"),
+        .. TestLog.ReadAll(log, 0, bytesMax: 1).Select(record => $"{record.Offset} {record.Value.Length}"),
+    ];
+
+    // Returns the bytes that the start has read from segments.
+    private long AssertAsFullRecovery()
+    {
+        using TestDirectory copy = new();
+        foreach (string file in Directory.GetFiles(_home.Path, "*", SearchOption.AllDirectories).Where(file => file != StatePath))
+        {
+            FileInfo target = new(Path.Combine(copy.Path, Path.GetRelativePath(_home.Path, file)));
+            target.Directory!.Create();
+            File.Copy(file, target.FullName);
+        }
+
+        FaultyFileStore? disk = null;
+        using TestLog full = TestLog.Open(copy.Path, Config);
+        using TestLog resumed = TestLog.Open(_home.Path, Config, path => disk = new(path));
+        long bytesRead = disk!.BytesRead;
+        Assert.Equal(Describe(full.Log), Describe(resumed.Log));
+        return bytesRead;
+    }
+
+    private void WriteAndKill()
+    {
+        using TestLog test = TestLog.Open(_home.Path, Config);
+        Random random = new(1);
+        test.Append(Batches.Sized(LargeBytes), ++_epoch);
+        AppendSome(test, random);
+        PassTime(test);
+        AppendSome(test, random);
+    }
+
+    private void AppendSome(TestLog test, Random random)
+    {
+        for (int count = 0; count < 40; count++)
+        {
+            (long producerId, long timestampMs) = (random.Next(4), random.Next(10_000));
+            byte[] batch = random.Next(3) == 0
+                ? Batches.Marker(commit: random.Next(2) == 0, producerId, 0, 0, timestampMs)
+                : Batches.Produced(producerId, 0, count, random.Next(1, 3), transactional: true, timestampMs);
+            if (random.Next(20) == 0) _epoch++;
+            Assert.Equal(default, test.Log.AppendFromLeader(Batches.Assigned(batch, test.Log.LogEndOffset, _epoch), _nowMs).Error);
+        }
+    }
+
+    private void PassTime(TestLog test)
+    {
+        for (int second = 0; second < 32; second++) test.Store.Tick(_nowMs += 1_000);
+        test.WaitForLane();
+    }
+
+    private string PathOf(string name) => Path.Combine(_home.Path, TestLog.Partition.ToString(), name);
+}
