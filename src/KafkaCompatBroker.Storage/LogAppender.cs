@@ -9,10 +9,14 @@ namespace KafkaCompatBroker.Storage;
 /// <summary>Appends to one log and begins new segments. Called under the log's lock.</summary>
 internal sealed class LogAppender
 {
+    // Few new entries wait until the log has paused this long. Extending the files costs more system calls than several appends.
+    private const long IndexFilesPauseMs = 5_000;
+
     private readonly LogState _log;
     private readonly EarlyWriteBack _writeBack;
     private int _extendingIndexFiles;
     private int _appendCount;
+    private long _appendedMs;
 
     public LogAppender(LogState state)
     {
@@ -123,9 +127,11 @@ internal sealed class LogAppender
     }
 
     /// <summary>Has the index files of the active segment follow its indexes, in the background.</summary>
-    public void ExtendIndexFilesSoon()
+    public void ExtendIndexFilesSoon(long nowMs)
     {
-        if (_log.Segments.Active.HasNewIndexEntries && Interlocked.Exchange(ref _extendingIndexFiles, 1) == 0)
+        Segment active = _log.Segments.Active;
+        bool isDue = active.HasNewIndexEntries && (active.AreIndexFilesFarBehind || Math.Abs(nowMs - _appendedMs) >= IndexFilesPauseMs);
+        if (isDue && Interlocked.Exchange(ref _extendingIndexFiles, 1) == 0)
         {
             _log.Environment.Lane.Post(() =>
             {
@@ -154,6 +160,7 @@ internal sealed class LogAppender
     {
         _log.Producers.States.AdvanceTo(lastOffset + 1);
         _log.Flusher.Appended(nowMs);
+        _appendedMs = nowMs;
         _log.LogEndOffset = lastOffset + 1;
         _log.NoteLastSegment();
         _writeBack.Appended(segment, bytes);

@@ -413,7 +413,7 @@ public sealed class PartitionLog : IDisposable
         }
 
         _recoveryStates.Tick(nowMs);
-        _appender.ExtendIndexFilesSoon();
+        _appender.ExtendIndexFilesSoon(nowMs);
         lock (_log.Lock)
         {
             lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, nowMs);

@@ -54,6 +54,21 @@ public class OutsideViewTests
         Assert.Equal(0, changes);
     }
 
+    [Theory]
+    [InlineData(100, false)]
+    [InlineData(600, true)]
+    public void The_index_files_of_a_log_without_pauses_grow_by_pages(int entries, bool grows)
+    {
+        using TestLog test = TestLog.Create(TestLog.Config() with { IndexIntervalBytes = 1 });
+        Fill(test, 0, 1);
+        Settle(test);
+
+        Fill(test, 1, entries);
+        Settle(test, pauseMs: 0);
+
+        Assert.Equal(grows, new FileInfo(PathOf(test, SegmentName.OffsetIndexSuffix)).Length > 0);
+    }
+
     private static void Fill(TestLog test, int from, int to)
     {
         for (int at = from; at < to; at++)
@@ -88,13 +103,10 @@ public class OutsideViewTests
         Assert.Equal(expected.Count, times.Count);
     }
 
-    // What the lane does after this tick is done when the next thing posted to it is.
-    private static void Settle(TestLog test)
+    private static void Settle(TestLog test, long pauseMs = 5_000)
     {
-        test.Log.Tick(TestLog.NowMs, long.MaxValue);
-        using var done = new ManualResetEventSlim();
-        test.Store.Directories[0].Environment.Lane.Post(done.Set);
-        done.Wait();
+        test.Log.Tick(TestLog.NowMs + pauseMs, long.MaxValue);
+        test.WaitForLane();
     }
 
     private static string PathOf(TestLog test, string suffix) => Path.Combine(test.LogPath, SegmentName.Of(0, suffix));

@@ -8,6 +8,8 @@ namespace KafkaCompatBroker.Storage.Segments;
 /// </summary>
 internal sealed class IndexFiles(IFileStore store, Segment segment)
 {
+    private const int EntriesPerPage = 4096 / OffsetIndex.EntryBytes;
+
     private static readonly Entries Nothing = new(-1, -1, -1);
 
     private Entries _held = Nothing;
@@ -27,6 +29,10 @@ internal sealed class IndexFiles(IFileStore store, Segment segment)
 
     /// <summary>Whether the indexes in memory have entries that the files lack.</summary>
     public bool AreBehind(SegmentIndexes indexes, TransactionIndex transactions) => _held != Entries.Of(indexes, transactions);
+
+    /// <summary>Whether the files lack a page of entries or an aborted transaction, or have entries that are wrong now.</summary>
+    public bool AreFarBehind(SegmentIndexes indexes, TransactionIndex transactions) =>
+        _held.Aborted != transactions.Count || indexes.Offsets.Count - _held.Offsets >= EntriesPerPage;
 
     /// <summary>Takes the entries that the files lack. Called under the log's lock; what is returned writes them without it.</summary>
     public Action Extend(SegmentIndexes indexes, TransactionIndex transactions)

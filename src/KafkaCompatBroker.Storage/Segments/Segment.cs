@@ -319,6 +319,9 @@ internal sealed class Segment : IDisposable
     /// <summary>Whether the index files of a segment that grows lack entries.</summary>
     public bool HasNewIndexEntries => !IndexesWritten && SizeBytes > 0 && _indexes.Files.AreBehind(Indexes, _transactions);
 
+    /// <inheritdoc cref="IndexFiles.AreFarBehind"/>
+    public bool AreIndexFilesFarBehind => _indexes.Files.AreFarBehind(Indexes, _transactions);
+
     /// <summary>What adds those entries, to be run without the log's lock.</summary>
     public Action ExtendIndexFiles()
     {
