@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Recovery;
+using KafkaCompatBroker.Storage.Spares;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -16,6 +17,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 {
     private StorageException? _failure;
     private GroupCommit? _logStartWrites;
+    private SpareBudget? _spares;
     private int _logCount;
 
     public IFileStore Store { get; } = store;
@@ -30,6 +32,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     /// <summary>What the next process learns of this one if it is killed.</summary>
     internal RunRecord Run { get; } = new(store);
+
+    internal SpareBudget Spares => LazyInitializer.EnsureInitialized(ref _spares, () => new(Reserve));
 
     internal DamageReports Damaged { get; } = new();
 

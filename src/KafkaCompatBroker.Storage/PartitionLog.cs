@@ -413,6 +413,7 @@ public sealed class PartitionLog : IDisposable
         }
 
         _recoveryStates.Tick(nowMs);
+        _appender.Spare.Tick(nowMs);
         _appender.ExtendIndexFilesSoon(nowMs);
         lock (_log.Lock)
         {
@@ -473,6 +474,7 @@ public sealed class PartitionLog : IDisposable
 
     private void DisposeSegments()
     {
+        _appender.Spare.Close();
         lock (_log.Lock)
         {
             _log.Close();

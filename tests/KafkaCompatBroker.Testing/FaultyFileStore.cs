@@ -152,6 +152,8 @@ public sealed class FaultyFileStore(string root) : IFileStore
         return _inner.TrySyncAfter(work);
     }
 
+    public bool TryPreallocate(string path, int bytes) => _inner.TryPreallocate(path, bytes);
+
     public ISegmentFile OpenSegment(string path)
     {
         BeforeOpen?.Invoke(path);
@@ -233,6 +235,8 @@ public sealed class FaultyFileStore(string root) : IFileStore
             store.WriteBacks.Add(length);
             inner.StartWriteBack(length);
         }
+
+        public void FreeUnusedBlocks() => inner.FreeUnusedBlocks();
 
         public void Truncate(int length) => inner.Truncate(length);
 

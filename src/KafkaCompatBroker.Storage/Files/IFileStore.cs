@@ -78,6 +78,9 @@ public interface IFileStore
     /// </summary>
     bool TrySyncAfter(Action work);
 
+    /// <summary>Creates an empty file with the blocks for so many bytes. False, and there is no file, if that is not possible.</summary>
+    bool TryPreallocate(string path, int bytes) => false;
+
     /// <summary>Opens a segment's data file, creating it empty when absent.</summary>
     ISegmentFile OpenSegment(string path);
 }

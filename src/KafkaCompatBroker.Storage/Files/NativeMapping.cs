@@ -6,6 +6,9 @@ namespace KafkaCompatBroker.Storage.Files;
 /// <summary>The libc calls for memory mappings, on Linux. Addresses are multiples of the page size. None of them touches a page.</summary>
 internal static unsafe partial class NativeMapping
 {
+    public const uint Ext4 = 0xEF53;
+    public const uint Xfs = 0x58465342;
+
     private const int NoAccess = 0;
     private const int Read = 1;
     private const int ReadWrite = 3;
@@ -16,18 +19,21 @@ internal static unsafe partial class NativeMapping
 
     // ext2 to ext4, XFS, Btrfs, F2FS, tmpfs and overlayfs. On FUSE and network file systems another machine or a lost connection can
     // take pages away at any time, and ZFS keeps a second copy of every mapped page.
-    private static readonly uint[] LocalFileSystems = [0xEF53, 0x58465342, 0x9123683E, 0xF2F52010, 0x01021994, 0x794C7630];
+    private static readonly uint[] LocalFileSystems = [Ext4, Xfs, 0x9123683E, 0xF2F52010, 0x01021994, 0x794C7630];
 
     /// <summary>Whether the system has MADV_POPULATE_READ, as Linux has since 5.14.</summary>
     public static bool IsSupported { get; } =
         OperatingSystem.IsLinux() && Environment.Is64BitProcess && CanPopulate(Read) && !CanPopulate(NoAccess);
 
     /// <summary>Whether the file is on a file system whose mappings are safe to use.</summary>
-    public static bool IsSafeFor(SafeFileHandle file)
+    public static bool IsSafeFor(SafeFileHandle file) => IsSupported && LocalFileSystems.Contains(FileSystemTypeOf(file));
+
+    /// <summary>0 where it is not known.</summary>
+    public static uint FileSystemTypeOf(SafeFileHandle file)
     {
         // struct statfs begins with the type, and has 120 bytes on the supported platforms.
         long* status = stackalloc long[32];
-        return IsSupported && FileSystemOf(file, status) == 0 && LocalFileSystems.Contains((uint)status[0]);
+        return OperatingSystem.IsLinux() && Environment.Is64BitProcess && FileSystemOf(file, status) == 0 ? (uint)status[0] : 0;
     }
 
     /// <summary>Maps a range of a file for reading; 0 when the system refuses.</summary>
