@@ -42,6 +42,9 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <summary>Whether this is the end of a log that is not known to have gaps. One before the last batch alone is damage.</summary>
     public bool ExpectsNoGap { get; init; }
 
+    /// <inheritdoc cref="ScanBuffer.WindowBytes"/>
+    public int WindowBytes { init => _bytes.WindowBytes = value; }
+
     /// <summary>The leader epoch of an offset by the history of the log, or -1.</summary>
     public Func<long, int>? EpochOf { get; init; }
 

@@ -6,6 +6,9 @@ namespace KafkaCompatBroker.Storage.Damage;
 /// <summary>Checks the batches that a read is about to return, unless <see cref="VerifiedBytes"/> covers them.</summary>
 internal static class ReadCheck
 {
+    // So few that they are still in the processor's cache when their checksum is computed.
+    private const int WindowBytes = 128 * 1024;
+
     /// <summary>False when the segment has to be searched for damage, or when the walk has become cold.</summary>
     /// <param name="walk">The walk that found the bytes.</param>
     /// <param name="offset">The requested offset.</param>
@@ -29,6 +32,7 @@ internal static class ReadCheck
         using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset)
         {
             Position = from,
+            WindowBytes = WindowBytes,
             EpochOf = segment.EpochOf,
         };
         if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;

@@ -13,24 +13,33 @@ internal sealed class VerifiedBytes
     // More than the kernel reads ahead. A reader that is further behind does not make those at the end of the log check their bytes.
     private const int ReadAheadBytesMax = 64 * 1024 * 1024;
 
+    // Consumers at different places each extend a range of their own.
+    private const int RangesMax = 16;
+
     private volatile int _allFrom;
 
-    // One range that readers have checked: its start in the upper half, its end in the lower.
-    private long _range;
+    // What readers have checked, the most recent first. No two ranges touch. Null for none, because to store an empty array in
+    // every segment would make the next garbage collection visit them all.
+    private (int From, int To)[]? _ranges;
     private long _periodStartMs;
     private int _sizeAtPeriodStart;
 
     public bool Covers(int from, int to)
     {
-        long range = Volatile.Read(ref _range);
-        return from >= _allFrom || (from >= (int)(range >> 32) && Math.Min(to, _allFrom) <= (int)range);
+        if (from >= _allFrom) return true;
+        foreach ((int From, int To) range in Volatile.Read(ref _ranges) ?? [])
+        {
+            if (from >= range.From && Math.Min(to, _allFrom) <= range.To) return true;
+        }
+
+        return false;
     }
 
     /// <summary>Nothing before a position counts as checked; everything from it on does.</summary>
     public void OnlyFrom(int position)
     {
         _allFrom = position;
-        Volatile.Write(ref _range, 0);
+        Volatile.Write(ref _ranges, null);
     }
 
     /// <summary>Bytes were not in the page cache. The kernel now loads them and those behind them, so later reads see no miss.</summary>
@@ -48,13 +57,17 @@ internal sealed class VerifiedBytes
 
     public void Add(int from, int to)
     {
-        long range = Volatile.Read(ref _range);
-        if (from <= (int)range && to >= (int)(range >> 32))
+        (int From, int To)[]? before = Volatile.Read(ref _ranges);
+        Span<(int From, int To)> after = stackalloc (int, int)[RangesMax];
+        int count = 1;
+        foreach ((int From, int To) range in before ?? [])
         {
-            from = Math.Min(from, (int)(range >> 32));
-            to = Math.Max(to, (int)range);
+            if (from <= range.To && to >= range.From) (from, to) = (Math.Min(from, range.From), Math.Max(to, range.To));
+            else if (count < RangesMax) after[count++] = range;
         }
 
-        Volatile.Write(ref _range, ((long)from << 32) | (uint)to);
+        // Ranges that were forgotten meanwhile must not come back.
+        after[0] = (from, to);
+        Interlocked.CompareExchange(ref _ranges, after[..count].ToArray(), before);
     }
 }

@@ -26,13 +26,20 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
     /// <summary>Bytes from here on are read only when they are asked for.</summary>
     public int ReadAheadEnd { get; set; } = int.MaxValue;
 
+    /// <summary>The size of the window, unless more is asked for.</summary>
+    public int WindowBytes { get; set; } = BufferBytes;
+
     /// <summary>Some bytes, valid until the next call; fewer when the file ends before.</summary>
     public ReadOnlySpan<byte> At(int position, int count)
     {
         count = Math.Min(count, length - position);
         if (TryGet(position, count, out ReadOnlySpan<byte> bytes)) return bytes;
 
-        int wanted = Math.Max(count, Math.Min(BufferBytes, Math.Min(length, ReadAheadEnd) - position));
+        int wanted = Math.Max(count, Math.Min(WindowBytes, Math.Min(length, ReadAheadEnd) - position));
+
+        // The beginning of a batch that reaches beyond the window is not read again.
+        bool overlaps = _mapped is null && position >= _from && position - _from < _filled;
+        ReadOnlySpan<byte> kept = overlaps ? _buffer.AsSpan((position - _from).._filled) : [];
         ReleaseMapping();
         _mapped = mappable?.TryMap(position, wanted, MappedContent.Records);
         _from = position;
@@ -40,14 +47,11 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
         if (_mapped is not null && TryGet(position, count, out bytes)) return bytes;
 
         ReleaseMapping();
-        if (wanted > _buffer.Length)
-        {
-            Dispose();
-            _buffer = ArrayPool<byte>.Shared.Rent(wanted);
-        }
-
-        _from = position;
-        _filled = read(position, _buffer.AsSpan(0, wanted));
+        byte[] buffer = wanted > _buffer.Length ? ArrayPool<byte>.Shared.Rent(wanted) : _buffer;
+        kept.CopyTo(buffer);
+        if (buffer != _buffer) Dispose();
+        (_buffer, _from) = (buffer, position);
+        _filled = kept.Length + read(position + kept.Length, buffer.AsSpan(kept.Length..wanted));
         return _buffer.AsSpan(0, Math.Min(count, _filled));
     }
 
