@@ -1,11 +1,10 @@
-using System.Buffers.Binary;
 using System.Security.Cryptography;
 
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>
-/// The latest offset of each key of the dirty part of a log. Holds 128 bits of a cryptographic hash in place of a key, so its size does not
-/// depend on the keys and no client can make two of them collide. One thread.
+/// The latest offset of each key of the dirty part of a log. Holds 128 bits of a hash with a random secret in place of a key, so its size
+/// does not depend on the keys and no client can make two of them collide. One thread.
 /// </summary>
 public sealed class KeyOffsets
 {
@@ -14,6 +13,7 @@ public sealed class KeyOffsets
 
     private const int SlotsLeast = 16;
 
+    private readonly SipHash _hash = new(RandomNumberGenerator.GetBytes(SipHash.KeyBytes));
     private readonly Slot[] _slots;
     private readonly int _capacity;
     private int _count;
@@ -35,7 +35,7 @@ public sealed class KeyOffsets
     /// <summary>Notes a key. False, and nothing is noted, when there is no room for another one.</summary>
     public bool TryPut(ReadOnlySpan<byte> key, long offset)
     {
-        (ulong high, ulong low) = HashOf(key);
+        (ulong high, ulong low) = _hash.Of(key);
         ref Slot slot = ref SlotOf(high, low);
         if (slot.OffsetPlusOne == 0)
         {
@@ -58,7 +58,7 @@ public sealed class KeyOffsets
     /// <summary>The latest offset of a key; -1 when it is not known.</summary>
     public long Find(ReadOnlySpan<byte> key)
     {
-        (ulong high, ulong low) = HashOf(key);
+        (ulong high, ulong low) = _hash.Of(key);
         return SlotOf(high, low).OffsetPlusOne - 1;
     }
 
@@ -71,13 +71,6 @@ public sealed class KeyOffsets
         }
 
         return ref _slots[at];
-    }
-
-    private static (ulong High, ulong Low) HashOf(ReadOnlySpan<byte> key)
-    {
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        SHA256.HashData(key, hash);
-        return (BinaryPrimitives.ReadUInt64LittleEndian(hash), BinaryPrimitives.ReadUInt64LittleEndian(hash[8..]));
     }
 
     private readonly record struct Slot(ulong High, ulong Low, long OffsetPlusOne);
