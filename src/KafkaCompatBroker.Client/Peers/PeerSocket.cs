@@ -75,6 +75,8 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
         // In a derived class, NetworkStream copies every span through a pooled array.
         public override int Read(Span<byte> buffer)
         {
+            // SslStream reads no bytes first, so as to wait without a buffer. That would be a second system call for each response.
+            if (buffer.IsEmpty) return 0;
             int count = Socket.Receive(buffer, SocketFlags.None, out SocketError error);
             return error == SocketError.Success ? count : throw Failure(error);
         }

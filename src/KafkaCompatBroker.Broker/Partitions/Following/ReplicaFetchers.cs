@@ -38,7 +38,10 @@ public sealed class ReplicaFetchers
         _cluster = cluster;
         _listener = listener;
         ConfigValues values = cluster.BrokerValues();
-        _receiveBufferBytes = values.Get(ReplicationDefinitions.ReplicaSocketReceiveBufferBytes);
+
+        // Kafka's default would limit a follower to 64 KiB for each round trip. The kernel tunes a buffer whose size is not set.
+        ConfigDefinition<int> receiveBuffer = ReplicationDefinitions.ReplicaSocketReceiveBufferBytes;
+        _receiveBufferBytes = cluster.Configs.StaticConfigs.ContainsKey(receiveBuffer.Name) ? values.Get(receiveBuffer) : -1;
         _fetchersPerLeader = values.Get(ReplicationDefinitions.NumReplicaFetchers);
         FollowerLimits limits = new(
             cluster.NodeId,
