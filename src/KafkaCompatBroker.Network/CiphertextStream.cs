@@ -5,10 +5,9 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// The stream under an SslStream: the two pipes of a socket. They move several TLS records per system call, where SslStream would make
-/// one for each record of 16 KiB.
+/// The stream under an SslStream. The handshake uses its asynchronous calls. Afterwards only the others are used, which never wait.
 /// </summary>
-internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPipe output) : DuplexStream
+internal sealed class CiphertextStream(Socket socket, TlsRecords input, SendBuffer output) : DuplexStream
 {
     private bool _isHandshakeBegun;
 
@@ -20,12 +19,12 @@ internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPip
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (Handshake is { } handshake) await WaitForTurnAsync(handshake, cancellationToken).WithoutHostPool();
-        else await input.WaitReadableAsync().WithoutHostPool();
+        else await ReceiveAsync().WithoutHostPool();
         return input.Read(buffer.Span);
     }
 
-    /// <summary>Reads received bytes and never waits; 0 means the end of the stream.</summary>
-    public override int Read(Span<byte> buffer) => input.Read(buffer);
+    /// <exception cref="NoRecordException">SslStream would take a result of 0 for the end of the stream.</exception>
+    public override int Read(Span<byte> buffer) => input.HasWholeRecord ? input.Read(buffer) : throw new NoRecordException();
 
     public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
@@ -37,18 +36,26 @@ internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPip
     /// <summary>Sends the records of handshakes and alerts at once.</summary>
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        output.Reserve(buffer.Length);
         output.Write(buffer.Span);
         if (!await output.FlushAsync().WithoutHostPool()) throw new IOException("The connection has ended.");
+    }
+
+    private async ValueTask ReceiveAsync()
+    {
+        while (!input.HasBytes && !input.HasEnded)
+        {
+            await input.WaitAsync().WithoutHostPool();
+            input.Receive(isAuthenticated: false);
+        }
     }
 
     /// <summary>Waits for the next bytes of a handshake, and continues in the queue for costly steps of authentication.</summary>
     private async ValueTask WaitForTurnAsync(ConnectionAuthentication handshake, CancellationToken token)
     {
-        if (!input.IsReadable())
+        if (!input.HasBytes)
         {
             handshake.OnHandshakeWaitsForPeer();
-            await input.WaitReadableAsync().WithoutHostPool();
+            await ReceiveAsync().WithoutHostPool();
             handshake.OnHandshakeBytesArrived();
         }
         else if (_isHandshakeBegun)
@@ -62,4 +69,7 @@ internal sealed class CiphertextStream(Socket socket, ReceivePipe input, SendPip
         if (!_isHandshakeBegun && socket.Poll(0, SelectMode.SelectRead) && socket.Available == 0) throw new EndOfStreamException();
         _isHandshakeBegun = true;
     }
+
+    /// <summary>The next record has not arrived. As after a timeout of a socket, SslStream passes it on and can be read again.</summary>
+    public sealed class NoRecordException : IOException;
 }

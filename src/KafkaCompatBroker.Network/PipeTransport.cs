@@ -5,15 +5,15 @@ namespace KafkaCompatBroker.Network;
 /// <summary>A TCP socket without encryption, on System.IO.Pipelines. It serves the systems other than Linux.</summary>
 internal sealed class PipeTransport : ITransport
 {
-    private readonly IPipeSocket _socket;
+    private readonly IAsyncSocket _socket;
     private readonly ReceivePipe _input;
-    private readonly SendPipe _output;
-    private readonly PipeSender _sender;
+    private readonly SendBuffer _output;
+    private readonly BufferedSender _sender;
     private readonly Action _onReadable;
     private NodeValueTaskAwaiter _wait;
     private ITransportEvents? _events;
 
-    public PipeTransport(IPipeSocket socket)
+    public PipeTransport(IAsyncSocket socket)
     {
         _socket = socket;
         _input = new(socket);
@@ -53,11 +53,7 @@ internal sealed class PipeTransport : ITransport
     public bool SendWaiting(ReadOnlyMemory<byte> piece, out int bytes, out TransferStatus status) =>
         _sender.SendWaiting(piece, _events!, out bytes, out status);
 
-    public void Dispose()
-    {
-        _socket.Dispose();
-        _output.Complete();
-    }
+    public void Dispose() => _socket.Dispose();
 
     private void OnReadable()
     {

@@ -5,9 +5,11 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>A socket that uses only calls that every system has.</summary>
-internal sealed class PortableSocket(Socket socket) : IPipeSocket
+internal sealed class PortableSocket(Socket socket) : IAsyncSocket
 {
     private const int WaitingBytesMax = 512;
+
+    public bool HasPeerClosed => Receive(stackalloc byte[1], SocketFlags.Peek, out _) == TransferStatus.Closed;
 
     public void Start()
     {
@@ -34,11 +36,13 @@ internal sealed class PortableSocket(Socket socket) : IPipeSocket
         }
     }
 
-    public TransferStatus Receive(Span<byte> destination, out int bytes)
+    public TransferStatus Receive(Span<byte> destination, out int bytes) => Receive(destination, SocketFlags.None, out bytes);
+
+    private TransferStatus Receive(Span<byte> destination, SocketFlags flags, out int bytes)
     {
         try
         {
-            bytes = socket.Receive(destination, SocketFlags.None, out SocketError error);
+            bytes = socket.Receive(destination, flags, out SocketError error);
             if (error == SocketError.Success) return bytes > 0 ? TransferStatus.Done : TransferStatus.Closed;
             return error == SocketError.WouldBlock ? TransferStatus.WouldBlock : TransferStatus.Closed;
         }

@@ -6,10 +6,12 @@ namespace KafkaCompatBroker.Network;
 /// Makes the events of an <see cref="EpollTransport"/> awaitable. Requests over TLS therefore run on the threads of the
 /// <see cref="ReadinessLoop"/>s, which can be replaced when a request blocks one.
 /// </summary>
-internal sealed class ReadinessSocket(ITransport transport) : IPipeSocket, ITransportEvents, IValueTaskSource, IValueTaskSource<int>
+internal sealed class ReadinessSocket(ITransport transport) : IAsyncSocket, ITransportEvents, IValueTaskSource, IValueTaskSource<int>
 {
     private ManualResetValueTaskSourceCore<bool> _readable;
     private ManualResetValueTaskSourceCore<int> _sent;
+
+    public bool HasPeerClosed => transport.HasPeerClosed;
 
     public void Start() => transport.Start(this);
 

@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Network;
 /// The bytes that a socket has received. A loop fills the pipe and is at most one segment ahead of the reader; it waits for the socket
 /// without a segment. One reader at a time.
 /// </summary>
-internal sealed class ReceivePipe(IPipeSocket socket)
+internal sealed class ReceivePipe(IAsyncSocket socket)
 {
     private const int SegmentBytes = 128 * 1024;
 

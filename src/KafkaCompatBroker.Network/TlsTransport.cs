@@ -9,47 +9,51 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// A socket behind TLS, with a pipe of ciphertext in each direction. The handshake has a deadline and blocks no thread. An idle connection
-/// holds no buffer, because it waits with a zero-byte read. After that wait, one read finds decrypted bytes and does not block.
+/// A socket behind TLS. The handshake has a deadline and blocks no thread. Afterwards SslStream is read only while a whole record is at
+/// hand, so no call into it waits, and an idle connection holds no buffer.
 /// </summary>
 internal sealed class TlsTransport : ITransport
 {
     // bad_certificate, fatal.
     private static readonly byte[] CertificateAlert = [21, 3, 3, 0, 2, 2, 42];
 
-    private readonly IPipeSocket _socket;
-    private readonly ReceivePipe _input;
-    private readonly SendPipe _output;
+    private readonly IAsyncSocket _socket;
+    private readonly TlsRecords _input;
+    private readonly SendBuffer _output;
     private readonly CiphertextStream _ciphertext;
-    private readonly PipeSender _sender;
-    private readonly Action _onDecrypted;
+    private readonly BufferedSender _sender;
+    private readonly Action _onReadable;
     private readonly SslStream _stream;
     private readonly EndPoint _remote;
     private readonly TlsTransportFactory _factory;
     private readonly Lock _gate = new();
     private ITransportEvents? _events;
-    private NodeValueTaskAwaiter<int> _wait;
-    private bool _isWaitBegun;
-    private bool _isOpen;
+    private NodeValueTaskAwaiter _wait;
+    private volatile bool _isOpen;
     private bool _isDistrusted;
     private bool _isWaitedFor;
-    private volatile bool _mayRead;
     private bool _isDisposed;
 
-    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory, IPipeSocket pipeSocket)
+    // The handshake or a read has failed, or the peer has sent close_notify.
+    private volatile bool _hasEnded;
+
+    // The last read filled its destination, so SslStream may hold the rest of a record.
+    private bool _mayHavePlaintext;
+
+    public TlsTransport(Socket socket, EndPoint remote, TlsTransportFactory factory, IAsyncSocket asyncSocket)
     {
-        _socket = pipeSocket;
+        _socket = asyncSocket;
         _remote = remote;
         _factory = factory;
-        _input = new(pipeSocket);
-        _output = new(pipeSocket);
+        _input = new(asyncSocket);
+        _output = new(asyncSocket);
         _ciphertext = new(socket, _input, _output);
         _stream = NodeSslStream.Create(_ciphertext);
         _sender = new(_output, TryEncrypt);
-        _onDecrypted = OnDecrypted;
+        _onReadable = OnReadable;
     }
 
-    public bool HasPeerClosed => _input.HasPeerClosed;
+    public bool HasPeerClosed => _socket.HasPeerClosed;
 
     public X509Certificate2? PeerCertificate => _isOpen ? _stream.RemoteCertificate as X509Certificate2 : null;
 
@@ -63,46 +67,30 @@ internal sealed class TlsTransport : ITransport
     public TransferStatus Receive(Span<byte> destination, out int bytes)
     {
         bytes = 0;
-        if (!_mayRead) return TransferStatus.WouldBlock;
-        _mayRead = false;
-        try
+        if (_isOpen && !_hasEnded)
         {
-            bytes = _isOpen ? _stream.Read(destination) : 0;
-            // One read gives one record.
-            for (int more = bytes; more > 0 && bytes < destination.Length && _input.IsReadable() && IsDecrypted(); bytes += more)
-            {
-                more = _stream.Read(destination[bytes..]);
-            }
+            if (!_input.HasWholeRecord) _input.Receive(isAuthenticated: _events!.Authentication is not { IsPending: true });
+            bytes = Decrypt(destination);
+            _hasEnded |= bytes == 0 && _input.HasEnded;
+        }
 
-            return bytes > 0 ? TransferStatus.Done : TransferStatus.Closed;
-        }
-        catch (Exception cause) when (IsEnd(cause))
-        {
-            return TransferStatus.Closed;
-        }
+        return bytes > 0 ? TransferStatus.Done : _hasEnded ? TransferStatus.Closed : TransferStatus.WouldBlock;
     }
 
     public bool WaitReadable()
     {
-        lock (_gate)
+        if (!_isOpen)
         {
-            if (!_isOpen && !_mayRead)
-            {
-                _isWaitedFor = true;
-                return false;
-            }
+            lock (_gate) return !(_isWaitedFor = !_isOpen && !_hasEnded);
         }
 
-        if (!_isOpen || (!_isWaitBegun && IsDecrypted())) return _mayRead = true;
-        _isWaitBegun = false;
-        if (_wait.IsCompleted)
-        {
-            EndWait();
-            return _mayRead = true;
-        }
-
-        _wait.UnsafeOnCompleted(_onDecrypted);
-        return false;
+        if (_hasEnded || _mayHavePlaintext || _input.HasWholeRecord) return true;
+        ValueTask wait = _input.WaitAsync();
+        _wait = wait.WithoutHostPool();
+        bool isReadable = _wait.IsCompleted;
+        if (isReadable) _wait.GetResult();
+        else _wait.UnsafeOnCompleted(_onReadable);
+        return isReadable;
     }
 
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes) => _sender.Send(pieces, out bytes);
@@ -127,7 +115,7 @@ internal sealed class TlsTransport : ITransport
         using CancellationTokenSource deadline = new(_factory.HandshakeTimeMax, Workers.Time);
         try
         {
-            using (deadline.Token.UnsafeRegister(static socket => ((IPipeSocket)socket!).Dispose(), _socket))
+            using (deadline.Token.UnsafeRegister(static socket => ((IAsyncSocket)socket!).Dispose(), _socket))
             {
                 await HandshakeAsync(events, deadline.Token).WithoutHostPool();
             }
@@ -153,8 +141,7 @@ internal sealed class TlsTransport : ITransport
         lock (_gate)
         {
             _isOpen = isOpen;
-            // Without a handshake the next read finds the end.
-            _mayRead = !isOpen;
+            _hasEnded = !isOpen;
             isWaitedFor = _isWaitedFor;
         }
 
@@ -175,47 +162,41 @@ internal sealed class TlsTransport : ITransport
             _ciphertext.Handshake = authentication;
         }
 
-        _input.Start(events, isReadable: true);
+        _input.Receive(isAuthenticated: false);
         await NodeSslStream.HandshakeAsync(_stream, () => _stream.AuthenticateAsServerAsync(_factory.Options(), deadline))
             .WithoutHostPool();
         _ciphertext.Handshake = null;
     }
 
-    /// <summary>True when a read finds bytes or the end. Otherwise the wait for that has begun.</summary>
-    private bool IsDecrypted()
+    private int Decrypt(Span<byte> destination)
     {
+        int bytes = 0;
         try
         {
-            ValueTask<int> wait = _stream.ReadAsync(Memory<byte>.Empty);
-            _wait = wait.WithoutHostPool();
+            while (bytes < destination.Length && !_hasEnded && (_mayHavePlaintext || _input.HasWholeRecord))
+            {
+                int more = _stream.Read(destination[bytes..]);
+                bytes += more;
+                _hasEnded = more == 0;
+                _mayHavePlaintext = bytes == destination.Length;
+            }
+        }
+        catch (CiphertextStream.NoRecordException)
+        {
+            // Nothing was left of the last record, or it had no data, as a key update.
+            _mayHavePlaintext = false;
         }
         catch (Exception cause) when (IsEnd(cause))
         {
-            // The read that follows finds it, too.
-            return true;
+            _hasEnded = true;
         }
 
-        _isWaitBegun = !_wait.IsCompleted;
-        if (!_isWaitBegun) EndWait();
-        return !_isWaitBegun;
+        return bytes;
     }
 
-    private void EndWait()
+    private void OnReadable()
     {
-        try
-        {
-            _wait.GetResult();
-        }
-        catch (Exception cause) when (cause is not OutOfMemoryException)
-        {
-            // Nothing may be thrown at the pipe's loop, which calls this. The read that follows finds the failure again.
-        }
-    }
-
-    private void OnDecrypted()
-    {
-        EndWait();
-        _mayRead = true;
+        _wait.GetResult();
         _events!.OnReadable();
     }
 
@@ -253,7 +234,6 @@ internal sealed class TlsTransport : ITransport
         {
             // What a failed session throws depends on the system's TLS library, and nobody else closes the socket.
             _socket.Dispose();
-            _output.Complete();
             await _stream.DisposeAsync().WithoutHostPool();
         }
     }

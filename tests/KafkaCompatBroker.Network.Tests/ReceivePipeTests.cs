@@ -17,7 +17,7 @@ public sealed class ReceivePipeTests
     }
 
     /// <summary>Marks the segment that it is offered, and never has bytes.</summary>
-    private sealed class SilentSocket : IPipeSocket, ITransportEvents
+    private sealed class SilentSocket : IAsyncSocket, ITransportEvents
     {
         public byte[] Mark { get; } = Guid.NewGuid().ToByteArray();
 

@@ -3,28 +3,28 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Network;
 
 /// <summary>
-/// The sending half of a transport on a <see cref="SendPipe"/>. Bytes count as sent only when the kernel has them, so that a connection
+/// The sending half of a transport on a <see cref="SendBuffer"/>. Bytes count as sent only when the kernel has them, so that a connection
 /// which closes after a response does not lose it. Used by one thread at a time.
 /// </summary>
-/// <param name="pipe">The pipe.</param>
-/// <param name="write">Writes bytes to the pipe, as they are or encrypted. Returns false when the connection has ended.</param>
-internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> write)
+/// <param name="buffer">Gathers the bytes of one send.</param>
+/// <param name="write">Writes bytes to the buffer, as they are or encrypted. Returns false when the connection has ended.</param>
+internal sealed class BufferedSender(SendBuffer buffer, Func<ReadOnlySpan<byte>, bool> write)
 {
-    // Seven full TLS records, which fit a pooled segment of 128 KiB.
+    // Seven full TLS records, which fit a pooled array of 128 KiB.
     private const int FlushedBytesMax = 7 * 16 * 1024;
 
-    // Room for the headers and tags of TLS records. If it is too little, the rest goes into another segment.
+    // Room for the headers and tags of TLS records. If it is too little, the buffer grows.
     private const int OverheadBytes = 2 * 1024;
 
     private Task<bool>? _flush;
     private int _flushedBytes;
 
-    /// <summary>After <c>WouldBlock</c> the pipe holds the bytes, and the next call must be <see cref="SendWaiting"/>.</summary>
+    /// <summary>After <c>WouldBlock</c> the buffer holds the bytes, and the next call must be <see cref="SendWaiting"/>.</summary>
     public TransferStatus Send(ReadOnlySpan<ReadOnlyMemory<byte>> pieces, out int bytes)
     {
         bytes = 0;
         if (Write(pieces) is not TransferStatus.Done and var failure) return failure;
-        _flush = pipe.FlushAsync();
+        _flush = buffer.FlushAsync();
         return _flush.IsCompleted ? EndFlush(out bytes) : TransferStatus.WouldBlock;
     }
 
@@ -50,7 +50,7 @@ internal sealed class PipeSender(SendPipe pipe, Func<ReadOnlySpan<byte>, bool> w
         long offered = 0;
         foreach (ReadOnlyMemory<byte> piece in pieces) offered += piece.Length;
         int left = _flushedBytes = (int)Math.Min(offered, FlushedBytesMax);
-        pipe.Reserve(left + OverheadBytes);
+        buffer.Reserve(left + OverheadBytes);
         try
         {
             for (int index = 0; left > 0; index++)

@@ -1,11 +1,11 @@
 namespace KafkaCompatBroker.Network;
 
-/// <summary>
-/// The socket under a <see cref="ReceivePipe"/> and a <see cref="SendPipe"/>, with one call at a time in each direction. Disposing it ends
-/// the calls that wait.
-/// </summary>
-internal interface IPipeSocket : IDisposable
+/// <summary>A socket that can be awaited, with one call at a time in each direction. Disposing it ends the calls that wait.</summary>
+internal interface IAsyncSocket : IDisposable
 {
+    /// <inheritdoc cref="ITransport.HasPeerClosed"/>
+    bool HasPeerClosed => false;
+
     void Start();
 
     /// <summary>Waits, without a buffer, until bytes or the end of the stream may have arrived.</summary>
