@@ -16,6 +16,10 @@ internal sealed class DiskWatcher : IDisposable
     // A write overruns when two samples see it. Each sample costs a wake-up.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
 
+    // While no sample has met a call for a second, few clients write, and the samples would be a large part of all wake-ups.
+    private static readonly TimeSpan QuietInterval = 4 * Interval;
+    private const long QuietAfterMs = 1_000;
+
     private readonly (LogDirectory Directory, DiskHealth Health)[] _directories;
     private readonly NetworkServer _network;
     private readonly StalledDirectories _stalls;
@@ -23,6 +27,7 @@ internal sealed class DiskWatcher : IDisposable
     private readonly AutoResetEvent _wake = new(initialState: false);
     private readonly ManualResetEvent _stopping = new(initialState: false);
     private readonly Thread _thread;
+    private long _quietMs;
 
     /// <param name="directories">The log directories.</param>
     /// <param name="stallTimeoutMs">log.dir.stall.timeout.ms.</param>
@@ -63,7 +68,7 @@ internal sealed class DiskWatcher : IDisposable
     private bool SampleWhileBusy()
     {
         long sampledTicks = Stopwatch.GetTimestamp();
-        while (!_stopping.WaitOne(Interval))
+        while (!_stopping.WaitOne(_quietMs < QuietAfterMs ? Interval : QuietInterval))
         {
             long nowTicks = Stopwatch.GetTimestamp();
             if (!Sample((long)Stopwatch.GetElapsedTime(sampledTicks, nowTicks).TotalMilliseconds)) return true;
@@ -78,6 +83,7 @@ internal sealed class DiskWatcher : IDisposable
     {
         bool isBusy = false;
         int blockedWrites = 0;
+        _quietMs += elapsedMs;
         foreach ((LogDirectory directory, DiskHealth health) in _directories)
         {
             DiskActivity disk = directory.Disk;
@@ -87,6 +93,7 @@ internal sealed class DiskWatcher : IDisposable
             disk.IsSlow = health.IsSlow;
             _stalls.Update(directory, health);
             blockedWrites += writes.HasOverrun ? writes.Count : 0;
+            if (health.IsSlow || writes.Count + syncs.Count > 0) _quietMs = 0;
             isBusy |= health.IsSlow || writes.Count + syncs.Count > 0 || writes.HasProgress || syncs.HasProgress;
         }
 
