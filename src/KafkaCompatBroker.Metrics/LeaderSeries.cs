@@ -4,7 +4,8 @@ using static KafkaCompatBroker.Metrics.Metric;
 namespace KafkaCompatBroker.Metrics;
 
 /// <summary>A partition under the names of kafka_exporter. Its offsets are null when its leader has not responded.</summary>
-internal sealed record LeaderSeries(TopicPartition Name, int Leader, IReadOnlyList<int> Replicas, int InSync, long? Start, long? End)
+internal readonly record struct LeaderSeries(
+    TopicPartition Name, int Leader, IReadOnlyList<int> Replicas, int InSync, long? Start, long? End)
     : IMetricSubject<LeaderSeries>
 {
     public static readonly Metric Partitions = Gauge("kafka_topic_partitions", "Partitions of a topic.");

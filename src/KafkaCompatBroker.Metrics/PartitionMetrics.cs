@@ -29,12 +29,17 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
         new(Log.Gauge("LogEndOffset", "Next offset to be written to a replica."), static replica => replica.Report.Log.LogEndOffset),
     ];
 
+    // The list of the last scrape, for the next one.
+    private List<WatchedReplica>? _unused;
+
     public bool? IsOfBroker => true;
 
     public ValueTask WriteAsync(MetricsWriter writer)
     {
+        // Not an object for each replica: collections during a long scrape would have to move them all, and stop the node meanwhile.
         // The partitions of a topic come one after the other, as folding needs them.
-        List<WatchedReplica> all = [.. host.Partitions.Select(static partition => new WatchedReplica(partition.Report()))];
+        List<WatchedReplica> all = Interlocked.Exchange(ref _unused, null) ?? [];
+        foreach (Partition partition in host.Partitions) all.Add(new(partition.Report()));
         Count("PartitionCount", "Replicas on this broker.", static _ => true);
         Count("LeaderCount", "Partitions that this broker leads.", static replica => replica.Report.IsLeader);
         Count("UnderReplicatedPartitions", "Partitions led here whose replicas are not all in sync.",
@@ -52,11 +57,10 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
             host.IncompleteCount);
 
         all.RemoveAll(replica => !writer.Config.Topics.Admits(replica.Report.Name.Topic));
-        List<LeaderSeries> led = [.. all.Where(static replica => replica.Report.IsLeader).Select(static replica => Lead(replica.Report))];
         writer.Add(Replicas, all);
-        writer.Add(LeaderSeries.Rows, led);
+        writer.Add(LeaderSeries.Rows, Led(all), CountOf(all, static replica => replica.Report.IsLeader));
         // Only one broker reports it for each topic, so a count of the series is the number of topics.
-        foreach (LeaderSeries series in led)
+        foreach (LeaderSeries series in Led(all))
         {
             if (series.Name.Partition == 0 && host.Image.Topic(series.Name.Topic) is { } topic)
             {
@@ -64,17 +68,34 @@ internal sealed class PartitionMetrics(PartitionHost host) : IMetricsSource
             }
         }
 
+        all.Clear();
+        _unused = all;
         return ValueTask.CompletedTask;
 
         void Count(string name, string help, Func<WatchedReplica, bool> counts) =>
-            writer.Add(BeanType.Replicas.Gauge(name, help), all.Count(counts));
+            writer.Add(BeanType.Replicas.Gauge(name, help), CountOf(all, counts));
+    }
+
+    private static int CountOf(List<WatchedReplica> all, Func<WatchedReplica, bool> counts)
+    {
+        int count = 0;
+        foreach (WatchedReplica replica in all) count += counts(replica) ? 1 : 0;
+        return count;
+    }
+
+    private static IEnumerable<LeaderSeries> Led(List<WatchedReplica> all)
+    {
+        foreach (WatchedReplica replica in all)
+        {
+            if (replica.Report.IsLeader) yield return Lead(replica.Report);
+        }
     }
 
     private static LeaderSeries Lead(ReplicaReport report) => new(
         report.Name, report.Assignment.Leader, report.Assignment.Replicas, report.Assignment.Isr.Count,
         report.Log.LogStartOffset, report.HighWatermark);
 
-    private sealed record WatchedReplica(ReplicaReport Report) : IMetricSubject<WatchedReplica>
+    private readonly record struct WatchedReplica(ReplicaReport Report) : IMetricSubject<WatchedReplica>
     {
         public void Label(MetricsWriter writer, bool isFolded) => writer.LabelPartition(Report.Name.Topic, Report.Name.Partition, isFolded);
 
