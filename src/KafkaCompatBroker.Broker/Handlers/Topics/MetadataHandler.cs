@@ -69,6 +69,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     public async ValueTask<MetadataResponse> HandleAsync(RequestContext context, MetadataRequest request, CancellationToken token)
     {
         await cluster.Failover.WithoutHostPool();
+        if (IsEverything(request, context.ApiVersion) && HasManyPartitions(cluster.Image)) await Workers.Switch();
         return await RespondAsync(context, request, token).WithoutHostPool();
     }
 
@@ -90,6 +91,13 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
 
     private static bool IsEverything(MetadataRequest request, short version) =>
         request.Topics is null || (version < FirstVersionWithNoneAsEmpty && request.Topics.Length == 0);
+
+    // Describing them takes milliseconds, for which the other connections of a network thread should not wait.
+    private static bool HasManyPartitions(MetadataImage image)
+    {
+        int left = 10_000;
+        return image.TopicsByName.Values.Any(topic => (left -= topic.Partitions.Length) < 0);
+    }
 
     private static bool HasUnusableIds(MetadataRequest.MetadataRequestTopic[] topics, short version)
     {
