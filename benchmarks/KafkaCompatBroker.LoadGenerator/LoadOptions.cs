@@ -44,6 +44,8 @@ internal sealed class LoadOptions
 
     public string GroupName => Text("group", "load");
 
+    public int Keys => Number("keys", 0);
+
     public int Members => Number("members", 200);
 
     public int Topics => Number("topics", 1000);

@@ -36,6 +36,7 @@ internal static class Program
                    [--partitions N] [--commit] [--client-config key=value]...
                    a librdkafka producer at a fixed rate, and consumers that follow it; the topic must be empty
           sustained  --topic T [--record-bytes B] [--config key=value]...   a librdkafka producer at full speed
+                   [--keys N]                                           with random keys out of so many
           catch-up --topic T --consumers N [--record-bytes B]           librdkafka consumers read from offset 0, again and again
           limit-append  --path DIRECTORY --batch-bytes B --rate BATCHES [--consumers N] [--replication-factor F]
                    no broker: a bare loop receives, checksums, writes and passes on

@@ -27,6 +27,8 @@ class Setup:
     nodes: int = 1
     properties: tuple[str, ...] = ()
     security: Literal["none", "beside plaintext", "everywhere"] = "none"
+    # Whether the brokers reach each other over a line with a delay.
+    is_distant: bool = False
 
 
 @dataclass(frozen=True)

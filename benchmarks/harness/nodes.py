@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
-from . import security
+from . import distance, security
 from .model import BenchmarkError, Sample, Setup
 from .programs import TIMEOUT_SECONDS, generate
 from .wire import Client
@@ -95,6 +95,14 @@ class Node:
         addresses = ",".join(f"{name}://127.0.0.1:{self.port + place}" for place, name in enumerate(names))
         protocols = ",".join(f"{name}:{'PLAINTEXT' if name == 'CONTROLLER' else name}" for name in names)
         self.set(f"listeners={addresses}", f"listener.security.protocol.map={protocols}")
+
+    def listen_at_a_distance(self) -> None:
+        """Other brokers come over the line with a delay; clients and controllers stay on loopback."""
+        distance.open_line()
+        near = f"PLAINTEXT://127.0.0.1:{self.port},CONTROLLER://127.0.0.1:{self.port + 1}"
+        self.set(f"listeners={near},FAR://{distance.NEAR_ADDRESS}:{self.port + 2}", "inter.broker.listener.name=FAR",
+                 f"advertised.listeners={near},FAR://{distance.FAR_ADDRESS}:{self.port + 2}",
+                 "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,FAR:PLAINTEXT")
 
     def format(self, *options: str, cluster_id: str = CLUSTER_ID) -> None:
         if self._script(self.home, "kafka-storage.sh", ["format", "-t", cluster_id, "-c", self.file, *options]).wait() != 0:
@@ -193,6 +201,8 @@ class Cluster:
         for node in self.nodes:
             node.listen(*listeners)
             node.set(*properties)
+            if setup.is_distant:
+                node.listen_at_a_distance()
         cluster_id = new_cluster_id()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda node: node.format(*options, cluster_id=cluster_id), self.nodes))

@@ -4,9 +4,9 @@ from dataclasses import dataclass
 
 from .model import BenchmarkError, Metric, Setup
 from .nodes import SINGLE_REPLICA_INTERNAL_TOPICS
-from .workloads import scale
+from .workloads import logs, scale, stability
 from .workloads.base import FromStart, Steady
-from .workloads.fetches import ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
+from .workloads.fetches import AgedFetch, ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
 from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
 from .workloads.streams import JavaStream, LibrdkafkaStream
 
@@ -25,6 +25,7 @@ THROUGHPUT, RATE = Metric("megabytesPerSecond", "MB/s", "more"), Metric("request
 P50, P99 = Metric("p50Us", "p50, us"), Metric("p99Us", "p99, us")
 BYTES, ROUND_TRIPS, PIPELINED = (THROUGHPUT, P99, CPU_GB), (RATE, P50, P99, CPU_REQUEST), (RATE, P99, CPU_REQUEST)
 DELIVERIES = (Metric("recordsPerSecond", "records/s", "more"), Metric("brokerCpuMsPerMillionRecords", "CPU, ms/million records"))
+LONGEST_GAP = Metric("longestGapMs", "longest time without an acknowledgement, ms")
 CROWDED = (
     Metric("createdMs", "creation, ms"), Metric("kibPerReplica", "memory, KiB/replica"), Metric("cpuMsPerSecond", "idle CPU, ms/s"),
     Metric("descriptors", "open files"), Metric("mappings", "mappings"), Metric("answerMs", "Metadata for all, ms"), P50, P99)
@@ -68,7 +69,7 @@ REAL = [
         100, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
         (CPU_RECORD,), THREE_SECURED),
     Row("sustained", "full speed for three minutes, beside a consumer that reads from the disk", Sustained(),
-        (THROUGHPUT, Metric("p999Us", "p99.9, us"), Metric("longestGapMs", "longest time without an acknowledgement, ms"), CPU_GB),
+        (THROUGHPUT, Metric("p999Us", "p99.9, us"), LONGEST_GAP, CPU_GB),
         ONE_RETAINING),
     *(Row(f"{client}-partitions-{count}", f"three nodes, {count:,} partition(s), 250 records/s", workload, metrics, THREE)
       for count in (1, 1000) for client, workload, metrics in [
@@ -170,8 +171,23 @@ SCALE = [
         (*CROWDED, Metric("failoverMs", "kill -9 until all have leaders, ms"), Metric("loadedMs", "restart until all are in sync, ms")),
         THREE_UNTOUCHED),
 ]
+STRAIN = [
+    Row("crash-start", "a start after kill -9, with 10 GB in the active segments of 200 partitions", logs.CrashStart(),
+        (Metric("acknowledgedMs", "until a record is acknowledged, ms"), Metric("readMegabytes", "read from the disk, MB")),
+        Setup(1, (*SINGLE_REPLICA_INTERNAL_TOPICS, "log.retention.ms=-1"))),
+    Row("shared-disk", "three nodes on one disk, at full speed for three minutes", stability.SharedDisk(),
+        (THROUGHPUT, LONGEST_GAP, Metric("elections", "elections of the quorum"), Metric("isrShrinks", "shrunk ISRs")), THREE_RETAINING),
+    Row("aged-1", "catch-up on cached records older than a minute, one consumer", AgedFetch(1), (CPU_GB,)),
+    Row("aged-4", "catch-up on cached records older than a minute, four consumers", AgedFetch(4), (CPU_GB,)),
+    Row("replicated-20ms", "two replicas, 20 ms apart", Produce(f"{LARGE_BATCHES} --acks -1"), (THROUGHPUT,),
+        Setup(2, RETAINING, is_distant=True)),
+    Row("compaction", "compaction of records of 100 B", logs.Compaction(), (THROUGHPUT, CPU_GB),
+        Setup(1, (*COMMON, "log.cleaner.backoff.ms=20"))),
+    Row("scraped", "1,000 records/s beside scrapes and metadata of many partitions (--partitions)", FromStart(stability.scraped, 240),
+        (P99, Metric("longestMs", "longest wait, ms")), ONE_UNTOUCHED),
+]
 
-ROWS = {row.name: row for rows in (REAL, HEADLINE, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
+ROWS = {row.name: row for rows in (REAL, HEADLINE, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
         for row in rows}
 GROUPS = {
     "headline": HEADLINE,
@@ -179,6 +195,7 @@ GROUPS = {
     "real": [*REAL, *(ROWS[name] for name in (
         "produce-1k-depth1", "tls-one", "produce-1m", "tls-produce", "fetch-1m", "tls-fetch", "cluster-start"))],
     "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],
+    "strain": STRAIN,
     "durable": DURABLE_ROWS,
     "secured": SECURED_ROWS,
     "queues": QUEUES,

@@ -88,7 +88,7 @@ class Runner:
     def _measure_steady(self, workload: Steady, result: RowResult) -> None:
         for cluster in self._clusters.values():
             workload.prepare(cluster)
-        for side in self._clusters:
+        for side in self._clusters if workload.warms_up else ():
             self._warm_up(workload, side, result)
         for repeats_left in reversed(range(PAIR_RUNS_MAX)):
             self._measure_pairs(workload, result)

@@ -50,6 +50,15 @@ class Client:
         response = self.call(19, 2, struct.pack(">i", 1) + string(name) + struct.pack(">ihiii?", width, width, 0, 0, 10_000, False))
         return int(struct.unpack_from(">h", response, 4 + 4 + len(string(name)))[0])
 
+    def replace_topic_configs(self, topic: str, configs: dict[str, str]) -> int:
+        """The error code of AlterConfigs v1."""
+        entries = struct.pack(">i", len(configs)) + b"".join(string(name) + string(value) for name, value in configs.items())
+        return int(struct.unpack_from(">h", self.call(33, 1, struct.pack(">ib", 1, 2) + string(topic) + entries + bytes(1)), 8)[0])
+
+    def metadata_of_all_topics(self) -> bytes:
+        """Metadata v1."""
+        return self.call(3, 1, struct.pack(">i", -1))
+
     def try_produce(self, topic: str, batch: bytes = BATCH) -> bool:
         """Produce v3 of one record to partition 0, with acks=all."""
         body = struct.pack(">hhii", -1, -1, 10_000, 1) + string(topic) + struct.pack(">iii", 1, 0, len(batch)) + batch

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.LoadGenerator.Librdkafka;
 /// A librdkafka producer at full speed. Latency is from the call that sends a record to its delivery report, so it includes the time in the
 /// producer's queue.
 /// </summary>
-internal sealed class SustainedLoad
+internal sealed class SustainedLoad(LoadOptions options)
 {
     // One record in so many is timed, because a callback object for each would slow the client down.
     private const int TimedEvery = 16;
@@ -24,9 +24,9 @@ internal sealed class SustainedLoad
         using IProducer<byte[]?, byte[]> producer = new ProducerBuilder<byte[]?, byte[]>(config).Build();
         byte[][] values = RecordValues.Create(options.RecordBytes);
         var partition = new TopicPartition(options.Topic, 0);
-        long unmeasured = new SustainedLoad().Send(producer, partition, values, options.WarmupSeconds);
+        long unmeasured = new SustainedLoad(options).Send(producer, partition, values, options.WarmupSeconds);
 
-        (var window, var load) = (new CpuWindow(options), new SustainedLoad());
+        (var window, var load) = (new CpuWindow(options), new SustainedLoad(options));
         long records = load.Send(producer, partition, values, options.Seconds);
         (double seconds, double? brokerCpuMs, double clientCpuMs) = window.End();
         return new LoadResult
@@ -47,11 +47,14 @@ internal sealed class SustainedLoad
         var message = new Message<byte[]?, byte[]>();
         long end = Stopwatch.GetTimestamp() + (long)(seconds * Stopwatch.Frequency);
         long count = 0;
-        while (Stopwatch.GetTimestamp() < end)
+        (long countMax, int keys) = (options.BytesTotal / options.RecordBytes, options.Keys);
+        var random = new Random(1);
+        while (Stopwatch.GetTimestamp() < end && count < countMax)
         {
             long sent = Stopwatch.GetTimestamp();
             for (int index = 0; index < TimedEvery; index++)
             {
+                if (keys > 0) message.Key = BitConverter.GetBytes(random.NextInt64(keys));
                 message.Value = values[count++ % values.Length];
                 StreamLoad.Produce(producer, partition, message, index == 0 ? report => OnDelivery(report.Error, sent) : null);
             }

@@ -34,6 +34,8 @@ class Steady(abc.ABC):
     needs_java_tools = False
     # Set where each slice leaves something behind, so that both sides must have had the same number of them.
     accumulates = False
+    # Cleared where each slice starts the brokers again.
+    warms_up = True
     overhead_seconds = 1.5
     # A measured slice is so many times as long as the method says. Those of the warm-up are not.
     slice_factor = 1

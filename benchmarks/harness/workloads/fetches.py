@@ -8,6 +8,7 @@ from .. import segments
 from ..memory import evict_from_cache, load_into_cache
 from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
+from ..programs import is_our_folder
 from ..wire import Client
 from . import limit
 from .base import Slice, Steady
@@ -17,17 +18,21 @@ TOPIC_BYTES = 1_000_000_000
 MEBIBYTE = 1 << 20
 
 
-def _segments(cluster: Cluster) -> list[pathlib.Path]:
-    return segments.files(cluster.first.data / f"{TOPIC}-0")
+def _segments(cluster: Cluster, topic: str = TOPIC) -> list[pathlib.Path]:
+    return segments.files(cluster.first.data / f"{topic}-0")
+
+
+def _fill(cluster: Cluster, topic: str) -> None:
+    """The batches are so small that the limit of a fetch decides the size of its response."""
+    if not _segments(cluster, topic):
+        cluster.create_topic(topic)
+        cluster.load("produce", "--topic", topic, "--batch-records", 15, "--depth", 5, "--bytes", TOPIC_BYTES, "--warmup", 0,
+                     "--seconds", 120)
 
 
 class _OnFilledPartition(Steady):
     def prepare(self, cluster: Cluster) -> None:
-        """The batches are so small that the limit of a fetch decides the size of its response."""
-        if not _segments(cluster):
-            cluster.create_topic(TOPIC)
-            cluster.load("produce", "--topic", TOPIC, "--batch-records", 15, "--depth", 5, "--bytes", TOPIC_BYTES,
-                         "--warmup", 0, "--seconds", 120)
+        _fill(cluster, TOPIC)
 
 
 @dataclass(frozen=True)
@@ -60,6 +65,32 @@ class RawFetch(_OnFilledPartition):
 
     def limit(self, turn: Slice, ours: Sample) -> float:
         return limit.serving(turn, ours, _segments(turn.cluster)[0], round(ours["bytes"] / ours["requests"]), self.consumers)
+
+
+class AgedFetch(Steady):
+    """Consumers read once what is cached, but was neither written nor read lately. Our broker checks such batches before it serves them."""
+
+    TOPICS = tuple(f"aged-{number}" for number in range(4))
+    AGE_SECONDS = 62
+
+    def __init__(self, consumers: int) -> None:
+        self._consumers = consumers
+
+    def prepare(self, cluster: Cluster) -> None:
+        for topic in (*self.TOPICS, TOPIC):
+            _fill(cluster, topic)
+
+    def run(self, turn: Slice) -> Sample:
+        # A slice takes less than a second, so reads of another topic keep Kafka warm.
+        load_into_cache(_segments(turn.cluster))
+        turn.load("fetch", "--topic", TOPIC, "--connections", self._consumers)
+        used_at, topic = min((_segments(turn.cluster, topic)[0].stat().st_mtime, topic) for topic in self.TOPICS)
+        if is_our_folder(turn.cluster.first.home):
+            time.sleep(max(0.0, used_at + self.AGE_SECONDS - time.time()))
+        load_into_cache(_segments(turn.cluster, topic))
+        _segments(turn.cluster, topic)[0].touch()
+        return turn.cluster.load("fetch", "--topic", topic, "--connections", self._consumers, "--warmup", 0, "--seconds", 60,
+                                 "--bytes", TOPIC_BYTES * 9 // 10 * self._consumers)
 
 
 class ColdFetch(_OnFilledPartition):
