@@ -27,6 +27,7 @@ internal sealed record HostOptions(
     public static HostOptions Parse(string[] arguments) => arguments switch
     {
         [] => new(HostVerb.Start, null, [], AutoFormat: true, []),
+        ["start" or "check" or "scrub", "--help" or "-h"] => new(HostVerb.Help, null, [], AutoFormat: false, []),
         ["start", .. var rest] => ParseStart(rest),
         ["stop"] when OperatingSystem.IsWindows() => new(HostVerb.Stop, null, [], AutoFormat: false, []),
         ["stop", ..] when OperatingSystem.IsWindows() => throw new UsageException("stop takes no arguments; it stops every node"),

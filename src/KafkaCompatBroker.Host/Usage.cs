@@ -20,7 +20,7 @@ internal static class Usage
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
           kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
           kafka-broker restore --from STORE brings back the topics that the cluster lacks; with --deleted or --stray, from kept logs.
-          kafka-broker mirror COMMAND ...   run | describe | promote | stop: a copy of another cluster at the same offsets.
+          kafka-broker mirror COMMAND ...   run | describe | verify | promote | stop: a copy of another cluster at the same offsets.
           kafka-broker storage COMMAND ...  format | info | random-uuid | version-mapping | feature-dependencies
           kafka-broker tier rebuild --bootstrap-server SERVERS [--config FILE] [--command-config FILE] [--dry-run]
                                             restores lost records of __remote_log_metadata from the remote store that FILE names.

@@ -39,18 +39,22 @@ internal sealed class DirectoryMetrics(LogStore logs) : IMetricsSource
         }
 
         Add(writer, Metric.Gauge("kafka_log_directory_size_bytes", "Size of a log directory's disk."), static disk => disk.TotalSize);
-        Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Room left on it."), static disk => disk.AvailableFreeSpace);
-        AddReserves(writer, "reserve_bytes", "Free space that producers may not take.", static reserve => reserve.Bytes);
-        AddReserves(writer, "full", "1 while records are refused to keep that reserve.", static reserve => reserve.IsReached ? 1 : 0);
+        Add(writer, Metric.Gauge("kafka_log_directory_usable_bytes", "Free space of a disk."), static disk => disk.AvailableFreeSpace);
         AddReserves(
-            writer, "until_full_seconds", "Time until that happens at the growth of the last hour; absent without growth.",
+            writer, Metric.Gauge("kafka_log_directory_reserve_bytes", "Free space that producers may not take."),
+            static reserve => reserve.Bytes);
+        AddReserves(
+            writer, Metric.Gauge("kafka_log_directory_full", "1 while records are refused to keep the reserve of free space."),
+            static reserve => reserve.IsReached ? 1 : 0);
+        AddReserves(
+            writer,
+            Metric.Gauge("kafka_log_directory_until_full_seconds", "Time until the reserve is reached, if the last hour had growth."),
             static reserve => (long?)reserve.TimeLeft?.TotalSeconds);
         return ValueTask.CompletedTask;
     }
 
-    private void AddReserves(MetricsWriter writer, string name, string help, Func<DiskReserve, long?> read)
+    private void AddReserves(MetricsWriter writer, Metric metric, Func<DiskReserve, long?> read)
     {
-        Metric metric = Metric.Gauge($"kafka_log_directory_{name}", help);
         foreach (LogDirectory directory in logs.Directories.Where(static directory => !directory.IsOffline))
         {
             if (read(directory.Reserve) is { } value) writer.Add(metric, value, ("logDirectory", directory.Path));

@@ -37,7 +37,7 @@ internal sealed class QuorumMetrics(MetadataLog log, PeerTraffic traffic, bool i
         writer.Add(Channel.Attribute("request-total", "Requests to other nodes of the quorum."), traffic.Requests);
         writer.Add(Channel.Attribute("response-total", "Responses of other nodes of the quorum."), traffic.Responses);
         writer.Add(Channel.Attribute("outgoing-byte-total", "Bytes of requests to other nodes of the quorum."), traffic.BytesOut);
-        writer.Add(Channel.Attribute("incoming-byte-total", "Bytes of their responses."), traffic.BytesIn);
+        writer.Add(Channel.Attribute("incoming-byte-total", "Bytes of responses from other nodes of the quorum."), traffic.BytesIn);
         if (now.AppliedLagMs is { } lagMs)
         {
             const string Help = "Age in milliseconds of the last record of metadata when this node applied it.";

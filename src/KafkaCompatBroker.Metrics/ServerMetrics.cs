@@ -91,7 +91,7 @@ internal sealed class ServerMetrics(NodeHealth health, NetworkServer network, Le
 
         double idle = Math.Max(0, 1 - (_rates.PerSecond("busy", threads.Sum()) / Stopwatch.Frequency / threads.Count));
         writer.Add(SocketServer.Gauge("NetworkProcessorAvgIdlePercent", "Share of their time that network threads wait, 0 to 1."), idle);
-        Metric handlers = Handlers.Gauge("RequestHandlerAvgIdlePercent", "The same: requests are handled on the network threads.");
+        Metric handlers = Handlers.Gauge("RequestHandlerAvgIdlePercent", "Idle share of the network threads, which handle requests.");
         writer.Add(handlers with { Attribute = "OneMinuteRate", ConfluentName = $"{handlers.ConfluentName}_oneminuterate" }, idle);
     }
 

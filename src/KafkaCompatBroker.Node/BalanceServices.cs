@@ -80,7 +80,7 @@ internal sealed class BalanceServices(NodeContext node, ClusterView cluster, Han
             MetadataImage image = cluster.Image;
             Add("moves_running", "Reassignments of the balancer that are in progress.", progress.MovesRunning);
             Add("moves_left", "Steps of the balancer that are running or planned.", progress.MovesLeft);
-            Add("bytes_left", "Bytes that those steps still have to copy.", progress.BytesLeft);
+            Add("bytes_left", "Bytes that the balancer's steps still have to copy.", progress.BytesLeft);
             Add("obstacles", "Partitions and disks for which the balancer cannot reach a goal.", progress.Obstacles);
             Add("lost_brokers", "Brokers that have been fenced for longer than balance.lost.after.ms.", progress.LostBrokers);
             Add("brokers_in_maintenance", "Brokers that are in maintenance.", image.Brokers.Keys.Count(image.IsInMaintenance));

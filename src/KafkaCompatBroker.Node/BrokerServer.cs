@@ -94,6 +94,9 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>The first listener of the Schema Registry; null when that is off.</summary>
     public IPEndPoint? SchemaRegistryEndpoint => _registry?.Endpoint;
 
+    /// <inheritdoc cref="NodeObservation.Metrics"/>
+    internal NodeMetrics? Metrics => _observation.Metrics;
+
     /// <summary>The newest metadata of this node.</summary>
     public MetadataPublisher Metadata => _publisher;
 

@@ -60,6 +60,9 @@ internal sealed class NodeObservation : IDisposable
 
     public RequestMetrics Requests { get; }
 
+    /// <summary>Null until the node has started.</summary>
+    public NodeMetrics? Metrics { get; private set; }
+
     /// <summary>What is damaged or lost in the replicas of this node; nothing on a controller.</summary>
     public List<DamagedOffsets> FindDamage() => _services.Metrics.OfType<DamageMetrics>().FirstOrDefault()?.FindDamage() ?? [];
 
@@ -77,7 +80,7 @@ internal sealed class NodeObservation : IDisposable
     {
         NodeHealth health = new(() => State, () => network.Threads, () => logs.LoadProgress);
         // Created at the start, when all services have been added.
-        Lazy<NodeMetrics> metrics = new(() => new(
+        Lazy<NodeMetrics> metrics = new(() => Metrics = new(
             _config,
             [
                 new ProcessMetrics(_time), .. _services.Metrics, new RequestTimes(Requests),

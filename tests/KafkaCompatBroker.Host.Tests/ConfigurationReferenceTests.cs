@@ -5,18 +5,19 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Host.Tests;
 
-/// <summary>Holds docs/configuration.md current. With UPDATE_DOCS=1, the first test writes its generated parts.</summary>
+/// <summary>Holds docs/reference/configuration.md current. With UPDATE_DOCS=1, the first test writes its generated parts.</summary>
 public sealed partial class ConfigurationReferenceTests
 {
     private const string Marker = "<!-- The rest is generated: run ConfigurationReferenceTests with UPDATE_DOCS=1. -->\n";
     private static readonly string Root = typeof(ConfigurationReferenceTests).Assembly
         .GetCustomAttributes<AssemblyMetadataAttribute>().Single(static attribute => attribute.Key == "RepositoryRoot").Value!;
 
-    private static readonly string Page = Path.Combine(Root, "docs", "configuration.md");
+    private static readonly string Page = Path.Combine(Root, "docs", "reference", "configuration.md");
 
     private static string Handwritten => File.ReadAllText(Page).Split(Marker)[0];
 
@@ -28,9 +29,8 @@ public sealed partial class ConfigurationReferenceTests
             + Section("Topic properties", ConfigDefinitions.Topic, PropertiesWithoutEffect.Topic)
             + Section("Group properties", ConfigDefinitions.Group, PropertiesWithoutEffect.Group)
             + Section("Client metrics properties", ConfigDefinitions.ClientMetrics, []);
-        if (Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1") File.WriteAllText(Page, expected);
 
-        Assert.Equal(expected, File.ReadAllText(Page));
+        Assert.Equal(expected, GeneratedPage.Current("configuration.md", expected));
     }
 
     [Fact]

@@ -11,7 +11,8 @@ public sealed partial class DocumentTests
     public void The_architecture_page_names_files_that_exist()
     {
         HashSet<string> files = [.. Repository.FindFiles("*.cs", "src").Select(path => Path.GetFileNameWithoutExtension(path))];
-        List<string> named = [.. TypeName().Matches(Repository.Read("docs/architecture.md")).Select(match => match.Groups[1].Value)];
+        List<string> named =
+            [.. TypeName().Matches(Repository.Read("docs/internals/architecture.md")).Select(match => match.Groups[1].Value)];
 
         Assert.NotEmpty(named);
         Assert.Empty(named.Except(files));
@@ -28,6 +29,30 @@ public sealed partial class DocumentTests
         select $"{page}: {link.Value}");
 
     [Fact]
+    public void Every_page_that_a_message_an_alert_or_a_script_names_exists() => Assert.Empty(
+        from file in Repository.FindFiles("*", "src", ".github", "benchmarks", "tests/proofs").Concat(["tests/compatibility", "tests/run"])
+        where !file.Contains("/node_modules/", StringComparison.Ordinal) && !file.EndsWith(".pyc", StringComparison.Ordinal)
+        from Match name in PageName().Matches(Repository.Read(file))
+        let page = name.Groups["file"].Value
+        where !Repository.Exists(page) || (name.Groups["anchor"].Success && !Anchors(page).Contains(name.Groups["anchor"].Value))
+        select $"{file}: {name.Value}");
+
+    [Fact]
+    public void The_README_of_a_package_links_to_no_file_because_the_package_has_none()
+    {
+        string[] readmes = [.. Repository.FindFiles("PACKAGE.md", "src")];
+
+        Assert.NotEmpty(readmes);
+        Assert.All(readmes, readme => Assert.DoesNotMatch(RelativeLink(), Repository.Read(readme)));
+    }
+
+    [Fact]
+    public void Start_concepts_and_tasks_stay_short() => Assert.InRange(
+        Repository.FindFiles("*.md", "docs/start", "docs/concepts", "docs/how-to")
+            .Sum(page => Repository.Read(page).Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length),
+        1, 15_000);
+
+    [Fact]
     public void The_index_lists_every_page_of_the_manual() => Assert.All(
         Repository.FindFiles("*.md", "docs").Except(["docs/README.md"]),
         page => Assert.Contains($"({page["docs/".Length..]})", Repository.Read("docs/README.md"), StringComparison.Ordinal));
@@ -35,7 +60,7 @@ public sealed partial class DocumentTests
     [Fact]
     public void The_log_lines_of_the_troubleshooting_page_are_in_the_source()
     {
-        string section = Repository.Read("docs/troubleshooting.md").Split("## Log lines")[1];
+        string section = Repository.Read("docs/how-to/troubleshooting.md").Split("## Log lines")[1];
         List<string> lines = [.. FirstCell().Matches(section).Select(match => match.Groups[1].Value)];
 
         Assert.NotEmpty(lines);
@@ -46,7 +71,8 @@ public sealed partial class DocumentTests
     public void The_page_of_the_doctor_has_every_finding_with_its_severity() => Assert.Equal(
         FindingKind().Matches(Repository.Read("src/KafkaCompatBroker.Diagnosis/Findings.cs"))
             .Select(match => $"{match.Groups[1]} {(match.Groups[2].Value == "true" ? "critical" : "warning")}"),
-        FindingRow().Matches(Repository.Read("docs/doctor.md")).Select(match => $"{match.Groups[1]} {match.Groups[2]}"));
+        FindingRow().Matches(Repository.Read("docs/reference/doctor.md"))
+            .Select(match => $"{match.Groups[1]} {match.Groups[2]}"));
 
     private static IEnumerable<string> Anchors(string page) => Heading().Matches(Repository.Read(page))
         .Select(heading => Punctuation().Replace(heading.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
@@ -62,6 +88,9 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"^\| `(\w+)` \| (critical|warning) ", RegexOptions.Multiline)]
     private static partial Regex FindingRow();
+
+    [GeneratedRegex(@"(?<![\w-]/)(?<file>docs/[\w/-]+\.md)(#(?<anchor>[\w-]+))?")]
+    private static partial Regex PageName();
 
     [GeneratedRegex("^#+ (.*)$", RegexOptions.Multiline)]
     private static partial Regex Heading();

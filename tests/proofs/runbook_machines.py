@@ -6,7 +6,7 @@ import subprocess
 import time
 from pathlib import Path
 
-DOCS = Path(__file__).resolve().parents[2] / "docs"
+DOCS = Path(__file__).resolve().parents[2] / "docs" / "how-to"
 
 SSH = """host=$1; shift
 exec nsenter --preserve-credentials -t "$(cat "$MACHINES/$host/pid")" -n -m -u bash -c "$*"
@@ -15,6 +15,7 @@ exec nsenter --preserve-credentials -t "$(cat "$MACHINES/$host/pid")" -n -m -u b
 # Like the unit, a start returns when the node is ready.
 SYSTEMCTL = """pid=/var/lib/kafka/pid unit=/etc/systemd/system/kafka-broker.service
 [ "$1" != daemon-reload ] || exit 0
+[ "$1" != is-active ] || exec test -e $pid
 if [ -e $pid ]; then
   case $1 in enable | start) exit 0 ;; esac
   kill "$(cat $pid)"
@@ -35,9 +36,14 @@ def shell(commands):
     subprocess.run(["bash", "-ec", commands], check=True)
 
 
-def commands_under(page, heading):
-    text = re.search(rf"^##+ {heading}\n(.*?)(?=^##|\Z)", (DOCS / page).read_text(), re.M | re.S)[1]
-    [block] = re.findall(r"^```bash\n(.*?)^```", text, re.M | re.S)
+def blocks_under(heading, language):
+    pages = (page.read_text() for page in DOCS.iterdir())
+    [text] = (found for page in pages for found in re.findall(rf"^##+ {heading}\n(.*?)(?=^##|\Z)", page, re.M | re.S))
+    return re.findall(rf"^```{language}\n(.*?)^```", text, re.M | re.S)
+
+
+def commands_under(heading):
+    [block] = blocks_under(heading, "bash")
     return block
 
 
@@ -82,19 +88,19 @@ class Machines:
         self.run(node, f"ip link set lo up && ip address add 10.0.0.{node}/24 dev eth0 && ip link set eth0 up")
 
     def unpack(self, node, home, folder):
-        """Follows installing.md with an archive of that home, but for the last line, which starts a single node."""
+        """Follows install.md with an archive of that home."""
         if home not in self.releases:
             release = self.releases[home] = self.work / f"release-{len(self.releases)}"
             shell(f"""mkdir {release}; cd {release}
                 tar -C {home} --owner 0 --group 0 -I 'gzip -1' -cf kafka-compat-broker-0-linux-x64.tar.gz .
                 sha256sum *.gz > SHA256SUMS""")
-        lines = commands_under("installing.md", "An archive").replace("/opt/kafka", folder).splitlines()
-        self.run(node, "\n".join([f"cd {self.releases[home]}", *lines[:-1]]))
+        lines = commands_under("An archive").replace("/opt/kafka", folder).splitlines()
+        self.run(node, "\n".join([f"cd {self.releases[home]}", *lines]))
 
     def install(self, home):
         for node in range(1, 5):
             self.unpack(node, home, "/opt/kafka")
-            self.run(node, "\n".join(["set -e", *commands_under("installing.md", "A systemd service").splitlines()[:-1]]))
+            self.run(node, "\n".join(["set -e", *commands_under("A systemd service").splitlines()]))
 
     def processes(self):
         return {file: file.read_text() for file in self.work.glob("node*/lib/kafka/pid")}

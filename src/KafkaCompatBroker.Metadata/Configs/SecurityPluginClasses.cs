@@ -9,7 +9,7 @@ public static class SecurityPluginClasses
     private const string Security = "org.apache.kafka.common.security.";
     private const string OAuth = Security + "oauthbearer.";
     private const string ByJaas = "the options of sasl.jaas.config";
-    private const string ByRules = "topic rules, such as policy.RULE.require (docs/topic-rules.md)";
+    private const string ByRules = "topic rules, such as policy.RULE.require (docs/reference/topic-rules.md)";
     private const string ByStores = "ssl.keystore.location and ssl.truststore.location, which are read again when they change";
 
     private static readonly Dictionary<string, (string Instead, string[] BuiltIn)> Classes = new(StringComparer.Ordinal)

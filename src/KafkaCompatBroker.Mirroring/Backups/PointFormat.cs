@@ -8,7 +8,7 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Backups;
 
-/// <summary>A point as an object of a backup: JSON with a version and a checksum. docs/backup-format.md describes it.</summary>
+/// <summary>A point as an object of a backup: JSON with a version and a checksum. docs/internals/backup-format.md describes it.</summary>
 public static class PointFormat
 {
     public const int Version = 1;

@@ -113,7 +113,7 @@ public partial class KnownPropertiesTests
 
     private static IEnumerable<string> OnPage(string heading)
     {
-        string page = File.ReadAllText(Path.Combine(Root, "docs/properties-without-effect.md"));
+        string page = File.ReadAllText(Path.Combine(Root, "docs/reference/properties-without-effect.md"));
         return Row().Matches(page.Split("\n## ").Single(section => section.StartsWith(heading, StringComparison.Ordinal)))
             .SelectMany(row => Name().Matches(row.Groups["names"].Value).Select(name => $"{row.Groups["kind"]} {name.Groups[1]}"));
     }

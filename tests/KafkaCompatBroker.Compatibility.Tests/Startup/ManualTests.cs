@@ -13,12 +13,12 @@ public sealed partial class ManualTests
     private static readonly string[] OwnNamespaces = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
 
     [ManualTheory]
-    [InlineData("getting-started.md", "hello")]
-    [InlineData("cluster.md", "first order")]
-    [InlineData("security.md", "secret order")]
-    [InlineData("backups.md", "saved order")]
-    [InlineData("mirrors.md", "unread order")]
-    public async Task The_commands_of_a_page_write_a_record_and_read_it_back(string page, string record)
+    [InlineData("start/getting-started.md")]
+    [InlineData("start/three-nodes.md")]
+    [InlineData("start/secured-broker.md")]
+    [InlineData("how-to/back-up.md")]
+    [InlineData("how-to/mirror.md")]
+    public async Task The_commands_of_a_page_print_what_the_page_shows(string page)
     {
         string text = await File.ReadAllTextAsync(Path.Combine(Requirements.RepositoryRoot, "docs", page));
         string commands = string.Concat(BashBlock().Matches(text).Select(block => block.Groups[1].Value));
@@ -30,11 +30,17 @@ public sealed partial class ManualTests
             "unshare", [.. OwnNamespaces, "bash", script], environment: new Dictionary<string, string> { ["PATH"] = path },
             workingDirectory: scratch.Path);
 
-        Assert.Contains(record, result.Succeeded().Lines);
+        string printed = $"{result.Succeeded().Output}\n{result.Errors}";
+        string[] shown = [.. OutputBlock().Matches(text).SelectMany(block => block.Groups[1].Value.TrimEnd().Split('\n'))];
+        Assert.NotEmpty(shown);
+        Assert.All(shown, line => Assert.Matches($"(?m)^{string.Join(".*", line.Split("...").Select(Regex.Escape))} *$", printed));
     }
 
     [GeneratedRegex("^```bash\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex BashBlock();
+
+    [GeneratedRegex("^```text\n(.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex OutputBlock();
 
     private sealed class ManualTheoryAttribute : TheoryAttribute
     {

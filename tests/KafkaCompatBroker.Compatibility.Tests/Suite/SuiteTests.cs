@@ -31,7 +31,7 @@ public sealed class SuiteTests(RunningBroker broker) : IClassFixture<RunningBrok
                 .Select(subject => $"{subject}").Except(Cases(null)));
         string written = await File.ReadAllTextAsync(page);
         Assert.StartsWith("# Kept\n\n## Results\n`tests", written, StringComparison.Ordinal);
-        string manual = await File.ReadAllTextAsync(Path.Combine(Folders.Repository, "docs", "compatibility.md"));
+        string manual = await File.ReadAllTextAsync(Path.Combine(Folders.Repository, "docs", "reference", "compatibility.md"));
         Assert.All(
             written.Split("### By API version\n")[1].Split("\n\n")[0].Split('\n'), row =>
                 Assert.Contains(row, manual, StringComparison.Ordinal));

@@ -13,7 +13,7 @@ Console.WriteLine($"50 side by side: {watch.ElapsedMilliseconds} ms, {(Environme
 await Task.WhenAll(many.Select(broker => broker.DisposeAsync().AsTask()));
 
 await MeasureTestAsync("a test: start, produce, consume in a group, dispose", isTuned: false);
-await MeasureTestAsync("the same with the consumer of docs/testing.md", isTuned: true);
+await MeasureTestAsync("the same with the consumer of docs/reference/testing.md", isTuned: true);
 await MeasureAsync("the same with ProduceAsync and WaitForRecordsAsync", 21, async () =>
 {
     await using KafkaBroker broker = await KafkaBroker.StartAsync();

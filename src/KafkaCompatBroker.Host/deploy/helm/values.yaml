@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains these. All objects are named after NAME: the release, or RELEASE-nameOverride, or fullnameOverride.
+# docs/reference/chart.md explains these. All objects are named after NAME: the release, or RELEASE-nameOverride, or fullnameOverride.
 # Set one of the two if this chart is a dependency. NAME cannot change later.
 nameOverride: ""
 fullnameOverride: ""
