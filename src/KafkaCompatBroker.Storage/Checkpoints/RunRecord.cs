@@ -16,7 +16,9 @@ internal sealed class RunRecord(IFileStore store)
     public const string FileName = ".kafka_running";
 
     private const long NoEpoch = -1;
-    private const int Length = 256;
+
+    // A whole page. To change a part of one that is not cached, the kernel would read it while a roll waits.
+    private const int Length = 4096;
 
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(store.Root, FileName);
