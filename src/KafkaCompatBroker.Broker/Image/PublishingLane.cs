@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace KafkaCompatBroker.Broker.Image;
 
 /// <summary>
@@ -12,7 +10,9 @@ internal sealed class PublishingLane(Action<Exception> failed) : IDisposable
     // Limits the queued images while a long log is replayed at startup.
     private const int WaitingMax = 1_000;
 
-    private readonly BlockingCollection<Action> _waiting = new(WaitingMax);
+    // Not a BlockingCollection, which spins and yields dozens of times before each wait.
+    private readonly Queue<Action> _waiting = new();
+    private bool _isDisposed;
     private Thread? _thread;
 
     /// <summary>Queues an image. Only one thread may call it.</summary>
@@ -24,21 +24,42 @@ internal sealed class PublishingLane(Action<Exception> failed) : IDisposable
             _thread.Start();
         }
 
-        _waiting.Add(publication);
+        lock (_waiting)
+        {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
+            while (_waiting.Count >= WaitingMax) Monitor.Wait(_waiting);
+            _waiting.Enqueue(publication);
+            Monitor.PulseAll(_waiting);
+        }
     }
 
     /// <summary>Waits for what was posted.</summary>
     public void Dispose()
     {
-        _waiting.CompleteAdding();
+        lock (_waiting)
+        {
+            _isDisposed = true;
+            Monitor.PulseAll(_waiting);
+        }
+
         _thread?.Join();
-        _waiting.Dispose();
+    }
+
+    // Null when all is done.
+    private Action? Take()
+    {
+        lock (_waiting)
+        {
+            while (_waiting.Count == 0 && !_isDisposed) Monitor.Wait(_waiting);
+            Monitor.PulseAll(_waiting);
+            return _waiting.TryDequeue(out Action? publication) ? publication : null;
+        }
     }
 
     private void Run()
     {
         bool hasFailed = false;
-        foreach (Action publication in _waiting.GetConsumingEnumerable())
+        while (Take() is { } publication)
         {
             try
             {
