@@ -194,6 +194,28 @@ public class TransportTests
         return bytes;
     }
 
+    [Theory]
+    [InlineData(100)]
+    [InlineData(4_092)]
+    [InlineData(65_532)]
+    [InlineData(300_000)]
+    public async Task Tls_goes_on_after_a_frame_that_ends_with_its_record_and_sees_a_close_notify_without_a_close(int frameBytes)
+    {
+        await using TestServer server = Start(TestServer.Echo, hasTls: true);
+        await using var client = (SslStream)await ConnectAsync(server, hasTls: true);
+        byte[] sent = RawClient.Frame(RandomBytes(new(4), frameBytes)), received = new byte[sent.Length];
+        for (int round = 0; round < 3; round++)
+        {
+            await client.WriteAsync(sent);
+            await client.ReadExactlyAsync(received);
+            Assert.Equal(sent, received);
+        }
+
+        await client.ShutdownAsync();
+
+        Assert.Equal(CloseReason.PeerClosed, server.Handler.NextClose());
+    }
+
     private static TestServer Start(Func<Connection, ReadOnlyMemory<byte>, bool> onFrame, bool hasTls)
     {
         TlsTransportFactory tls = new(static () => new() { ServerCertificate = Certificate }, TimeProvider.System, new RecordingLog())
