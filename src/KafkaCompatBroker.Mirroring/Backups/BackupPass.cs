@@ -100,8 +100,8 @@ internal sealed class BackupPass(
             _copies[new(topic.Name, index)] = new(topic, index, new() { Limit = partition.End })
             {
                 // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
-                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value) ? long.MaxValue : stored?.CompleteAtMs ?? timeMs,
-                TrustsDeleteRetention = true,
+                CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value)
+                    ? PartitionCopy.NeedsNoKeyChecks : stored?.CompleteAtMs ?? timeMs,
             };
         }
 

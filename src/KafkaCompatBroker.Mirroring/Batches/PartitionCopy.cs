@@ -16,6 +16,9 @@ namespace KafkaCompatBroker.Mirroring.Batches;
 public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 {
     public const int RetryMs = 100;
+
+    /// <summary>For a copy whose source never changes, or that is discarded if it meets a gap.</summary>
+    public const long NeedsNoKeyChecks = long.MaxValue;
     private const int RetryMsMax = 2_000;
     private const int RetryAfterFailureMs = 60_000;
 
@@ -42,13 +45,8 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>The name and id of the topic in a destination cluster.</summary>
     public (string Name, Uuid Id) Target { get; init; }
 
-    /// <summary>When the copy last had all of the source, or began.</summary>
+    /// <summary>When the copy last had all of the source, or began; or <see cref="NeedsNoKeyChecks"/>.</summary>
     public long CompleteAtMs { get; set; }
-
-    /// <summary>
-    /// Whether delete.retention.ms is relied on, as during a first copy. Otherwise it may have been lowered and set back unseen.
-    /// </summary>
-    public bool TrustsDeleteRetention { get; set; }
 
     /// <summary>The copy may lack records below this offset, because the source had deleted them.</summary>
     public long SkippedTo { get; private set; }
@@ -134,8 +132,9 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     {
         // An empty copy cannot have missed a tombstone, so its time begins with its first record.
         if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
-        TrustsDeleteRetention |= Cursor.IsEmpty;
-        bool checksGaps = TopicProperties.IsCompacted(Topic.Properties) && (!TrustsDeleteRetention || IsOverdue(nowMs));
+
+        // delete.retention.ms proves nothing: it may be lowered and set back unseen, and before Kafka 3.1 it counts from the write.
+        bool checksGaps = TopicProperties.IsCompacted(Topic.Properties) && CompleteAtMs != NeedsNoKeyChecks;
         try
         {
             long gaps = Cursor.Gaps;

@@ -152,7 +152,6 @@ public sealed class MirrorRounds
             {
                 if (lack is not null) continue;
                 copy.CompleteAtMs = point.TimeMs;
-                copy.TrustsDeleteRetention = false;
                 if (hasOffsets) copy.StartMax = Math.Max(copy.StartMax, partition.Start);
             }
         }

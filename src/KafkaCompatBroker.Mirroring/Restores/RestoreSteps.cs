@@ -107,8 +107,7 @@ internal sealed class RestoreSteps(ICluster cluster, CopyReport report, Func<ICo
             Target = (Topic.Note.Name, Topic.Note.TopicId),
 
             // A point does not change, so no tombstone can be missed.
-            CompleteAtMs = long.MaxValue,
-            TrustsDeleteRetention = true,
+            CompleteAtMs = PartitionCopy.NeedsNoKeyChecks,
         };
     }
 }

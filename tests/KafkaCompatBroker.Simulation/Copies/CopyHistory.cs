@@ -123,6 +123,7 @@ internal sealed class CopyHistory
         if (_running is [.., var current] && NowMs >= current.KillAtMs) throw new OperationCanceledException();
         if (NowMs >= Source.DownUntilMs) Applications.Step();
         if (HasFaults && Random.Chance(40)) _nemesis.Act();
+        if (HasFaults && Has(CopyFeatures.Erasure) && Random.Chance(10)) Applications.Table.EraseAtOnce();
         foreach (ModelCommand command in _running) command.Copiers.ForEach(static copier => copier.Step());
         if (!IsMirror && Random.Chance(20)) UploadSegments();
         if (!admitsOthers || _running.Count != 1 || SecondCommand is not { } second || !Random.Chance(20)) return;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Simulation.Copies;
 
@@ -13,6 +14,7 @@ namespace KafkaCompatBroker.Simulation.Copies;
 internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null, ObjectSalvage? objects = null) : ICopier
 {
     // Null for a partition that is never opened again.
+    private readonly HashSet<(TopicPartition, long)> _sentBeyondWatermark = [];
     private readonly Dictionary<PartitionCopy, long?> _dueMs = [];
 
     public long Bytes { get; private set; }
@@ -89,9 +91,10 @@ internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null
 
         Fetched fetched = log.Fetch(offset, history.Random.Next(1, 6));
 
-        // Kafka notes the high watermark of a response before it reads the log.
+        // Kafka notes the high watermark of a response before it reads the log. The next response has one above the batches of this one.
         return history.Has(CopyFeatures.BusySource) && offset >= copy.Source.Range.End && log.Batches is [.., var last]
-            && last.BaseOffset >= offset ? fetched with { Range = new(log.Start, last.BaseOffset) } : fetched;
+            && last.BaseOffset >= offset && _sentBeyondWatermark.Add((copy.Key, last.BaseOffset))
+            ? fetched with { Range = new(log.Start, last.BaseOffset) } : fetched;
     }
 
     private Fetched Read(PartitionCopy copy)
