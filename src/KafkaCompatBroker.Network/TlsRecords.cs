@@ -9,6 +9,8 @@ namespace KafkaCompatBroker.Network;
 /// </summary>
 internal sealed class TlsRecords(IAsyncSocket socket)
 {
+    private const byte Alert = 21;
+    private const byte ApplicationData = 23;
     private const int HeaderBytes = 5;
     private const int RecordBytesMax = HeaderBytes + (18 * 1024);
     private const int WindowBytes = 128 * 1024;
@@ -32,7 +34,12 @@ internal sealed class TlsRecords(IAsyncSocket socket)
     /// <summary>Whether <see cref="Read"/> returns bytes.</summary>
     public bool HasBytes => _end - _start >= (_recordBytesLeft > 0 ? 1 : HeaderBytes);
 
-    public bool HasWholeRecord => HasBytes && _end - _start >= RecordBytes;
+    /// <summary>Only after the handshake.</summary>
+    public bool HasWholeRecord => HasBytes && _end - _start >= RecordBytes && !HasInvalidRecord;
+
+    /// <summary>Whether the next bytes cannot follow a handshake: plaintext, an oversized record, or a renegotiation.</summary>
+    public bool HasInvalidRecord =>
+        HasBytes && _recordBytesLeft == 0 && (_window[_start] is not (Alert or ApplicationData) || RecordBytes > RecordBytesMax);
 
     private int RecordBytes =>
         _recordBytesLeft > 0 ? _recordBytesLeft : HeaderBytes + BinaryPrimitives.ReadUInt16BigEndian(_window.AsSpan(_start + 3));

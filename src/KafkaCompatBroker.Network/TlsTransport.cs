@@ -69,9 +69,10 @@ internal sealed class TlsTransport : ITransport
         bytes = 0;
         if (_isOpen && !_hasEnded)
         {
-            if (!_input.HasWholeRecord) _input.Receive(isAuthenticated: _events!.Authentication is not { IsPending: true });
+            bool isAuthenticated = _events!.Authentication is not { IsPending: true };
+            if (!_input.HasWholeRecord && !_input.HasInvalidRecord) _input.Receive(isAuthenticated);
             bytes = Decrypt(destination);
-            _hasEnded |= bytes == 0 && _input.HasEnded;
+            _hasEnded |= bytes == 0 && (_input.HasEnded || _input.HasInvalidRecord);
         }
 
         return bytes > 0 ? TransferStatus.Done : _hasEnded ? TransferStatus.Closed : TransferStatus.WouldBlock;
@@ -84,7 +85,7 @@ internal sealed class TlsTransport : ITransport
             lock (_gate) return !(_isWaitedFor = !_isOpen && !_hasEnded);
         }
 
-        if (_hasEnded || _mayHavePlaintext || _input.HasWholeRecord) return true;
+        if (_hasEnded || _mayHavePlaintext || _input.HasWholeRecord || _input.HasInvalidRecord) return true;
         ValueTask wait = _input.WaitAsync();
         _wait = wait.WithoutHostPool();
         bool isReadable = _wait.IsCompleted;
@@ -186,7 +187,7 @@ internal sealed class TlsTransport : ITransport
             // Nothing was left of the last record, or it had no data, as a key update.
             _mayHavePlaintext = false;
         }
-        catch (Exception cause) when (IsEnd(cause))
+        catch (Exception cause) when (IsEnd(cause) || cause is CryptographicException or AuthenticationException)
         {
             _hasEnded = true;
         }

@@ -169,8 +169,12 @@ public class TransportTests
         Assert.Equal("the handshake took too long", await failure.Task);
     }
 
-    [Fact]
-    public async Task A_damaged_tls_record_closes_the_socket()
+    [Theory]
+    [InlineData(23, 64)] // Application data that cannot be decrypted.
+    [InlineData(23, 65_535)] // Longer than any record.
+    [InlineData(22, 200)] // A renegotiation.
+    [InlineData(0, 200)] // Plaintext.
+    public async Task A_damaged_tls_record_closes_the_socket(byte contentType, int length)
     {
         await using TestServer server = Start(TestServer.Echo, hasTls: true);
         using RawClient client = server.Connect();
@@ -180,7 +184,7 @@ public class TransportTests
         await stream.WriteAsync(frame);
         await stream.ReadExactlyAsync(frame);
 
-        client.Send([23, 3, 3, 0, 64, .. new byte[64]]);
+        client.Send([contentType, 3, 3, (byte)(length >> 8), (byte)length, .. new byte[64]]);
 
         // Some systems send an alert before the close.
         await ciphertext.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromSeconds(30));
