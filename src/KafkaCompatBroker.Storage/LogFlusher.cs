@@ -23,6 +23,8 @@ internal sealed class LogFlusher
     private long _recoveryPoint;
     private long _syncedBaseOffset = -1;
     private long _oldestUnflushedMs = -1;
+
+    // Whether the holder of the gate waits for the device.
     private volatile bool _isFlushing;
     private bool _retired;
     private bool _isCheckpointAhead;
@@ -217,6 +219,20 @@ internal sealed class LogFlusher
     /// <summary>A flush that nobody waits for.</summary>
     public void FlushQuietly(Lock logLock, long offset) => Quietly("flush", () => Run(logLock, offset, closing: false, durable: true));
 
+    /// <summary>Background work that syncs files. For <see cref="Retire"/> all of it counts as a flush.</summary>
+    public void SyncQuietly(string operation, Action work) => Quietly(operation, () =>
+    {
+        try
+        {
+            _isFlushing = true;
+            work();
+        }
+        finally
+        {
+            _isFlushing = false;
+        }
+    });
+
     /// <summary>Background work on the files that nobody waits for.</summary>
     public void Quietly(string operation, Action work)
     {
@@ -269,9 +285,10 @@ internal sealed class LogFlusher
             _oldestUnflushedMs = offset == active.End.NextOffset ? -1 : oldestUnflushedMs;
         }
 
+        bool wasFlushing = _isFlushing;
         try
         {
-            _isFlushing = durable;
+            _isFlushing = wasFlushing || durable;
             long beganTicks = Stopwatch.GetTimestamp();
             Persist(due, active, offset, snapshots, closing, durable);
             if (durable && due.Length > 0) _environment.OnFlushed(Stopwatch.GetElapsedTime(beganTicks));
@@ -292,7 +309,7 @@ internal sealed class LogFlusher
         }
         finally
         {
-            _isFlushing = false;
+            _isFlushing = wasFlushing;
         }
 
         Volatile.Write(ref _recoveryPoint, Math.Max(_recoveryPoint, offset));

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
@@ -198,12 +199,20 @@ internal sealed class LogRecovery
     // Null unless recovery is needed, and may begin at the state.
     private RecoveredPrefix? ConfirmState(LogFiles files, in LogCheckpoint checkpoint, long logStartOffset)
     {
-        if (_stateFile.Load(files) is not { } state || checkpoint.CleanShutdown || _replayMarks.First != long.MaxValue) return null;
-        int at = Array.IndexOf(files.BaseOffsets, state.BaseOffset);
-        long passed = Math.Max(checkpoint.RecoveryPoint, state.End.NextOffset - 1);
-        bool isOutdated = at < 0 || (at + 1 < files.BaseOffsets.Length && files.BaseOffsets[at + 1] <= passed);
-        return isOutdated
-            ? null : RecoveredPrefix.TryConfirm(_environment.Store, state, _segments.All[at], _checkpointedEpochs, logStartOffset);
+        try
+        {
+            if (_stateFile.Load(files) is not { } state || checkpoint.CleanShutdown || _replayMarks.First != long.MaxValue) return null;
+            int at = Array.IndexOf(files.BaseOffsets, state.BaseOffset);
+            long passed = Math.Max(checkpoint.RecoveryPoint, state.End.NextOffset - 1);
+            bool isOutdated = at < 0 || (at + 1 < files.BaseOffsets.Length && files.BaseOffsets[at + 1] <= passed);
+            return isOutdated
+                ? null : RecoveredPrefix.TryConfirm(_environment.Store, state, _segments.All[at], _checkpointedEpochs, logStartOffset);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            // The full recovery reads neither the state nor the index files, and reports a segment that it cannot read.
+            return null;
+        }
     }
 
     // A log that has never had a record below its first segment has lost none: it was moved here, or began at its leader's start.

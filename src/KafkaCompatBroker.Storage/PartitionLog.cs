@@ -465,7 +465,7 @@ public sealed class PartitionLog : IDisposable
     /// Closes the log and renames its directory, so that it no longer counts as the partition's. False when that would block and waiting is
     /// not allowed.
     /// </summary>
-    internal bool TryRenameDirectory(string path, bool waits) => _log.Flusher.Retire(() =>
+    internal bool TryRenameDirectory(string path, bool waits) => (waits || _appender.Spare.TryStop()) && _log.Flusher.Retire(() =>
     {
         DisposeSegments();
         _log.Environment.Store.Rename(DirectoryPath, path);

@@ -29,6 +29,8 @@ public sealed class LogMutantTests(ITestOutputHelper output)
         new("compacts_before_it_flushes", "Compaction/LogCompactor.cs", "log.Flusher.Flush(log.Lock, log.LogEndOffset);", ""),
         new("inherits_from_deleted_logs", "LogStore.cs", "_housekeeping.Forget(directory, topicPartition);", ""),
         new("takes_a_lost_end_for_compaction", "LogRecovery.cs", " && !_unflushed.IsAnyLost(end, baseOffsets[at + 1])", ""),
+        new("writes_a_recovery_state_before_the_records", "Recovery/RecoveryStateWriter.cs",
+            "log.Flusher.Flush(log.Lock, state.End.NextOffset);", ""),
     ]);
 
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];

@@ -55,6 +55,37 @@ public sealed class RecoveryStateTests : IDisposable
         Assert.True(AssertAsFullRecovery() > LargeBytes);
     }
 
+    [Theory]
+    [InlineData(RecoveryState.FileName)]
+    [InlineData("00000000000000000000.index")]
+    public void An_unreadable_file_means_the_full_recovery(string name)
+    {
+        WriteAndKill();
+
+        Assert.True(AssertAsFullRecovery(unreadable: PathOf(name)) > LargeBytes);
+        Assert.False(File.Exists(StatePath));
+    }
+
+    [Fact]
+    public void A_deletion_does_not_wait_for_any_write_of_the_state()
+    {
+        FaultyFileStore? disk = null;
+        using TestLog test = TestLog.Open(_home.Path, Config, path => disk = new(path));
+        test.Append(Batches.Sized(LargeBytes));
+        List<bool> deferred = [];
+        Thread? writer = null;
+        disk!.DuringFlush = () => writer ??= Thread.CurrentThread;
+        disk.BeforeChange = () =>
+        {
+            bool isBeforeState = Thread.CurrentThread == writer && !File.Exists(StatePath);
+            if (isBeforeState && !deferred.Contains(false)) deferred.Add(TestLog.DefersDeletion(test.Log));
+        };
+
+        PassTime(test);
+
+        Assert.Equal([true], deferred.Distinct());
+    }
+
     [Fact]
     public void The_state_of_another_log_with_the_same_sizes_is_not_used()
     {
@@ -135,7 +166,7 @@ public sealed class RecoveryStateTests : IDisposable
     ];
 
     // Returns the bytes that the start has read from segments.
-    private long AssertAsFullRecovery()
+    private long AssertAsFullRecovery(string? unreadable = null)
     {
         using TestDirectory copy = new();
         foreach (string file in Directory.GetFiles(_home.Path, "*", SearchOption.AllDirectories).Where(file => file != StatePath))
@@ -147,7 +178,13 @@ public sealed class RecoveryStateTests : IDisposable
 
         FaultyFileStore? disk = null;
         using TestLog full = TestLog.Open(copy.Path, Config);
-        using TestLog resumed = TestLog.Open(_home.Path, Config, path => disk = new(path));
+        using TestLog resumed = TestLog.Open(_home.Path, Config, path => disk = new(path)
+        {
+            BeforeReadAll = file =>
+            {
+                if (file == unreadable) throw new IOException("Input/output error");
+            },
+        });
         long bytesRead = disk!.BytesRead;
         Assert.Equal(Describe(full.Log), Describe(resumed.Log));
         return bytesRead;

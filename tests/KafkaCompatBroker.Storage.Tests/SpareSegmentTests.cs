@@ -16,15 +16,16 @@ public sealed class SpareSegmentTests : IDisposable
 
     // The temporary directory may be a tmpfs.
     private readonly string _home = Path.Combine(AppContext.BaseDirectory, $"spares-{Guid.NewGuid():N}");
+    private readonly FaultyFileStore _disk;
     private readonly LogStore _store;
     private readonly PartitionLog _log;
     private long _freeBytes = 1L << 40;
 
     public SpareSegmentTests()
     {
+        _disk = new(_home) { MeasureSpace = () => new(1L << 40, _freeBytes) };
         _store = LogStore.Open(
-            new() { Directories = [_home] }, new TestLog.FixedTime(), NullLogger.Instance,
-            path => new FaultyFileStore(path) { MeasureSpace = () => new(1L << 40, _freeBytes) }, _ => new InlineLane());
+            new() { Directories = [_home] }, new TestLog.FixedTime(), NullLogger.Instance, _ => _disk, _ => new InlineLane());
         _log = _store.GetOrCreate(TestLog.Partition, TestLog.TopicId, Config);
     }
 
@@ -67,6 +68,22 @@ public sealed class SpareSegmentTests : IDisposable
 
     [PreallocationFact]
     public void A_deleted_log_keeps_no_blocks() => AssertFreedBy(() => _store.Delete(TestLog.Partition));
+
+    [Fact]
+    public void A_deletion_does_not_wait_for_the_allocation_of_a_spare()
+    {
+        AppendMegabytes(_log, 4);
+        bool isDeferred = false;
+        _disk.BeforeChange = () =>
+        {
+            _disk.BeforeChange = null;
+            isDeferred = TestLog.DefersDeletion(_log);
+        };
+
+        AppendMegabytes(_log, 1);
+
+        Assert.True(isDeferred);
+    }
 
     [PreallocationFact]
     public void An_early_roll_frees_the_rest_of_its_segment()

@@ -87,6 +87,13 @@ internal sealed class TestLog : IDisposable
         }
     }
 
+    /// <summary>Whether a deletion on another thread, which must not wait for the disk, is told to come back later.</summary>
+    public static bool DefersDeletion(PartitionLog log)
+    {
+        Task<bool> rename = Task.Run(() => log.TryRenameDirectory(log.DirectoryPath + "-delete", waits: false));
+        return rename.Wait(TimeSpan.FromSeconds(10)) && !rename.Result;
+    }
+
     /// <summary>Waits for the background work that was posted so far.</summary>
     public void WaitForLane()
     {

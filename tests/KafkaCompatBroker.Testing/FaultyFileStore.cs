@@ -34,6 +34,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Called before a segment or index is opened or created.</summary>
     public Action<string>? BeforeOpen { get; set; }
 
+    /// <summary>Called before a side file is read from one end to the other.</summary>
+    public Action<string>? BeforeReadAll { get; init; }
+
     /// <summary>Called after a file is renamed and before the call returns.</summary>
     public Action<string>? AfterRename { get; set; }
 
@@ -82,6 +85,7 @@ public sealed class FaultyFileStore(string root) : IFileStore
             ReadWhole.Add(path);
         }
 
+        BeforeReadAll?.Invoke(path);
         return _inner.ReadAll(path);
     }
 
@@ -152,7 +156,11 @@ public sealed class FaultyFileStore(string root) : IFileStore
         return _inner.TrySyncAfter(work);
     }
 
-    public bool TryPreallocate(string path, int bytes) => _inner.TryPreallocate(path, bytes);
+    public bool TryPreallocate(string path, int bytes)
+    {
+        BeforeChange?.Invoke();
+        return _inner.TryPreallocate(path, bytes);
+    }
 
     public ISegmentFile OpenSegment(string path)
     {

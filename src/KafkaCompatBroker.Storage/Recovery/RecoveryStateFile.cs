@@ -20,8 +20,10 @@ internal sealed class RecoveryStateFile(IFileStore store, string directory)
     public RecoveryState? Load(LogFiles files)
     {
         if (!files.Names.Contains(RecoveryState.FileName)) return null;
-        RecoveryState? state = RecoveryState.Parse(store.ReadAll(FilePath));
+
+        // A file that cannot be read or parsed is deleted by the next DeleteIfAbove.
         _nextOffset = long.MaxValue;
+        RecoveryState? state = RecoveryState.Parse(store.ReadAll(FilePath));
         if (state is not null) Note(state);
         return state;
     }

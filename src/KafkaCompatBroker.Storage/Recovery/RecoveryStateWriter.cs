@@ -28,7 +28,7 @@ internal sealed class RecoveryStateWriter(LogState log)
         _isQueued = true;
         queue.Add(() =>
         {
-            log.Flusher.Quietly("write the recovery state", Write);
+            log.Flusher.SyncQuietly("write the recovery state", Write);
             _isQueued = false;
         });
     }

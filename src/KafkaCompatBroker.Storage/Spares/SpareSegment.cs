@@ -67,6 +67,15 @@ internal sealed class SpareSegment(LogState log)
         Attempt("free a spare segment", Release);
     }
 
+    /// <summary>Prevents further spares. False if <see cref="Close"/> would have to wait for one that is being allocated.</summary>
+    public bool TryStop()
+    {
+        _isClosed = true;
+        if (!Gate.TryEnter()) return false;
+        Gate.Exit();
+        return true;
+    }
+
     private void Attempt(string operation, Action work)
     {
         lock (Gate) log.Environment.Attempt(operation, log.Directory, work, static work => work());
