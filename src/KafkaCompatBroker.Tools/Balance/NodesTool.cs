@@ -110,7 +110,8 @@ internal static class NodesTool
         if (last is null) return;
         NodeData resumed = Find(last, id)!;
         context.Say($"{NameOf(resumed)} is in service.");
-        if (resumed is { IsBroker: true, Replicas: 0 }) context.Say("It has no replicas; kafka-broker balance gives it some.");
+        bool isUnused = resumed is { IsBroker: true, Replicas: 0 } && last.Nodes.Any(static node => node.Replicas > 0);
+        if (isUnused) context.Say("It has no replicas; kafka-broker balance gives it some.");
         if (resumed is { IsController: true, IsVoter: false }) context.Say($"It does not vote until kafka-broker nodes add-voter {id}.");
     }
 

@@ -63,7 +63,12 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
 
             Uuid[] ids = kept.ToArray(static topic => topic.Id);
             string list = string.Join(", ", kept.Select(static topic => $"{topic.Name} ({topic.Id})"));
-            if (ids.Length > 0) report.Change(list, "discard", () => DeletedTopic.Describe(cluster, report, static _ => true, ids));
+            if (ids.Length == 0) return;
+            report.Change(list, "discard", () =>
+            {
+                DeletedTopic[] discarded = DeletedTopic.Describe(cluster, report, static _ => true, ids);
+                report.Say($"Discarded {CopyReport.Count(discarded.Length, "topic")}.");
+            });
             return;
         }
 

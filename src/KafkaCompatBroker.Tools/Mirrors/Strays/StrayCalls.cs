@@ -44,15 +44,18 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
     /// <summary>Removes stray logs for good, and reports those for which that fails.</summary>
     public void Discard(IEnumerable<StrayCopy> copies)
     {
+        int discarded = 0;
         foreach (IGrouping<int, StrayCopy> ofBroker in copies.GroupBy(static copy => copy.Broker))
         {
             DescribeStraysRequest request = new() { DiscardedPaths = ofBroker.ToArray(static copy => copy.Path) };
             foreach (LogData log in Call(ofBroker.Key, request).SelectMany(static response => response.Logs))
             {
-                if (log.ErrorCode == ErrorCode.None) continue;
-                report.Problem($"{log.Topic}: {cluster.Explain(log.ErrorCode, log.ErrorMessage, $"DELETE on the topic {log.Topic}")}");
+                if (log.ErrorCode == ErrorCode.None) discarded++;
+                else report.Problem($"{log.Topic}: {cluster.Explain(log.ErrorCode, log.ErrorMessage, $"DELETE on the topic {log.Topic}")}");
             }
         }
+
+        report.Say($"Discarded {CopyReport.Count(discarded, "stray log")}.");
     }
 
     public StrayRead Fetch(StrayCopy copy, long offset, int bytesMax)
