@@ -14,7 +14,7 @@ exec nsenter --preserve-credentials -t "$(cat "$MACHINES/$host/pid")" -n -m -u b
 
 # Like the unit, a start returns when the node is ready.
 SYSTEMCTL = """pid=/var/lib/kafka/pid unit=/etc/systemd/system/kafka-broker.service
-[ "$1" != daemon-reload ] || exit 0
+[ "$1" != daemon-reload ] && [ "$*" != "enable kafka-broker" ] || exit 0
 [ "$1" != is-active ] || exec test -e $pid
 if [ -e $pid ]; then
   case $1 in enable | start) exit 0 ;; esac
@@ -109,11 +109,11 @@ class Machines:
     def run(node, command, given=""):
         return subprocess.run(["ssh", f"node{node}", command], input=given, stdout=subprocess.PIPE, text=True, check=True).stdout
 
-    def lose_disks(self, *nodes):
+    def lose_disks(self, *nodes, part=""):
         for node in nodes:
             self.run(node, "kill -9 $(cat /var/lib/kafka/pid)")
         for node in nodes:
-            self.run(node, "while [ -e /var/lib/kafka/pid ]; do sleep 0.1; done; rm -r /var/lib/kafka/data")
+            self.run(node, f"while [ -e /var/lib/kafka/pid ]; do sleep 0.1; done; rm -r /var/lib/kafka/data/{part}")
 
     def print_logs(self):
         for log in sorted(self.work.glob("node*/log")):
