@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;

@@ -27,6 +27,7 @@ using KafkaCompatBroker.Node.Doctor;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -55,10 +55,10 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         new("names_no_epoch_after_a_stop", "LogDirectory.cs", "WasCleanShutdown ? _closedEpoch :", "WasCleanShutdown ? -1 :"),
         new("names_no_epoch_after_a_kill", "LogDirectory.cs", "run.ReadEpoch()", "-1"),
         new("takes_a_loss_of_power_for_a_kill", "Checkpoints/RunRecord.cs", "store.IdentitiesOf(_path).Contains(place)", "true"),
-        new("learns_no_producers_as_a_follower", "LogAppender.cs", "if (cursor.Current.HasProducerId)", "if (false)"),
-        new("appends_repeated_batches", "LogAppender.cs", "verdict == ProducerVerdict.Duplicate", "false",
+        new("learns_no_producers_as_a_follower", "Appending/LogAppender.cs", "if (cursor.Current.HasProducerId)", "if (false)"),
+        new("appends_repeated_batches", "Appending/LogAppender.cs", "verdict == ProducerVerdict.Duplicate", "false",
             "verdict != ProducerVerdict.Accepted", "verdict is not (ProducerVerdict.Accepted or ProducerVerdict.Duplicate)"),
-        new("remembers_batches_that_were_cut_off", "LogTrimmer.cs",
+        new("remembers_batches_that_were_cut_off", "Deleting/LogTrimmer.cs",
             "LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);",
             ""),
     ]);
@@ -93,7 +93,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
         .. Mutant.In("Storage",
         [
-            new("keeps_refusing_when_there_is_room", "DiskReserve.cs", "freeBytes >= _resumeAtFreeBytes", "false"),
+            new("keeps_refusing_when_there_is_room", "Disks/DiskReserve.cs", "freeBytes >= _resumeAtFreeBytes", "false"),
             new("takes_a_full_disk_for_a_broken_one", "LogFlusher.cs", "_producers.Requeue(snapshots);",
                 "_environment.Fence(\"flush\", new IOException());"),
         ]),
@@ -124,7 +124,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         .. Mutant.In("Storage",
         [
             new("does_not_notice_a_missing_log", "LogStore.cs", "Incomplete.Find(Find);", ""),
-            new("forgets_a_loss_at_the_next_start", "IncompleteLogs.cs", "(find(name)?.LogEndOffset ?? 0) < end", "false"),
+            new("forgets_a_loss_at_the_next_start", "Directories/IncompleteLogs.cs", "(find(name)?.LogEndOffset ?? 0) < end", "false"),
         ]),
     ];
 
@@ -140,8 +140,9 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         ]),
         .. Mutant.In("Storage",
         [
-            new("cuts_flushed_batches_behind_damage", "SegmentRecovery.cs", "range.FirstOffset >= keptEnd", "true"),
-            new("trusts_the_leader_epoch_of_a_batch", "BatchScanner.cs", "if (epoch < 0) return epoch == -1;", "if (true) return true;"),
+            new("cuts_flushed_batches_behind_damage", "Recovery/SegmentRecovery.cs", "range.FirstOffset >= keptEnd", "true"),
+            new("trusts_the_leader_epoch_of_a_batch", "Reading/BatchScanner.cs",
+                "if (epoch < 0) return epoch == -1;", "if (true) return true;"),
         ]),
     ];
 

@@ -12,10 +12,10 @@ public sealed class TieredHistoryTests
     [
         .. Mutant.In("Storage",
         [
-            new("deletes_a_local_segment_that_is_not_copied", "LogTrimmer.cs", "Math.Max(provedEnd, log.LogStartOffset)",
+            new("deletes_a_local_segment_that_is_not_copied", "Deleting/LogTrimmer.cs", "Math.Max(provedEnd, log.LogStartOffset)",
                 "log.LogEndOffset"),
-            new("forgets_the_producers_of_remote_records", "LogTrimmer.cs", "log.Producers.Found([head.NextOffset]);", ""),
-            new("starts_a_tiered_log_at_its_first_local_segment", "LogRecovery.cs",
+            new("forgets_the_producers_of_remote_records", "Deleting/LogTrimmer.cs", "log.Producers.Found([head.NextOffset]);", ""),
+            new("starts_a_tiered_log_at_its_first_local_segment", "Recovery/LogRecovery.cs",
                 "_config.Tiering is not null || lacksOldest", "lacksOldest"),
             new("keeps_wrong_epochs_of_a_remote_part", "Remote/LogTier.cs", "if (_log.Truncations != truncations) return false;",
                 "if (truncations >= 0) return false;"),

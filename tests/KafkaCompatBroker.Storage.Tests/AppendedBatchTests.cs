@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Appending;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Testing;
 

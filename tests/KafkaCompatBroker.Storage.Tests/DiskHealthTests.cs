@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using Microsoft.Extensions.Logging.Abstractions;
 

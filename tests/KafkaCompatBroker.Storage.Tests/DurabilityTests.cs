@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Scrubbing;
 using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

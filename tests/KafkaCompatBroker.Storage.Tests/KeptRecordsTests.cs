@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Testing;

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 using KafkaCompatBroker.Testing;

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Producers;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;

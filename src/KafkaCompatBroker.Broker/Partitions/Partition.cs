@@ -7,6 +7,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;

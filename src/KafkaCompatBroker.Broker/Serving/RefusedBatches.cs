@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Producers;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

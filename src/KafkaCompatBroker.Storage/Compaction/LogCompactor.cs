@@ -1,7 +1,9 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Compaction;

@@ -1,4 +1,7 @@
+using KafkaCompatBroker.Storage.Appending;
 using KafkaCompatBroker.Storage.Compaction;
+using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
 

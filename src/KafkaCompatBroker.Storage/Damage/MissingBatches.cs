@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;

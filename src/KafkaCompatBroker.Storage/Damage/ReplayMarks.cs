@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;

@@ -1,7 +1,10 @@
 using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Appending;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Damage;

@@ -2,6 +2,8 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Reading;
+using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Scrubbing;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Disks;
+
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>Judges the disk of one log directory from successive samples of its calls. Pure and not thread-safe.</summary>

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Recovery;

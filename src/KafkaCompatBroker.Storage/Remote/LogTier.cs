@@ -1,8 +1,11 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Remote;

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Segments;
 
 namespace KafkaCompatBroker.Storage.Remote;

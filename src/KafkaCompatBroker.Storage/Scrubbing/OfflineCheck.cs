@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Metadata;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Win32.SafeHandles;
 

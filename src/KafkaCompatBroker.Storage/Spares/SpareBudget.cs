@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Storage.Disks;
+
 namespace KafkaCompatBroker.Storage.Spares;
 
 /// <summary>Limits the blocks that the logs of one directory hold in advance. Thread-safe; calls may wait for the disk.</summary>

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Groups;
 
 namespace KafkaCompatBroker.Coordinators.Tests.Groups;

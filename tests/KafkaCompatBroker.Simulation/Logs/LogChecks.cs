@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Reading;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 

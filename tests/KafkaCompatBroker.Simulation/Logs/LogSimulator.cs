@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Storage;
-
 namespace KafkaCompatBroker.Simulation.Logs;
 
 /// <summary>Runs histories.</summary>

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 
 namespace KafkaCompatBroker.Simulation.Logs;
 

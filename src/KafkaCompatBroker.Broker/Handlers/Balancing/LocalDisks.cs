@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Handlers.Balancing;

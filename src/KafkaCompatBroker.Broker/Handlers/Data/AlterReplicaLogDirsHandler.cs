@@ -5,6 +5,7 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 

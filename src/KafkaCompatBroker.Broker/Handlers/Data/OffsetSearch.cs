@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Reading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Data;
 

@@ -7,7 +7,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 using static KafkaCompatBroker.Broker.Serving.Authorization.AuthorizationChecks;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Threading;
 

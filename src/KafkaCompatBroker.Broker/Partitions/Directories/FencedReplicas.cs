@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;

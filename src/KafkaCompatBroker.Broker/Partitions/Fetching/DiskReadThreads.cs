@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Timing;
-using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions.Fetching;

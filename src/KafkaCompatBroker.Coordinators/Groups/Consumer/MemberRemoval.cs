@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Coordinators;
-
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>Removes members that have left or timed out from a group.</summary>

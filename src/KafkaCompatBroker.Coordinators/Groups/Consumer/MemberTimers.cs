@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Coordinators;
-
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Groups.Assignors;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;

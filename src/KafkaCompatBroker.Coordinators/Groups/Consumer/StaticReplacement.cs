@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Coordinators;
-
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>A static member comes back under another member id.</summary>

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Simulation.Logs;
-using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Simulation.Replication.Nodes;

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;

@@ -1,0 +1,74 @@
+using System.Buffers;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Segments;
+using Microsoft.Win32.SafeHandles;
+
+namespace KafkaCompatBroker.Storage.Appending;
+
+/// <summary>
+/// The batch that was just appended, shared by the fetches that waited for it, so that none of them searches or reads the file. A small
+/// one is a copy, which goes back to the pool when the log and all readers have released it. A large one is a range of the file.
+/// </summary>
+internal sealed class AppendedBatch
+{
+    /// <summary>Above this size sendfile is cheaper than a copy.</summary>
+    public const int CopiedBytesMax = 32 * 1024;
+
+    private readonly LogSlice _slice;
+    private readonly long _baseOffset;
+    private readonly long _nextOffset;
+    private readonly int _truncations;
+
+    /// <summary>The batch with which the log ends. Called under the log's lock.</summary>
+    public AppendedBatch(LogState log, in BatchValidation batch, int leaderEpoch)
+    {
+        _baseOffset = log.LogEndOffset - batch.RecordCount;
+        _nextOffset = log.LogEndOffset;
+        _truncations = log.Truncations;
+        Segment segment = log.Segments.Active;
+        int length = batch.Bytes.Length;
+        _slice = new LogSlice(ReadStatus.Ok, default, SegmentLease.None, segment.BaseOffset, segment.SizeBytes - length)
+        {
+            Length = length,
+            AvailableBytes = length,
+            Segment = segment,
+        };
+        if (length > CopiedBytesMax && TryHold(segment, out SafeFileHandle file, out SegmentLease held))
+        {
+            _slice = _slice with { File = file, Lease = held };
+            return;
+        }
+
+        byte[] copy = ArrayPool<byte>.Shared.Rent(length);
+        batch.Bytes.CopyTo(copy);
+        batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
+        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(() => ArrayPool<byte>.Shared.Return(copy)) };
+    }
+
+    /// <summary>True, with a lease, if a read of the file would return exactly this batch.</summary>
+    public bool TryRead(long offset, long endOffset, int bytesMax, int truncations, out LogSlice slice)
+    {
+        slice = _slice;
+        return offset == _baseOffset && endOffset == _nextOffset && slice.Length <= bytesMax && truncations == _truncations
+            && slice.Lease.TryAcquire();
+    }
+
+    /// <summary>Releases the log's reference.</summary>
+    public void Release() => _slice.Lease.Dispose();
+
+    // The file may have been closed since the write, for lack of descriptors. That must not fail an append that has happened.
+    private static bool TryHold(Segment segment, out SafeFileHandle file, out SegmentLease lease)
+    {
+        try
+        {
+            return segment.TryHold(out file, out lease);
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            file = null!;
+            lease = SegmentLease.None;
+            return false;
+        }
+    }
+}

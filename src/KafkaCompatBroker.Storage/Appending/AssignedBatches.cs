@@ -1,0 +1,70 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+
+namespace KafkaCompatBroker.Storage.Appending;
+
+/// <summary>A summary of batches whose offsets are already assigned.</summary>
+internal readonly record struct AssignedBatches(
+    ErrorCode Error, string? Message, int SizeBytes, long FirstOffset, long LastOffset, long MaxTimestampMs)
+{
+    /// <summary>Whether any batch is a data batch rather than a control batch.</summary>
+    public bool HasRecords { get; private init; }
+
+    /// <summary>Whether any batch begins above the end of the log or of the batch before it.</summary>
+    public bool HasGaps { get; private init; }
+
+    /// <summary>Checks checksums and order; a partial batch at the end does not count.</summary>
+    public static AssignedBatches Of(ReadOnlySpan<byte> bytes, long logEndOffset)
+    {
+        int size = 0;
+        long firstOffset = -1;
+        long next = logEndOffset;
+        long maxTimestampMs = -1;
+        bool hasRecords = false;
+        bool hasGaps = false;
+        while (RecordBatchView.TryRead(bytes[size..], out RecordBatchView batch) is var status && status != RecordBatchStatus.NeedMoreBytes)
+        {
+            if (status == RecordBatchStatus.Corrupt || !batch.IsCrcValid())
+            {
+                return Refused(ErrorCode.CorruptMessage, "A batch of the leader is corrupt.");
+            }
+
+            if (batch.BaseOffset < next || batch.LastOffset < batch.BaseOffset)
+            {
+                return Refused(ErrorCode.OffsetOutOfRange, $"Offset {batch.BaseOffset} is below the next offset {next}.");
+            }
+
+            firstOffset = firstOffset < 0 ? batch.BaseOffset : firstOffset;
+            hasGaps |= batch.BaseOffset > next;
+            next = batch.NextOffset;
+            maxTimestampMs = Math.Max(maxTimestampMs, batch.MaxTimestamp);
+            hasRecords |= !batch.IsControl;
+            size += batch.SizeInBytes;
+        }
+
+        return new AssignedBatches(ErrorCode.None, null, size, firstOffset, next - 1, maxTimestampMs)
+        {
+            HasRecords = hasRecords,
+            HasGaps = hasGaps,
+        };
+    }
+
+    /// <summary>
+    /// After DeleteRecords the source log may start inside a batch. An empty copy needs that whole batch, so it is reset to start at the
+    /// batch's base offset.
+    /// </summary>
+    public static void MakeRoomForFirst(ReadOnlySpan<byte> bytes, PartitionLog copy, long nowMs)
+    {
+        long end = copy.LogEndOffset;
+        if (end == copy.Tier.LocalStartOffset
+            && RecordBatchView.TryRead(bytes, out RecordBatchView first) == RecordBatchStatus.Ok
+            && first.BaseOffset < end
+            && first.LastOffset >= end
+            && first.IsCrcValid())
+        {
+            copy.TruncateFullyAndStartAt(first.BaseOffset, nowMs);
+        }
+    }
+
+    private static AssignedBatches Refused(ErrorCode error, string message) => new(error, message, 0, -1, -1, -1);
+}

@@ -1,0 +1,211 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Producers;
+using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Storage.Spares;
+
+namespace KafkaCompatBroker.Storage.Appending;
+
+/// <summary>Appends to one log and begins new segments. Called under the log's lock.</summary>
+internal sealed class LogAppender
+{
+    // Few new entries wait until the log has paused this long. Extending the files costs more system calls than several appends.
+    private const long IndexFilesPauseMs = 5_000;
+
+    private readonly LogState _log;
+    private readonly EarlyWriteBack _writeBack;
+    private int _extendingIndexFiles;
+    private int _appendCount;
+    private long _appendedMs;
+
+    public LogAppender(LogState state)
+    {
+        _log = state;
+        _writeBack = new(state.Environment.Lane);
+        Spare = new(state);
+    }
+
+    public SpareSegment Spare { get; }
+
+    /// <summary>Appends a validated batch of a client or coordinator, unless producer state rejects it or finds it a duplicate.</summary>
+    public AppendOutcome Append(in BatchValidation admitted, in AppendContext context)
+    {
+        long baseOffset = _log.LogEndOffset;
+        long appendTimeMs = _log.Config.TimestampType == TimestampType.LogAppendTime ? context.NowMs : -1;
+        _ = RecordBatchView.TryRead(admitted.Bytes.Span, out RecordBatchView view);
+        ProducerBatch batch = default;
+        if (view.HasProducerId)
+        {
+            batch = ProducerFacts.Of(view, baseOffset, appendTimeMs);
+            ProducerChecks checks = new(context.Origin, _log.Config.VerifiesTransactions, context.Guard, context.MarkerVersion);
+            ProducerVerdict verdict;
+            WrittenBatch first;
+            lock (_log.MemoryLock) verdict = _log.Producers.States.Check(batch, checks, out first);
+            if (verdict == ProducerVerdict.Duplicate)
+            {
+                return new AppendOutcome(
+                    ErrorCode.None, null, [], first.BaseOffset, first.LastOffset, first.TimestampMs, _log.LogStartOffset, true);
+            }
+
+            if (verdict != ProducerVerdict.Accepted)
+            {
+                return AppendOutcome.Refused(ProducerFacts.ErrorOf(verdict), logStartOffset: _log.LogStartOffset);
+            }
+        }
+
+        _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, admitted.Bytes.Length, isMarker: view.IsControl);
+        long lastOffset = baseOffset + admitted.RecordCount - 1;
+        Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.NowMs);
+        long startedTicks = _log.Environment.Disk.StartTiming(ref _appendCount);
+        segment.Append(admitted, baseOffset, context.LeaderEpoch);
+        _log.Environment.Disk.EndTiming(startedTicks, admitted.Bytes.Length);
+        segment.LastUsedMs = context.NowMs;
+        _log.NoteEpoch(context.LeaderEpoch, baseOffset);
+        if (view.HasProducerId)
+        {
+            lock (_log.MemoryLock) Track(segment, batch);
+        }
+
+        Appended(segment, admitted.Bytes.Length, lastOffset, context.NowMs);
+        return new AppendOutcome(ErrorCode.None, null, [], baseOffset, lastOffset, appendTimeMs, _log.LogStartOffset, false);
+    }
+
+    /// <summary>Appends batches that have offsets and epochs.</summary>
+    public AppendOutcome AppendAssigned(ReadOnlyMemory<byte> batches, long nowMs)
+    {
+        AssignedBatches facts = AssignedBatches.Of(batches.Span, _log.LogEndOffset);
+        if (facts.Error != ErrorCode.None || facts.SizeBytes == 0)
+        {
+            return AppendOutcome.Refused(facts.Error, facts.Message, logStartOffset: _log.LogStartOffset);
+        }
+
+        ReadOnlySpan<byte> bytes = batches.Span[..facts.SizeBytes];
+        _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, bytes.Length, isMarker: !facts.HasRecords);
+        if (facts.HasGaps) _log.Gaps.Set(_log.Directory);
+        Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, nowMs);
+        segment.Append(bytes);
+        segment.LastUsedMs = nowMs;
+        var cursor = new BatchCursor(bytes, 0);
+        while (cursor.MoveNext())
+        {
+            _log.NoteEpoch(cursor.Current.PartitionLeaderEpoch, cursor.Current.BaseOffset);
+            if (cursor.Current.HasProducerId)
+            {
+                ProducerBatch batch = ProducerFacts.Of(cursor.Current, cursor.Current.BaseOffset, appendTimeMs: -1);
+                lock (_log.MemoryLock) Track(segment, batch);
+            }
+        }
+
+        Appended(segment, bytes.Length, facts.LastOffset, nowMs);
+        return new AppendOutcome(ErrorCode.None, null, [], facts.FirstOffset, facts.LastOffset, -1, _log.LogStartOffset, false);
+    }
+
+    /// <summary>Begins a new segment at an offset; the full one is flushed in the background.</summary>
+    public Segment Roll(long baseOffset, long nowMs)
+    {
+        Segment active = _log.Segments.Active;
+        if (active.BaseOffset == baseOffset)
+        {
+            return active;
+        }
+
+        _log.Flusher.BeforeRoll();
+        Segment next = NewSegment(baseOffset, nowMs);
+        _log.Producers.States.AdvanceTo(baseOffset);
+        _log.Producers.TakeSnapshot();
+        _log.Segments.Add(next);
+        _log.NoteLastSegment();
+        _log.Environment.Lane.Post(() => _log.Flusher.FlushQuietly(_log.Lock, baseOffset));
+        return next;
+    }
+
+    public Segment NewSegment(long baseOffset, long nowMs)
+    {
+        LogConfig config = _log.Config;
+        long jitterMs = RollPolicy.Jitter(config, _log.TopicPartition.Partition, baseOffset);
+        var segment = new Segment(_log.Environment.Store, _log.Directory, baseOffset, config, nowMs, jitterMs) { LastUsedMs = nowMs };
+        segment.StartEmpty();
+        Spare.UseFor(segment);
+        _ = segment.OpenFile();
+        return segment;
+    }
+
+    /// <summary>Has the index files of the active segment follow its indexes, in the background.</summary>
+    public void ExtendIndexFilesSoon(long nowMs)
+    {
+        Segment active = _log.Segments.Active;
+        bool isDue = active.HasNewIndexEntries && (active.AreIndexFilesFarBehind || Math.Abs(nowMs - _appendedMs) >= IndexFilesPauseMs);
+        if (isDue && Interlocked.Exchange(ref _extendingIndexFiles, 1) == 0)
+        {
+            _log.Environment.Lane.Post(() =>
+            {
+                Volatile.Write(ref _extendingIndexFiles, 0);
+                _log.Flusher.Quietly("write indexes", ExtendIndexFiles);
+            });
+        }
+    }
+
+    private Segment RollIfNeeded(int bytes, long maxTimestampMs, long firstOffset, long lastOffset, long nowMs)
+    {
+        _log.Flusher.BeforeAppend();
+        Segment active = _log.Segments.Active;
+        SegmentIndexes indexes = active.Indexes;
+        var facts = new RollFacts(
+            active.BaseOffset, active.SizeBytes, active.FirstTimestampMs, active.CreatedMs, indexes.Offsets.Count, indexes.Time.Count,
+            active.JitterMs);
+        if (!RollPolicy.ShouldRoll(facts, _log.Config, bytes, maxTimestampMs, lastOffset, nowMs)) return active;
+
+        // Replicas disagree about the leader epoch of a gap, and recognize a remote segment by the epoch at its end.
+        bool startsAtGap = _log.Config.Tiering is not null && lastOffset - _log.LogEndOffset < int.MaxValue;
+        return Roll(startsAtGap ? _log.LogEndOffset : Math.Max(firstOffset, _log.LogEndOffset), nowMs);
+    }
+
+    private void Appended(Segment segment, int bytes, long lastOffset, long nowMs)
+    {
+        _log.Producers.States.AdvanceTo(lastOffset + 1);
+        _log.Flusher.Appended(nowMs);
+        _appendedMs = nowMs;
+        _log.LogEndOffset = lastOffset + 1;
+        _log.NoteLastSegment();
+        _writeBack.Appended(segment, bytes);
+        Spare.Appended(segment, bytes, nowMs);
+    }
+
+    private void Track(Segment segment, in ProducerBatch batch)
+    {
+        if (_log.Producers.States.Apply(batch) is { } completed)
+        {
+            if (completed.IsAborted)
+            {
+                long lastStableOffset = _log.Producers.States.LastStableOffsetAfter(completed);
+                segment.AppendAborted(
+                    new AbortedTransaction(completed.ProducerId, completed.FirstOffset, completed.LastOffset, lastStableOffset));
+            }
+
+            _log.Producers.States.Complete(completed);
+        }
+
+        _log.PublishUnstable();
+    }
+
+    private void ExtendIndexFiles()
+    {
+        Action write;
+        lock (_log.Lock)
+        {
+            write = _log.Segments.Active.ExtendIndexFiles();
+        }
+
+        try
+        {
+            write();
+        }
+        catch (DiskFullException)
+        {
+            // Nothing depends on the index files yet, and appends report the full disk.
+        }
+    }
+}

@@ -1,0 +1,256 @@
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Appending;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Recovery;
+using KafkaCompatBroker.Storage.Remote;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Deleting;
+
+/// <summary>
+/// Takes things out of one log: truncation at its end, clean-up at its start. Called under the log's lock, and never during a flush.
+/// </summary>
+internal sealed class LogTrimmer(LogState log, LogAppender appender)
+{
+    public DelayedDeletions Deletions { get; } = new();
+
+    /// <summary>Removes everything from an offset on; a batch that contains it goes as a whole.</summary>
+    public void TruncateTo(long offset, long nowMs, KeptTruncation? kept = null)
+    {
+        if (offset >= log.LogEndOffset)
+        {
+            // A leader that appended nothing has still recorded its epoch, which the next leader does not know.
+            log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(log.LogEndOffset));
+            return;
+        }
+
+        if (offset < log.Segments.First.BaseOffset)
+        {
+            // A log that began at the offset would forget its remote part. An empty one restores it from the leader.
+            Restart(log.LogStartOffset < Math.Min(offset, log.LocalStartOffset) ? 0 : offset, nowMs, kept);
+            return;
+        }
+
+        log.Flusher.BeforeTruncation(offset);
+
+        // From the end backwards and durably: a crash must leave no gap, nor bring old batches back in the place of new ones.
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.RecoveryState.DeleteIfAbove(offset);
+            Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
+            kept?.Take(removed);
+            Drop(removed);
+            EndAt(log.Segments.Active.Truncate(offset, nowMs).NextOffset, nowMs);
+            log.Segments.Active.File.Flush();
+        });
+
+        // With an empty segment after a gap, no reader or replica could reach the log end offset.
+        if (log.Segments.All is [.., { SizeBytes: > 0 } before, { SizeBytes: 0 }]
+            && SegmentSearch.NextOffsetAt(before, before.SizeBytes) is var end && end < log.LogEndOffset && end >= log.HighWatermark)
+        {
+            TruncateTo(end, nowMs);
+        }
+    }
+
+    /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
+    public void Restart(long offset, long nowMs, KeptTruncation? kept = null)
+    {
+        Segment[] old = ReplaceSegments(offset, nowMs, kept);
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.Producers.RemoveAll(offset);
+            log.Epochs.Changed(log.Epochs.History.Clear());
+            log.DoubtfulEndOffset = offset;
+            log.LogStartOffset = offset;
+            log.LogEndOffset = offset;
+            log.Flusher.TruncatedTo(offset);
+            SettleAfterTruncation(offset);
+            Drop(old);
+        });
+    }
+
+    /// <summary>
+    /// Removes everything; the log continues after its remote part. The epochs and the snapshot are durable before the segment that needs
+    /// them exists. A crash before that leaves an empty log, whose recovery discards both.
+    /// </summary>
+    public void RestartAfter(LogHead head, long nowMs)
+    {
+        Restart(0, nowMs);
+        IFileStore store = log.Environment.Store;
+        string snapshot = Path.Combine(log.Directory, SegmentName.Of(head.NextOffset, SegmentName.SnapshotSuffix));
+        Segment[] empty;
+        try
+        {
+            log.Epochs.Changed(true);
+            store.Write(snapshot, head.Snapshot, durable: true);
+            log.Epochs.Write(head.Epochs, durable: true);
+            empty = ReplaceSegments(head.NextOffset, nowMs, kept: null, () => store.SyncDirectory(log.Directory));
+        }
+        catch (DiskFullException)
+        {
+            log.Environment.CompleteOrFence("truncate", () => store.Delete(snapshot));
+            throw;
+        }
+
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.LogEndOffset = head.NextOffset;
+            log.Epochs.History.Load(head.Epochs);
+            log.MoveStart(Math.Min(head.LogStartOffset, head.NextOffset));
+            log.HighWatermark = head.NextOffset;
+            log.Producers.Found([head.NextOffset]);
+            LogRecovery.RebuildProducers(
+                log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, head.NextOffset, log.Config, nowMs);
+            SettleAfterTruncation(head.NextOffset);
+            Drop(empty);
+        });
+    }
+
+    /// <summary>
+    /// Deletes the oldest local segment of a tiered log if it is due and copied; false if it stays. An active segment that is due is
+    /// rolled, so that it can be copied.
+    /// </summary>
+    public bool DeleteCopiedSegment(TieredLogConfig tiering, long nowMs)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        LogConfig local = LocalConfig(log, tiering);
+        if (!IsDue(log, all, 0, local, log.Segments.SizeBytes, nowMs)) return false;
+        if (all.Length == 1) appender.Roll(log.LogEndOffset, nowMs);
+        long provedEnd = Math.Min(log.CopiedEndOffset, log.ProvedEndOffset);
+        if (log.Segments.All[1].BaseOffset > Math.Max(provedEnd, log.LogStartOffset)) return false;
+        Segment[] removed = log.Segments.RemoveFirst(1);
+        log.Environment.CompleteOrFence(
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, Deadlines.After(nowMs, local.FileDeleteDelayMs)));
+        StorageLog.SegmentsDeleted(log.Environment.Logger, 1, log.Directory, log.LogStartOffset);
+        return true;
+    }
+
+    /// <summary>Moves the log start offset past the segments that retention makes due. They stay until that is recorded.</summary>
+    public void MoveStartPastDueSegments(long nowMs)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        LogConfig config = log.Config;
+        long total = log.Segments.SizeBytes;
+        int due = 0;
+        while (due < all.Length && IsDue(log, all, due, config, total, nowMs)) total -= all[due++].SizeBytes;
+        if (due == all.Length) appender.Roll(log.LogEndOffset, nowMs);
+        if (due > 0) log.MoveStart(log.Segments.All[due].BaseOffset);
+    }
+
+    /// <summary>Deletes the segments that lie wholly below an offset and below the log start offset; returns how many.</summary>
+    public int DeleteSegmentsBelow(long offset, long nowMs)
+    {
+        int count = SegmentList.Floor(log.Segments.All, Math.Min(offset, log.LogStartOffset));
+        if (count <= 0) return 0;
+
+        Segment[] removed = log.Segments.RemoveFirst(count);
+        log.Environment.CompleteOrFence(
+            "delete segments", () => Deletions.Schedule(removed, log.Producers, Deadlines.After(nowMs, log.Config.FileDeleteDelayMs)));
+        StorageLog.SegmentsDeleted(log.Environment.Logger, count, log.Directory, log.LogStartOffset);
+        return count;
+    }
+
+    /// <summary>The offset up to which the local retention of a tiered log would delete full segments. It needs no lock.</summary>
+    public static long DueLocalEnd(LogState log, TieredLogConfig tiering, long nowMs)
+    {
+        ReadOnlySpan<Segment> all = log.Segments.All;
+        LogConfig local = LocalConfig(log, tiering);
+        long total = log.Segments.SizeBytes;
+        int due = 0;
+        while (due < all.Length - 1 && IsDue(log, all, due, local, total, nowMs)) total -= all[due++].SizeBytes;
+        return all[due].BaseOffset;
+    }
+
+    private static LogConfig LocalConfig(LogState log, TieredLogConfig tiering) =>
+        log.Config with { IsDeleted = true, RetentionMs = tiering.LocalRetentionMs, RetentionBytes = tiering.LocalRetentionBytes };
+
+    private static bool IsDue(LogState log, ReadOnlySpan<Segment> all, int at, LogConfig config, long totalBytes, long nowMs)
+    {
+        bool isActive = at == all.Length - 1;
+        long upper = isActive ? log.LogEndOffset : all[at + 1].BaseOffset;
+        var facts = new RetentionFacts(upper, all[at].SizeBytes, isActive);
+        return RetentionPolicy.MayGo(facts, log.HighWatermark)
+            && (RetentionPolicy.IsBelowStart(facts, log.LogStartOffset)
+                || RetentionPolicy.IsTooMuch(facts, config, totalBytes)
+                || (RetentionPolicy.UsesTime(config) && RetentionPolicy.IsTooOld(config, TimestampMs(all[at..]), nowMs)));
+    }
+
+    // The file that stands for a lost segment is new, and would hold back all later ones. No segment is younger than the next.
+    private static long TimestampMs(ReadOnlySpan<Segment> segments)
+    {
+        long timestampMs = segments[0].RetentionTimestampMs();
+        foreach (Segment segment in segments)
+        {
+            if (segment.SizeBytes > 0) return Math.Min(timestampMs, segment.RetentionTimestampMs());
+        }
+
+        return timestampMs;
+    }
+
+    // Returns the old segments, which are marked as deleted.
+    private Segment[] ReplaceSegments(long offset, long nowMs, KeptTruncation? kept, Action? beforeCreation = null)
+    {
+        Segment[] old = NewestFirst(log.Segments.All.ToArray());
+        log.Environment.CompleteOrFence("truncate", () =>
+        {
+            log.RecoveryState.DeleteIfAbove(0);
+            kept?.Take(old);
+            DelayedDeletions.MarkNow(old);
+        });
+        try
+        {
+            beforeCreation?.Invoke();
+            log.Segments.Replace([appender.NewSegment(offset, nowMs)]);
+            return old;
+        }
+        catch (DiskFullException)
+        {
+            // The log goes on as it was, and the next start must find it.
+            log.Environment.CompleteOrFence("truncate", () =>
+            {
+                kept?.GiveBack();
+                foreach (Segment segment in log.Segments.All) segment.Rename(life: "");
+            });
+            throw;
+        }
+    }
+
+    private static Segment[] NewestFirst(Segment[] segments) => [.. segments.OrderByDescending(segment => segment.BaseOffset)];
+
+    // The files must not reappear after a power loss, or new appends would be followed by truncated data.
+    private void Drop(Segment[] segments)
+    {
+        DelayedDeletions.Drop(segments, log.Producers);
+        if (segments.Length > 0)
+        {
+            log.Environment.Store.SyncDirectory(log.Directory);
+        }
+    }
+
+    private void EndAt(long offset, long nowMs)
+    {
+        log.LogEndOffset = offset;
+        log.LogStartOffset = Math.Min(offset, log.LogStartOffset);
+        log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(offset));
+        log.Flusher.TruncatedTo(offset);
+        LogRecovery.RebuildProducers(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);
+        SettleAfterTruncation(offset);
+    }
+
+    private void SettleAfterTruncation(long offset)
+    {
+        log.CleanedUpTo = Math.Min(log.CleanedUpTo, offset);
+        log.CopiedEndOffset = 0;
+        log.Truncations++;
+        log.NoteLastSegment();
+        log.HighWatermark = Math.Min(log.HighWatermark, offset);
+        log.Producers.States.HighWatermarkMovedTo(log.HighWatermark);
+        log.PublishUnstable();
+        if (log.Flusher.UnflushedEnds.Remove(end => end > offset || end <= log.Segments.First.BaseOffset))
+        {
+            log.Environment.Store.SyncDirectory(log.Directory);
+        }
+    }
+}

@@ -1,0 +1,286 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Files;
+
+namespace KafkaCompatBroker.Storage.Directories;
+
+/// <summary>
+/// The periodic tasks of a log store: checkpoints, retention, delayed deletions, and closing idle segments. Each log directory has its own
+/// schedule, so that one that hangs does not delay the others; one thread at a time for each.
+/// </summary>
+internal sealed class Housekeeping(
+    LogStoreOptions options, IReadOnlyList<LogDirectory> directories, ConcurrentDictionary<TopicPartition, PartitionLog> logs,
+    long startedMs)
+{
+    private const long FailureBackoffMs = 10 * 60_000;
+
+    // Unchanged logs are visited in rounds that get rarer as the number of logs grows. Deleting and closing their files and expiring their
+    // producers is delayed accordingly.
+    private const int ChecksPerSecondMax = 2_000;
+
+    private readonly Lock _lock = new();
+    private readonly List<(long DueMs, LogDirectory Directory, string Path)> _deletions = [];
+    private readonly HashSet<LogDirectory> _forgotten = [];
+    private readonly Dictionary<LogDirectory, Schedule> _schedules =
+        directories.ToDictionary(static directory => directory, _ => new Schedule(options, startedMs));
+
+    /// <summary>False while logs are loaded or closed. A checkpoint that a single log asks for would then lack the others.</summary>
+    public bool AreLogsOpen { get; set; } = true;
+
+    /// <summary>
+    /// Schedules the deletion of a directory. Its entry soon leaves the cleaner checkpoint, so that a new topic of the same name starts
+    /// dirty.
+    /// </summary>
+    public void DeleteLater(LogDirectory directory, string path, long dueMs)
+    {
+        lock (_lock)
+        {
+            _deletions.Add((dueMs, directory, path));
+            _forgotten.Add(directory);
+        }
+    }
+
+    public void Run(LogDirectory directory, long nowMs)
+    {
+        Schedule schedule = _schedules[directory];
+        schedule.FollowClock(nowMs);
+        if (IsDue(ref schedule.TickMs, options.HousekeepingMs, nowMs))
+        {
+            ForEachLog(schedule, TakeDue(directory, schedule, nowMs), "housekeeping", nowMs, log => log.Tick(nowMs, options.IdleMs));
+            directory.Environment.RecoveryStates?.Tick();
+            DeleteDirectories(directory, nowMs);
+            directory.Attempt("delete kept records", () => directory.Kept.Tick(nowMs));
+
+            // A directory that holds only the metadata log has no writes to refuse.
+            if (!directory.IsOffline && (directory.LogCount > 0 || directory.Reserve.IsReached)) directory.Reserve.Tick(nowMs);
+        }
+
+        if (IsDue(ref schedule.RetentionMs, options.RetentionCheckMs, nowMs)) ApplyRetention(directory, schedule, nowMs);
+        if ((schedule.HasLooked || !directory.Environment.Changed.IsEmpty)
+            && IsDue(ref schedule.HighWatermarkMs, options.HighWatermarkCheckpointMs, nowMs))
+        {
+            schedule.HasLooked = false;
+            WriteHighWatermarks(directory);
+        }
+
+        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, nowMs)) WriteLogStarts(directory);
+        if (IsDue(ref schedule.CheckpointMs, options.OffsetCheckpointMs, nowMs)) WriteRecoveryPoints(directory);
+    }
+
+    /// <summary>Writes the offset checkpoints of a directory as far as they changed.</summary>
+    public void WriteCheckpoints(LogDirectory directory)
+    {
+        WriteRecoveryPoints(directory);
+        WriteLogStarts(directory);
+        WriteHighWatermarks(directory);
+        WriteCleaned(directory);
+    }
+
+    /// <summary>
+    /// Ensures that no checkpoint has an entry for a log that is about to be created; it would belong to a deleted log of the same name.
+    /// </summary>
+    /// <exception cref="DiskFullException">There is no room for the files.</exception>
+    public void Forget(LogDirectory directory, TopicPartition topicPartition)
+    {
+        if (directory.IsInCheckpoint(topicPartition))
+        {
+            WriteCheckpoints(directory);
+            if (directory.IsInCheckpoint(topicPartition))
+            {
+                throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+            }
+        }
+    }
+
+    /// <summary>Writes how far the logs of a directory are compacted.</summary>
+    public bool WriteCleaned(LogDirectory directory)
+        => directory.WriteCheckpoint(
+            OffsetCheckpoint.CleanerFile, Offsets(directory, static log => log.CleanedUpTo > 0, static log => log.CleanedUpTo),
+            durable: true);
+
+    /// <summary>The same, because one of them went back.</summary>
+    /// <exception cref="IOException">There is no room for the file, or the directory has failed.</exception>
+    public void RequireCleaned(LogDirectory directory)
+    {
+        if (!WriteCleaned(directory)) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+    }
+
+    /// <summary>Writes the recovery points of a directory because one of them went back.</summary>
+    /// <exception cref="DiskFullException">There is no room for the file.</exception>
+    /// <exception cref="StorageException">The directory has failed.</exception>
+    public void WriteLoweredRecoveryPoint(LogDirectory directory)
+    {
+        // A start would take a log that ends below its checkpoint for one that has lost records.
+        if (!WriteRecoveryPoints(directory)
+            && !directory.LowerCheckpointInPlace(OffsetCheckpoint.RecoveryPointFile, RecoveryPoints(directory)))
+        {
+            throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+        }
+    }
+
+    /// <summary>Writes the log start offsets of a directory now.</summary>
+    /// <exception cref="IOException">There is no room for the file, or the directory has failed.</exception>
+    public void RequireLogStarts(LogDirectory directory)
+    {
+        if (!AreLogsOpen) throw new IOException($"The logs in {directory.Path} are not open.");
+        if (!WriteLogStarts(directory)) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
+    }
+
+    // The new starts of all logs share one sync. A full disk refuses it, and needs the deletions all the more.
+    private void ApplyRetention(LogDirectory directory, Schedule schedule, long nowMs)
+    {
+        ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.MoveStartByRetention(nowMs));
+        if (LogsOf(directory).Any(static log => log.RecordedStartOffset < log.LogStartOffset)) WriteLogStarts(directory);
+        ForEachLog(schedule, LogsOf(directory), "retention", nowMs, log => log.DeleteSegments(log.RecordedStartOffset, nowMs));
+    }
+
+    private bool WriteRecoveryPoints(LogDirectory directory)
+        => directory.WriteCheckpoint(OffsetCheckpoint.RecoveryPointFile, RecoveryPoints(directory), durable: true);
+
+    private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> RecoveryPoints(LogDirectory directory)
+        => Offsets(directory, static _ => true, static log => log.TrustedEnd);
+
+    private bool WriteLogStarts(LogDirectory directory)
+    {
+        (PartitionLog Log, long StartOffset)[] moved =
+        [
+            .. LogsOf(directory).Where(static log => log.RecordedStartOffset < log.PlannedStartOffset)
+                .Select(static log => (log, log.PlannedStartOffset)),
+        ];
+
+        // Also where a segment begins, so that the next start can tell a deleted segment from a lost one.
+        // An entry of 0 marks a tiered log, which a broker without tiered storage then refuses to open.
+        var starts = Offsets(
+            directory, static log => log.PlannedStartOffset > 0 || log.Config.Tiering is not null, static log => log.PlannedStartOffset);
+        bool isWritten = directory.WriteCheckpoint(OffsetCheckpoint.LogStartFile, starts, durable: true);
+        if (!isWritten) directory.WriteLogStartsInPlace(starts);
+        if (directory.IsOffline) return false;
+
+        // Also on a full disk, where nothing could be deleted otherwise. The periodic write catches up.
+        foreach ((PartitionLog log, long startOffset) in moved) log.RecordedStartOffset = startOffset;
+        return isWritten;
+    }
+
+    private void WriteHighWatermarks(LogDirectory directory)
+        => directory.WriteCheckpoint(
+            OffsetCheckpoint.HighWatermarkFile, Offsets(directory, static _ => true, static log => log.HighWatermark), durable: false);
+
+    private IEnumerable<PartitionLog> LogsOf(LogDirectory directory) =>
+        logs.Select(static named => named.Value).Where(log => log.Environment == directory.Environment);
+
+    private IEnumerable<PartitionLog> TakeDue(LogDirectory directory, Schedule schedule, long nowMs)
+    {
+        List<PartitionLog> changed = [];
+        while (directory.Environment.Changed.TryDequeue(out TopicPartition name))
+        {
+            if (logs.TryGetValue(name, out PartitionLog? log) && log.Environment == directory.Environment) changed.Add(log);
+        }
+
+        bool isRound = nowMs - schedule.RoundMs >= directories.Sum(static each => each.LogCount) * 1000L / ChecksPerSecondMax;
+        if (isRound) schedule.RoundMs = nowMs;
+        schedule.HasLooked |= isRound || changed.Count > 0;
+        return isRound ? LogsOf(directory) : changed;
+    }
+
+    // A failure in one log must not stop the work on the others, so that log is skipped for a while.
+    private static void ForEachLog(
+        Schedule schedule, IEnumerable<PartitionLog> due, string operation, long nowMs, Action<PartitionLog> work)
+    {
+        Dictionary<PartitionLog, long> backoffUntilMs = schedule.BackoffUntilMs;
+        foreach (PartitionLog log in due)
+        {
+            if (log.IsClosed || log.IsOffline || (backoffUntilMs.Count > 0 && backoffUntilMs.GetValueOrDefault(log) > nowMs))
+            {
+                continue;
+            }
+
+            Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, log, work);
+            if (trouble is not (null or ObjectDisposedException) && !FileErrors.IsFileFailure(trouble))
+            {
+                backoffUntilMs[log] = nowMs + FailureBackoffMs;
+            }
+        }
+
+        foreach ((PartitionLog log, long untilMs) in backoffUntilMs)
+        {
+            if (untilMs <= nowMs)
+            {
+                backoffUntilMs.Remove(log);
+            }
+        }
+    }
+
+    private void DeleteDirectories(LogDirectory directory, long nowMs)
+    {
+        List<(long DueMs, LogDirectory Directory, string Path)> due;
+        bool hasForgotten;
+        lock (_lock)
+        {
+            due = _deletions.FindAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
+            _deletions.RemoveAll(deletion => deletion.Directory == directory && deletion.DueMs <= nowMs);
+            hasForgotten = _forgotten.Remove(directory);
+        }
+
+        foreach ((_, _, string path) in due)
+        {
+            directory.Attempt("delete log", () => directory.Store.DeleteDirectory(path));
+        }
+
+        if (hasForgotten) WriteCleaned(directory);
+    }
+
+    // Worked out while it is read: with a hundred thousand logs a copy every few seconds would be most of an idle broker's work.
+    private IEnumerable<KeyValuePair<(string Topic, int Partition), long>> Offsets(
+        LogDirectory directory, Func<PartitionLog, bool> isWanted, Func<PartitionLog, long> offsetOf)
+    {
+        foreach ((TopicPartition name, PartitionLog log) in logs)
+        {
+            if (log.LogDirectory == directory.Path && isWanted(log))
+            {
+                yield return new((name.Topic, name.Partition), offsetOf(log));
+            }
+        }
+    }
+
+    private static bool IsDue(ref long nextMs, long intervalMs, long nowMs)
+    {
+        if (nowMs < nextMs)
+        {
+            return false;
+        }
+
+        nextMs = Deadlines.After(nowMs, intervalMs);
+        return true;
+    }
+
+    // When each kind of work on one directory is due next.
+    private sealed class Schedule(LogStoreOptions options, long startedMs)
+    {
+        public long TickMs = startedMs + options.HousekeepingMs;
+        public long RetentionMs = Deadlines.After(startedMs, options.InitialTaskDelayMs);
+        public long HighWatermarkMs = Deadlines.After(startedMs, options.HighWatermarkCheckpointMs);
+        public long LogStartMs = Deadlines.After(startedMs, options.LogStartCheckpointMs);
+        public long CheckpointMs = Deadlines.After(startedMs, options.OffsetCheckpointMs);
+        private long _lastMs = startedMs;
+
+        public long RoundMs { get; set; } = startedMs;
+
+        public bool HasLooked { get; set; } = true;
+
+        public Dictionary<PartitionLog, long> BackoffUntilMs { get; } = [];
+
+        // After the clock was set back, nothing would be due until it has caught up.
+        public void FollowClock(long nowMs)
+        {
+            long backMs = Math.Max(0, _lastMs - nowMs);
+            _lastMs = nowMs;
+            TickMs -= backMs;
+            RetentionMs -= backMs;
+            HighWatermarkMs -= backMs;
+            LogStartMs -= backMs;
+            CheckpointMs -= backMs;
+            RoundMs -= backMs;
+        }
+    }
+}

@@ -1,0 +1,11 @@
+namespace KafkaCompatBroker.Storage.Disks;
+
+/// <summary>Runs what may block (flush, side files) off the threads that serve requests.</summary>
+public interface IStorageLane
+{
+    /// <summary>Runs background work, in the order posted.</summary>
+    void Post(Action work);
+
+    /// <summary>Runs work that a request waits for, beside all other work.</summary>
+    void Start(Action work);
+}

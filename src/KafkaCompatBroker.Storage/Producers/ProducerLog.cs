@@ -1,0 +1,165 @@
+using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Storage.Segments;
+
+namespace KafkaCompatBroker.Storage.Producers;
+
+/// <summary>
+/// Producer state of a log and its snapshots on disk: one at the start of every segment, one at the end after a clean shutdown. A snapshot
+/// is only a shortcut; what it lacks is replayed from the batches after it.
+/// </summary>
+internal sealed class ProducerLog(LogEnvironment environment, string directory)
+{
+    private readonly SortedSet<long> _snapshots = [];
+    private readonly Queue<(long Offset, byte[] Content)> _unwritten = new();
+    private long _lastSnapshotOffset = -1;
+    private long _expiredMs;
+
+    public ProducerStates States { get; } = new();
+
+    private IFileStore Store => environment.Store;
+
+    /// <summary>Registers the snapshots found on disk; called once, while loading.</summary>
+    public void Found(IEnumerable<long> snapshotOffsets) => _snapshots.UnionWith(snapshotOffsets);
+
+    /// <summary>
+    /// Starts from the newest good snapshot within (logStartOffset, logEndOffset]; others outside are removed. Returns the offset to replay
+    /// from.
+    /// </summary>
+    public long Restore(long logStartOffset, long logEndOffset, long nowMs, long expirationMs)
+    {
+        long[] outside = [.. _snapshots.Where(offset => offset > logEndOffset || offset <= logStartOffset)];
+        if (outside.Length > 0)
+        {
+            // They describe truncated data, and must not reappear once the log has grown to their offsets again.
+            Remove(outside);
+            Store.SyncDirectory(directory);
+        }
+
+        while (_snapshots.Count > 0)
+        {
+            long offset = _snapshots.Max;
+            if (ProducerSnapshot.Read(Store, PathOf(offset)) is { } records)
+            {
+                States.Restore(records, offset, nowMs, expirationMs);
+                _lastSnapshotOffset = offset;
+                return offset;
+            }
+
+            StorageLog.SnapshotDamaged(environment.Logger, PathOf(offset));
+            Remove([offset]);
+        }
+
+        States.Clear(logStartOffset);
+        _lastSnapshotOffset = logStartOffset;
+        return logStartOffset;
+    }
+
+    /// <summary>Reads the producer state of the newest valid snapshot at or before an offset, without changing the current state.</summary>
+    public ProducerStates ReadBefore(long offset, long nowMs, long expirationMs)
+    {
+        var states = new ProducerStates();
+        foreach (long at in _snapshots.GetViewBetween(0, offset).Reverse())
+        {
+            if (ProducerSnapshot.Read(Store, PathOf(at)) is { } records)
+            {
+                states.Restore(records, at, nowMs, expirationMs);
+                break;
+            }
+        }
+
+        return states;
+    }
+
+    /// <summary>Takes the state as it is now; the file is written by <see cref="WritePending"/>, off the append path.</summary>
+    public void TakeSnapshot()
+    {
+        if (States.EndOffset > _lastSnapshotOffset)
+        {
+            _unwritten.Enqueue((States.EndOffset, ProducerSnapshot.ToBytes(States.Producers)));
+            _snapshots.Add(States.EndOffset);
+            _lastSnapshotOffset = States.EndOffset;
+        }
+    }
+
+    public (long Offset, byte[] Content)[] TakePending()
+    {
+        (long, byte[])[] pending = [.. _unwritten];
+        _unwritten.Clear();
+        return pending;
+    }
+
+    public void WritePending(ReadOnlySpan<(long Offset, byte[] Content)> pending, bool durable)
+    {
+        foreach ((long offset, byte[] content) in pending)
+        {
+            Store.Write(PathOf(offset), content, durable);
+        }
+    }
+
+    /// <summary>Puts back what could not be written because the disk is full.</summary>
+    public void Requeue(ReadOnlySpan<(long Offset, byte[] Content)> pending)
+    {
+        foreach ((long Offset, byte[] Content) snapshot in pending)
+        {
+            if (_snapshots.Contains(snapshot.Offset))
+            {
+                _unwritten.Enqueue(snapshot);
+            }
+        }
+    }
+
+    /// <summary>Snapshots that belong to no segment: all but those at base offsets and the newest.</summary>
+    public void RemoveStray(IReadOnlySet<long> baseOffsets)
+    {
+        if (_snapshots.Count > 0)
+        {
+            long newest = _snapshots.Max;
+            Remove(_snapshots.Where(offset => offset != newest && !baseOffsets.Contains(offset)).ToArray());
+        }
+    }
+
+    /// <summary>Removes the snapshots of deleted segments.</summary>
+    public void RemoveAt(IEnumerable<long> baseOffsets) => Remove(baseOffsets.Where(_snapshots.Contains).ToArray());
+
+    public void RemoveAll(long endOffset)
+    {
+        Remove([.. _snapshots]);
+        _unwritten.Clear();
+        States.Clear(endOffset);
+        _lastSnapshotOffset = endOffset;
+    }
+
+    /// <summary>
+    /// Expires inactive producers once per check interval. The first check waits a full interval too, because copied records keep their old
+    /// timestamps.
+    /// </summary>
+    public void RemoveExpired(LogConfig config, long nowMs)
+    {
+        if (_expiredMs == 0) _expiredMs = nowMs;
+        if (Math.Abs(nowMs - _expiredMs) >= config.ProducerExpirationCheckMs)
+        {
+            _expiredMs = nowMs;
+            States.RemoveExpired(nowMs, config.ProducerExpirationMs);
+        }
+    }
+
+    private void Remove(IEnumerable<long> offsets)
+    {
+        foreach (long offset in offsets)
+        {
+            _snapshots.Remove(offset);
+            Store.Delete(PathOf(offset));
+        }
+
+        (long Offset, byte[] Content)[] left = [.. _unwritten.Where(snapshot => _snapshots.Contains(snapshot.Offset))];
+        if (left.Length < _unwritten.Count)
+        {
+            _unwritten.Clear();
+            Array.ForEach(left, _unwritten.Enqueue);
+        }
+    }
+
+    private string PathOf(long offset) => Path.Combine(directory, SegmentName.Of(offset, SegmentName.SnapshotSuffix));
+}
