@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Limits;
 
 namespace KafkaCompatBroker.Http;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using System.Text;
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 
 namespace KafkaCompatBroker.Http;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

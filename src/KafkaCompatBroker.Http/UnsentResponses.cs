@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 
 namespace KafkaCompatBroker.Http;
 

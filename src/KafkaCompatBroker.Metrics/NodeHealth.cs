@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Quorum;
 
 namespace KafkaCompatBroker.Metrics;

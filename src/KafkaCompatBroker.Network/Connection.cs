@@ -1,6 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Requests;
+using KafkaCompatBroker.Network.Responses;
+using KafkaCompatBroker.Network.Transports;
 
 namespace KafkaCompatBroker.Network;
 

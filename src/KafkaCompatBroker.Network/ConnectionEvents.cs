@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -1,3 +1,7 @@
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Responses;
+using KafkaCompatBroker.Network.Sockets;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>What all connections of one broker share.</summary>

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Network.Responses;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>

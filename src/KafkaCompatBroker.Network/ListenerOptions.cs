@@ -1,4 +1,6 @@
 using System.Net;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Transports;
 
 namespace KafkaCompatBroker.Network;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Network.Limits;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;

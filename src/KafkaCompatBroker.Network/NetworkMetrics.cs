@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using KafkaCompatBroker.Network.Limits;
 
 namespace KafkaCompatBroker.Network;
 

@@ -1,3 +1,7 @@
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Sockets;
+using KafkaCompatBroker.Network.Transports;
+
 namespace KafkaCompatBroker.Network;
 
 /// <summary>Limits that all listeners of one broker share. Kafka's property is named where there is one.</summary>

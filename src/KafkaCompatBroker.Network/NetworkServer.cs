@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Responses;
+using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

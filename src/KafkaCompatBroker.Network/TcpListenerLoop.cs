@@ -1,5 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Sockets;
+using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

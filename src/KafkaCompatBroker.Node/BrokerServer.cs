@@ -21,6 +21,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Tls;
 using KafkaCompatBroker.Node.Audit;
 using KafkaCompatBroker.Node.Doctor;
 using KafkaCompatBroker.ObjectStorage.Objects;

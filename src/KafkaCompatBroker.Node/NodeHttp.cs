@@ -4,6 +4,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Tls;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Listeners;
 

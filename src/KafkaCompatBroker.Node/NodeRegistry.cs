@@ -7,6 +7,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Tls;
 using KafkaCompatBroker.Registry;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;

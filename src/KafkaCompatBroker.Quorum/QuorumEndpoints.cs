@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security;

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Faults;
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Transports;
 
 namespace KafkaCompatBroker;
 

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Requests;
+using KafkaCompatBroker.Network.Responses;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Network.Tests;

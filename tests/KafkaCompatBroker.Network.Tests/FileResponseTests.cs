@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Network.Responses;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network.Tests;

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Requests;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Responses;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using KafkaCompatBroker.Network.Responses;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -1,4 +1,6 @@
 using System.Buffers;
+using KafkaCompatBroker.Network.Sockets;
+using KafkaCompatBroker.Network.Transports;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Requests;
+
 namespace KafkaCompatBroker.Network.Tests;
 
 /// <summary>Connections share too little memory.</summary>

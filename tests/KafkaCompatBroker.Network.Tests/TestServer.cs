@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using KafkaCompatBroker.Network.Responses;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network.Tests;

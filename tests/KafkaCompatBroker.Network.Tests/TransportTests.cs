@@ -3,6 +3,8 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Network.Responses;
+using KafkaCompatBroker.Network.Tls;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Network.Tests;

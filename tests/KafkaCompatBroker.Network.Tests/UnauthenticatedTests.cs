@@ -4,6 +4,9 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Responses;
+using KafkaCompatBroker.Network.Tls;
 
 namespace KafkaCompatBroker.Network.Tests;
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Measuring;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using Microsoft.Extensions.Logging;

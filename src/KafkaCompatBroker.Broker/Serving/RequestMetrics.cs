@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using KafkaCompatBroker.Broker.Serving.Measuring;
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

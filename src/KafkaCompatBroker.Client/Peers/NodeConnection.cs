@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;

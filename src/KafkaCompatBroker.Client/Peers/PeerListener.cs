@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Threading;
 

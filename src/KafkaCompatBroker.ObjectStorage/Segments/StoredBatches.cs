@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Threading;
 

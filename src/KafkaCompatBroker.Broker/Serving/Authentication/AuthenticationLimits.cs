@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Serving.Authentication;

@@ -2,6 +2,7 @@ using System.Net;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;

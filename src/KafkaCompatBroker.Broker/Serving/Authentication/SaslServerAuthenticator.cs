@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security;

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using KafkaCompatBroker.Network.Requests;
+
+namespace KafkaCompatBroker.Network.Limits;
+
+/// <summary>
+/// Receive memory of all connections. A connection that wants a large buffer when none is left stops reading and is woken, oldest
+/// first, when memory returns: back-pressure instead of allocation.
+/// </summary>
+internal sealed class MemoryBudget(long bytesMax, long overdraftBytes = 0)
+{
+    private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
+    private long _used;
+    private long _overdrawn;
+    private int _overdrafts;
+
+    public long UsedBytes => Volatile.Read(ref _used);
+
+    public bool HasWaiters => !_waiting.IsEmpty;
+
+    /// <summary>An overdraft does not count here: its sender may be slow, and all others would wait for it.</summary>
+    public bool TryTake(long bytes) => TryTake(bytes, bytesMax + Volatile.Read(ref _overdrawn));
+
+    /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="EndOverdraft"/> must follow.</summary>
+    public bool TryOverdraw(long bytes, bool hasOverdraft)
+    {
+        if ((Interlocked.Increment(ref _overdrafts) == 1 || hasOverdraft) && TryTake(bytes, bytesMax + overdraftBytes)) return true;
+        EndOverdraft(0);
+        return false;
+    }
+
+    public void BeginOverdraft(long bytes) => Interlocked.Add(ref _overdrawn, bytes);
+
+    public void EndOverdraft(long bytes)
+    {
+        Interlocked.Add(ref _overdrawn, -bytes);
+        Interlocked.Decrement(ref _overdrafts);
+    }
+
+    private bool TryTake(long bytes, long limit)
+    {
+        long used = Volatile.Read(ref _used);
+        while (used + bytes <= limit)
+        {
+            long seen = Interlocked.CompareExchange(ref _used, used + bytes, used);
+            if (seen == used) return true;
+            used = seen;
+        }
+        return false;
+    }
+
+    /// <summary>For the small buffers, whose number is bounded by the requests being handled: always granted, but counted.</summary>
+    public void Take(long bytes) => Interlocked.Add(ref _used, bytes);
+
+    public void Give(long bytes)
+    {
+        Interlocked.Add(ref _used, -bytes);
+        if (_waiting.TryDequeue(out ConnectionReader? reader)) reader.OnMemoryAvailable();
+    }
+
+    public void Enqueue(ConnectionReader reader) => _waiting.Enqueue(reader);
+
+    /// <summary>
+    /// Called by the timer: lets every waiter retry, in case memory was returned between its failed attempt and its enqueuing.
+    /// </summary>
+    public void WakeAll()
+    {
+        for (int left = _waiting.Count; left > 0 && _waiting.TryDequeue(out ConnectionReader? reader); left--) reader.OnMemoryAvailable();
+    }
+}

@@ -1,0 +1,162 @@
+using System.Buffers.Binary;
+using KafkaCompatBroker.Network.Limits;
+
+namespace KafkaCompatBroker.Network.Requests;
+
+/// <summary>What <see cref="FrameReader.TryPeek"/> found.</summary>
+internal enum FrameStatus
+{
+    Complete,
+    Incomplete,
+    SizeInvalid,
+    TooLarge,
+}
+
+/// <summary>
+/// Splits received bytes into length-prefixed frames. Buffers grow with the bytes that have arrived, never with the announced length; a
+/// connection that has sent large frames gets a large buffer for the next one at once. Used by the reading thread only.
+/// </summary>
+internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
+{
+    public const int PrefixBytes = 4;
+    private const int BaseBytes = 64 * 1024;
+    private const int UsefulRoomBytes = 4 * 1024;
+    private const int ParkedBytesMax = 1024;
+
+    private ReceiveBuffer? _buffer;
+    private int _start;
+    private int _end;
+    private int _provenBytes;
+    private bool _hasWaited;
+
+    /// <summary>The budget that new buffers are charged to.</summary>
+    public MemoryBudget Budget { get; set; } = budget;
+
+    /// <summary>The largest frame that is accepted.</summary>
+    public int FrameBytesMax { get; set; } = frameBytesMax;
+
+    public int FrameBytesMin { get; set; } = 1;
+
+    /// <summary>Bytes received and not yet consumed as frames.</summary>
+    public int BufferedBytes => _end - _start;
+
+    public ReadOnlySpan<byte> Buffered => _buffer is null ? [] : _buffer.Bytes.AsSpan(_start, BufferedBytes);
+
+    /// <summary>The buffer of the frame last peeked at.</summary>
+    public ReceiveBuffer? Buffer => _buffer;
+
+    public FrameStatus TryPeek(out ReadOnlyMemory<byte> frame)
+    {
+        frame = default;
+        if (BufferedBytes < PrefixBytes) return FrameStatus.Incomplete;
+        int bytes = AnnouncedBytes;
+        if (bytes < FrameBytesMin) return FrameStatus.SizeInvalid;
+        if (bytes > FrameBytesMax) return FrameStatus.TooLarge;
+        if (BufferedBytes - PrefixBytes < bytes) return FrameStatus.Incomplete;
+        frame = _buffer!.Bytes.AsMemory(_start + PrefixBytes, bytes);
+        return FrameStatus.Complete;
+    }
+
+    /// <summary>Moves behind the frame last peeked at.</summary>
+    public void Skip(int frameBytes)
+    {
+        int bytes = PrefixBytes + frameBytes;
+        _start += bytes;
+        _provenBytes = Math.Max(bytes, _provenBytes / 2);
+    }
+
+    /// <summary>
+    /// Where the next bytes go: no further than the end of a large frame, so that its successor starts in place and is not moved.
+    /// </summary>
+    /// <returns>False when the frame needs a larger buffer and the budget has none.</returns>
+    public bool TryPrepare(out Span<byte> destination)
+    {
+        destination = default;
+        int needed = BufferedBytes >= PrefixBytes ? PrefixBytes + AnnouncedBytes : PrefixBytes;
+        int buffered = BufferedBytes;
+        if (_buffer is null || (buffered == 0 && !TryRewind()))
+        {
+            Release();
+            _buffer = ReceiveBuffer.Rent(BaseBytes, Budget);
+        }
+        else if (buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
+        {
+            return false;
+        }
+
+        int wanted = Math.Max(BaseBytes, needed - buffered);
+        destination = _buffer.Bytes.AsSpan(_end, Math.Min(_buffer.Bytes.Length - _end, wanted));
+        return true;
+    }
+
+    public void Commit(int bytes) => _end += bytes;
+
+    /// <summary>Called before waiting: returns the buffer to the pool, or moves the few bytes of a partial frame to a small one.</summary>
+    public void Park()
+    {
+        if (_buffer is null) return;
+        if (BufferedBytes == 0)
+        {
+            Release();
+        }
+        else if (BufferedBytes <= ParkedBytesMax && _buffer.Bytes.Length > 2 * ParkedBytesMax)
+        {
+            MoveTo(ReceiveBuffer.Rent(ParkedBytesMax, Budget));
+        }
+    }
+
+    public void Release()
+    {
+        _buffer?.Release();
+        _buffer = null;
+        _start = _end = 0;
+    }
+
+    private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));
+
+    // A connection that always has more to send would otherwise keep its large buffer for ever.
+    private bool MustReturnBuffer => _buffer!.Bytes.Length > BaseBytes && Budget.HasWaiters;
+
+    private bool TryRewind()
+    {
+        if (MustReturnBuffer) return false;
+        if (_buffer!.IsExclusive) _start = _end = 0;
+        return _buffer.Bytes.Length - _end >= UsefulRoomBytes;
+    }
+
+    private bool TryMakeRoom(int needed)
+    {
+        int target = Math.Min(needed, Math.Max(BaseBytes, Math.Max(2 * BufferedBytes, _provenBytes)));
+        int capacity = _buffer!.Bytes.Length;
+        if (capacity - _start >= target) return true;
+        if (capacity >= target && _buffer.IsExclusive && (target > BaseBytes || !MustReturnBuffer))
+        {
+            _buffer.Bytes.AsSpan(_start, BufferedBytes).CopyTo(_buffer.Bytes);
+            _end = BufferedBytes;
+            _start = 0;
+            return true;
+        }
+        if (target <= BaseBytes)
+        {
+            MoveTo(ReceiveBuffer.Rent(BaseBytes, Budget));
+            return true;
+        }
+        // Those that wait come first.
+        bool mustQueue = capacity <= BaseBytes && !_hasWaited && Budget.HasWaiters;
+        ReceiveBuffer? larger = mustQueue ? null : _buffer.TryRentLarger(target, Budget);
+        _hasWaited = larger is null;
+        if (larger is null) return false;
+        MoveTo(larger);
+        return true;
+    }
+
+    private void MoveTo(ReceiveBuffer target)
+    {
+        int buffered = BufferedBytes;
+        _buffer!.Bytes.AsSpan(_start, buffered).CopyTo(target.Bytes);
+        _buffer.Release();
+        _buffer = target;
+        _start = 0;
+        _end = buffered;
+    }
+}

@@ -1,0 +1,66 @@
+using System.Buffers;
+using KafkaCompatBroker.Network.Limits;
+
+namespace KafkaCompatBroker.Network.Requests;
+
+/// <summary>
+/// A pooled array that frames are slices of. The connection holds one reference while it fills the buffer, every open slot one;
+/// the array goes back to the pool with the last.
+/// </summary>
+internal sealed class ReceiveBuffer
+{
+    private readonly MemoryBudget _budget;
+    private int _references = 1;
+
+    private ReceiveBuffer(byte[] bytes, MemoryBudget budget)
+    {
+        Bytes = bytes;
+        _budget = budget;
+    }
+
+    public byte[] Bytes { get; }
+
+    /// <summary>Whether it was taken beyond the budget.</summary>
+    public bool IsOverdraft { get; private init; }
+
+    /// <summary>No slot references the bytes, so they may be moved or overwritten.</summary>
+    public bool IsExclusive => Volatile.Read(ref _references) == 1;
+
+    public static ReceiveBuffer Rent(int bytes, MemoryBudget budget)
+    {
+        byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
+        budget.Take(array.Length);
+        return new ReceiveBuffer(array, budget);
+    }
+
+    /// <summary>The successor of this buffer; null when the budget is used up.</summary>
+    public ReceiveBuffer? TryRentLarger(int bytes, MemoryBudget budget)
+    {
+        bool isOverdraft = !budget.TryTake(bytes);
+        if (isOverdraft && !budget.TryOverdraw(bytes, IsOverdraft)) return null;
+        try
+        {
+            byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
+            budget.Take(array.Length - bytes);
+            if (isOverdraft) budget.BeginOverdraft(array.Length);
+            return new ReceiveBuffer(array, budget) { IsOverdraft = isOverdraft };
+        }
+        catch (OutOfMemoryException)
+        {
+            // A frame that the heap cannot hold costs only its own connection.
+            if (isOverdraft) budget.EndOverdraft(0);
+            budget.Give(bytes);
+            throw;
+        }
+    }
+
+    public void AddReference() => Interlocked.Increment(ref _references);
+
+    public void Release()
+    {
+        if (Interlocked.Decrement(ref _references) != 0) return;
+        ArrayPool<byte>.Shared.Return(Bytes);
+        if (IsOverdraft) _budget.EndOverdraft(Bytes.Length);
+        _budget.Give(Bytes.Length);
+    }
+}
