@@ -18,18 +18,18 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     private readonly LocalNode _node;
     private readonly NodeFaults _faults = new();
     private readonly string? _clusterId;
-    private readonly string[]? _quorumOptions;
+    private readonly QuorumChoice? _quorum;
 
     // Stops and restarts take turns. A stop cancels the restarts before it, which may be waiting for other nodes.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private CancellationTokenSource _stopping = new();
 
-    internal KafkaBroker(ClusterSetup setup, LocalNode node, string? clusterId = null, string[]? quorumOptions = null)
+    internal KafkaBroker(ClusterSetup setup, LocalNode node, string? clusterId = null, QuorumChoice? quorum = null)
         : base(setup)
     {
         _node = node;
         _clusterId = clusterId;
-        _quorumOptions = quorumOptions;
+        _quorum = quorum;
     }
 
     /// <summary>The value for a client's <c>bootstrap.servers</c>: the address of the first listener.</summary>
@@ -151,7 +151,7 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
         ObjectDisposedException.ThrowIf(_node.IsDisposed, this);
         try
         {
-            _node.Format(_clusterId, _quorumOptions);
+            _node.Format(_clusterId, _quorum);
             await _node.RunAsync(_faults, token).WithoutHostPool();
             _node.KeepPorts();
         }

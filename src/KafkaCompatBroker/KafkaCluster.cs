@@ -14,7 +14,7 @@ public sealed class KafkaCluster : EmbeddedKafka, IAsyncDisposable, IDisposable
 {
     private KafkaCluster(ClusterSetup setup, string clusterId, string voters)
         : base(setup) =>
-        Brokers = [.. setup.Nodes.Select(node => new KafkaBroker(setup, node, clusterId, ["--initial-controllers", voters]))];
+        Brokers = [.. setup.Nodes.Select(node => new KafkaBroker(setup, node, clusterId, new(Controllers: voters)))];
 
     /// <summary>The brokers, with the node ids 1, 2 and so on.</summary>
     public IReadOnlyList<KafkaBroker> Brokers { get; }

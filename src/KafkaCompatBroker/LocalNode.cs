@@ -69,13 +69,15 @@ internal sealed class LocalNode : IAsyncDisposable
     public string? SchemaRegistryUrl => Server?.SchemaRegistryEndpoint is { } endpoint
         ? $"{(Config.Registry.Listeners[0].HasTls ? "https" : "http")}://{Reachable(endpoint)}" : null;
 
+    public IReadOnlyDictionary<string, string> Properties => _properties;
+
     /// <summary>Formats the node's unformatted directories.</summary>
     /// <param name="clusterId">The id of the cluster to join; null for a new cluster.</param>
-    /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's roles.</param>
-    public void Format(string? clusterId = null, string[]? quorumOptions = null)
+    /// <param name="quorum">Null derives the quorum from the node's roles.</param>
+    public void Format(string? clusterId = null, QuorumChoice? quorum = null)
     {
         DataDirectories directories = new(BrokerConfig.From(_properties), _properties);
-        if (directories.Unformatted.Count > 0) directories.Format(clusterId, TimeProvider.System, quorumOptions);
+        if (directories.Unformatted.Count > 0) directories.Format(clusterId, TimeProvider.System, quorum);
     }
 
     /// <summary>Starts the node with the data in its directory.</summary>

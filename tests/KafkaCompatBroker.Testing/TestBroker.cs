@@ -1,6 +1,8 @@
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -49,7 +51,8 @@ public sealed class TestBroker : IAsyncDisposable
         // Test batches have timestamps that are years old: retention would delete them in a test that lasts half a minute.
         all.TryAdd("log.initial.task.delay.ms", "3600000");
         TestBroker broker = new(new LocalNode(all, counts), counts);
-        broker._node.Format(clusterId, quorum);
+        if (quorum is null) broker._node.Format(clusterId);
+        else broker.Format([$"--cluster-id={clusterId ?? RandomId.Next().ToString()}", .. quorum]);
         return broker;
     }
 
@@ -103,5 +106,12 @@ public sealed class TestBroker : IAsyncDisposable
         if (_node.Server is not null) await Server.StopAsync();
         await _node.DisposeAsync();
         _loggers.ThrowIfEndless();
+    }
+
+    private void Format(string[] options)
+    {
+        StringWriter refusal = new();
+        StorageCommand storage = new(TextWriter.Null, refusal, _ => _node.Properties, TimeProvider.System);
+        if (storage.Run(["format", "--ignore-formatted", "--config=-", .. options]) != 0) throw new FormatFailure($"{refusal}");
     }
 }

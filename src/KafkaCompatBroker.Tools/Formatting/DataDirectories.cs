@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Tools.Formatting;
@@ -8,7 +7,7 @@ namespace KafkaCompatBroker.Tools.Formatting;
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)
 {
     private const string IdentityFile = "meta.properties";
-    private static readonly string[] Template = ["--initial-controllers", "ID@HOST:PORT:DIRECTORY_ID,..."];
+    private static readonly QuorumChoice Template = new(Controllers: "ID@HOST:PORT:DIRECTORY_ID,...");
     private readonly InitialQuorum _quorum = new(config, properties);
     private readonly string[] _directories = [.. config.LogDirectories.Append(config.MetadataDirectory).Distinct(StringComparer.Ordinal)];
 
@@ -16,39 +15,36 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
     public IReadOnlyList<string> Unformatted => [.. _directories.Where(directory => !File.Exists(Path.Combine(directory, IdentityFile)))];
 
     /// <summary>Why they cannot be formatted without a further choice about the quorum; null if they can.</summary>
-    public string? QuorumRefusal => QuorumOptions() is null ? _quorum.Refusal : null;
+    public string? QuorumRefusal => ChooseQuorum() is null ? _quorum.Refusal : null;
 
     /// <summary>The command that formats them, as the user would type it.</summary>
     public string FormatCommand(string? propertiesFile) =>
-        $"bin/kafka-storage.sh format -t {ClusterId(null)} -c "
-        + $"{propertiesFile}{string.Concat((QuorumOptions() ?? Template).Select(option => " " + option))}";
+        $"bin/kafka-storage.sh format -t {ClusterId(null)} -c {propertiesFile} {ChooseQuorum() ?? Template}".TrimEnd();
 
     /// <summary>
     /// Formats the empty directories. The cluster id is that of the other directories, or else the requested one, or else a random one.
     /// </summary>
     /// <param name="requestedClusterId">The id for a cluster that has none yet; null for a random one.</param>
     /// <param name="time">For the time stamps in files.</param>
-    /// <param name="quorumOptions">The quorum options of the format command; null derives them from the node's properties.</param>
+    /// <param name="quorum">Null derives the quorum from the node's properties.</param>
     /// <param name="scramCredentials">The first users of a new cluster, as values of --add-scram.</param>
     /// <exception cref="FormatFailure">Formatting failed; the message is for the user.</exception>
-    public void Format(string? requestedClusterId, TimeProvider time, string[]? quorumOptions = null, string[]? scramCredentials = null)
+    public void Format(string? requestedClusterId, TimeProvider time, QuorumChoice? quorum = null, string[]? scramCredentials = null)
     {
-        quorumOptions ??= QuorumOptions() ?? throw Failure(_quorum.Refusal);
+        quorum ??= ChooseQuorum() ?? throw Failure(_quorum.Refusal);
         if (_quorum.NeedsClusterId && (StoredClusterId() ?? requestedClusterId) is null)
         {
             throw Failure($"{InitialQuorum.Property} needs CLUSTER_ID, with the same value on every node.");
         }
 
-        var refusals = new StringWriter();
-        var storage = new StorageCommand(TextWriter.Null, refusals, _ => properties, time);
-        string[] arguments =
-        [
-            "format", "--ignore-formatted", "--cluster-id=" + ClusterId(requestedClusterId), "--config=-", .. quorumOptions,
-            .. (scramCredentials ?? []).ToArray(credential => "--add-scram=" + credential),
-        ];
-        if (storage.Run(arguments) != 0)
+        try
         {
-            throw Failure(refusals.ToString().TrimEnd().ReplaceLineEndings(" "));
+            new FormatCommand(ClusterId(requestedClusterId), quorum, scramCredentials ?? [], IgnoresFormatted: true)
+                .Run(NodeSettings.From(properties), TextWriter.Null, time);
+        }
+        catch (Exception cause) when (FormatFailure.IsExpected(cause))
+        {
+            throw Failure(cause.Message.ReplaceLineEndings(" "));
         }
     }
 
@@ -60,7 +56,7 @@ public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<str
         _directories.Select(static directory => DirectoryState.Read(directory).Meta?.ClusterId).FirstOrDefault(static id => id is not null);
 
     // A controller whose metadata directory is formatted has its quorum already.
-    private string[]? QuorumOptions() =>
+    private QuorumChoice? ChooseQuorum() =>
         config is { IsController: true, QuorumVoters.Count: 0 } && !Unformatted.Contains(config.MetadataDirectory)
-            ? ["--no-initial-controllers"] : _quorum.FormatOptions();
+            ? new(JoinsOthers: true) : _quorum.Choose();
 }

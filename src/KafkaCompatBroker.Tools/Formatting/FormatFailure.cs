@@ -1,4 +1,11 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Tools.Formatting;
 
 /// <summary>A storage command failed; the message is one line for the operator.</summary>
-public sealed class FormatFailure(string message) : Exception(message);
+public sealed class FormatFailure(string message) : Exception(message)
+{
+    /// <summary>Whether the arguments, the properties or a disk caused an exception, rather than a bug.</summary>
+    public static bool IsExpected(Exception cause) =>
+        cause is FormatFailure or BrokerConfigException or IOException or UnauthorizedAccessException or FormatException;
+}

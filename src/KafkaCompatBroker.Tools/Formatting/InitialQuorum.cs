@@ -26,7 +26,7 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
     /// <summary>Whether this node is to share its quorum with other controllers, which must have the same cluster id.</summary>
     public bool NeedsClusterId => config.IsController && (Chosen == None || Chosen.Contains(',', StringComparison.Ordinal));
 
-    /// <summary>Why <see cref="FormatOptions"/> is null, and what to set.</summary>
+    /// <summary>Why <see cref="Choose"/> is null, and what to set.</summary>
     public string Refusal => IsOnlyStaticVoter
         ? $"controller.quorum.voters names only this node, which would form a cluster of its own in spite of {Property}={None}. If the "
         + "cluster has grown since, remove controller.quorum.voters."
@@ -35,16 +35,16 @@ public sealed class InitialQuorum(BrokerConfig config, IReadOnlyDictionary<strin
         + "ID@HOST:PORT:DIRECTORY_ID,... with directory ids from 'kafka-storage.sh random-uuid'; or to "
         + $"'{Standalone}' on the first controller and '{None}' on those that join it.";
 
-    /// <summary>The options of the format command; null if the configuration leaves them open.</summary>
-    public string[]? FormatOptions() => Chosen switch
+    /// <summary>Null if the configuration leaves the choice open.</summary>
+    public QuorumChoice? Choose() => Chosen switch
     {
-        _ when !config.IsController => [],
+        _ when !config.IsController => new(),
         None when IsOnlyStaticVoter && !config.QuorumBootstrapServers.All(IsThisNode) => null,
-        "" or None when config.QuorumVoters.Count > 0 => [],
-        "" => config.QuorumBootstrapServers.All(IsThisNode) ? ["--standalone"] : null,
-        Standalone => ["--standalone"],
-        None => ["--no-initial-controllers"],
-        _ => ["--initial-controllers", Chosen],
+        "" or None when config.QuorumVoters.Count > 0 => new(),
+        "" => config.QuorumBootstrapServers.All(IsThisNode) ? new(IsStandalone: true) : null,
+        Standalone => new(IsStandalone: true),
+        None => new(JoinsOthers: true),
+        _ => new(Controllers: Chosen),
     };
 
     private bool IsThisNode(string server)

@@ -12,7 +12,7 @@ namespace KafkaCompatBroker.Tools.Formatting;
 /// <param name="ControllerEndpoint">The address of that listener; null when the listeners do not include it.</param>
 /// <param name="HasStaticVoters">Whether controller.quorum.voters is set.</param>
 /// <param name="AllowsUnstable">unstable.feature.versions.enable</param>
-internal sealed record NodeSettings(
+public sealed record NodeSettings(
     int NodeId,
     bool IsController,
     IReadOnlyList<string> LogDirectories,

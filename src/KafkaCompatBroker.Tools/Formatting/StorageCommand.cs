@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -85,8 +84,7 @@ public sealed class StorageCommand(
         {
             return Refuse(VerbUsage(verb, options), Program, failure.Message);
         }
-        catch (Exception failure) when (
-            failure is FormatFailure or BrokerConfigException or IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception failure) when (FormatFailure.IsExpected(failure))
         {
             error.WriteLine(failure is FileNotFoundException missing ? $"No such file: {missing.FileName}" : failure.Message);
             return 1;
@@ -98,12 +96,22 @@ public sealed class StorageCommand(
         switch (verb)
         {
             case "info": return new InfoCommand(output).Run(Settings(given));
-            case "format": FormatCommand.Run(given, Settings(given), output, time); break;
+            case "format": ReadFormat(given).Run(Settings(given), output, time); break;
             case "version-mapping": FeatureCommands.PrintMapping(given.Value("release-version"), output); break;
             case "feature-dependencies": FeatureCommands.PrintDependencies(given.Values("feature"), output); break;
             default: output.WriteLine(RandomId.Next()); break;
         }
         return 0;
+    }
+
+    private static FormatCommand ReadFormat(CommandArguments given)
+    {
+        QuorumChoice quorum = new(given.Has("standalone"), given.Has("no-initial-controllers"), given.Value("initial-controllers"));
+        return new(given.Value("cluster-id")!, quorum, given.Values("add-scram"), given.Has("ignore-formatted"))
+        {
+            ReleaseVersion = given.Value("release-version"),
+            Features = given.Values("feature"),
+        };
     }
 
     private NodeSettings Settings(CommandArguments given) => NodeSettings.From(loadProperties(given.Value("config")!));

@@ -24,8 +24,7 @@ public sealed class InitialQuorumTests
     public void A_controller_is_standalone_only_if_no_other_is_named(string? expected, params string[] lines)
     {
         Dictionary<string, string> properties = Node(lines);
-        string[]? options = new InitialQuorum(BrokerConfig.From(properties), properties).FormatOptions();
-        Assert.Equal(expected, options is null ? null : string.Join(' ', options));
+        Assert.Equal(expected, new InitialQuorum(BrokerConfig.From(properties), properties).Choose()?.ToString());
     }
 
     [Fact]
