@@ -1,10 +1,10 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;
 

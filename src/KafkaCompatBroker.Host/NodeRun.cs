@@ -1,12 +1,12 @@
 using System.Collections;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Export;
 using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Storage.Files;
-using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;

@@ -1,8 +1,8 @@
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Directories;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host;
 

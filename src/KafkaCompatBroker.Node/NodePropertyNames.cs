@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Tiering;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Node;
 

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Copying;
-using KafkaCompatBroker.Tools.Formatting;
+using KafkaCompatBroker.Formatting;
 
 namespace KafkaCompatBroker.Tools;
 

@@ -1,11 +1,11 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Faults;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Setup;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Tools.Formatting;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;

@@ -39,8 +39,9 @@ public sealed class ReferenceGraphTests
         ["Metrics"] = ["Broker", "Http"],
         ["Registry"] = ["Client", "Http", "RegistryClient"],
         ["WebConsole"] = ["Balancing", "Client", "Coordinators", "Diagnosis", "Http", "RegistryClient"],
-        ["Tools"] = ["Balancing", "Client", "Coordinators", "Copying", "Diagnosis", "Storage", "RegistryClient", "Tiering"],
-        ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Tools"],
+        ["Formatting"] = ["Configuration", "Controller"],
+        ["Tools"] = ["Balancing", "Client", "Coordinators", "Copying", "Diagnosis", "Formatting", "Storage", "RegistryClient", "Tiering"],
+        ["Node"] = ["Broker", "Metrics", "Registry", "WebConsole", "Formatting"],
         ["Host"] = ["Node", "S3", "Tools"],
         ["Aspire"] = [],
         ["KafkaCompatBroker"] = ["Node"],
@@ -105,7 +106,7 @@ public sealed class ReferenceGraphTests
     [Fact]
     public void The_package_names_every_package_that_its_assemblies_need()
     {
-        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "S3", "Aspire", "KafkaCompatBroker"]);
+        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "Tools", "S3", "Aspire", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));

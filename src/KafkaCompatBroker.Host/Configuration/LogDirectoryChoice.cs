@@ -1,5 +1,5 @@
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

@@ -1,9 +1,9 @@
 using System.Collections;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Tools.Formatting;
 
 namespace KafkaCompatBroker.Host.Configuration;
 

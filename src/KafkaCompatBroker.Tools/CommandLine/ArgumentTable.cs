@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>

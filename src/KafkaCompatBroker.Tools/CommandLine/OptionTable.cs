@@ -1,4 +1,5 @@
 using System.Text;
+using KafkaCompatBroker.Configuration;
 
 namespace KafkaCompatBroker.Tools.CommandLine;
 

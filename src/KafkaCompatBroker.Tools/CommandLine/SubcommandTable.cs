@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Configuration;
+
 namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>One command of a tool that has several.</summary>

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Metadata.Image;
 
 namespace KafkaCompatBroker.Tools.Formatting;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Storage.Checkpoints;
 
 namespace KafkaCompatBroker.Tools.Formatting;

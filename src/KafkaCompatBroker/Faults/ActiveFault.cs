@@ -1,6 +1,6 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
-using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Faults;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Configuration;
 using Microsoft.Extensions.Configuration;
 
 namespace KafkaCompatBroker.Setup;

@@ -1,6 +1,6 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Node;
-using KafkaCompatBroker.Tools.CommandLine;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Setup;

@@ -1,5 +1,5 @@
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Tools.Formatting;
+using KafkaCompatBroker.Formatting;
 
 namespace KafkaCompatBroker.Tools.Tests.Formatting;
 

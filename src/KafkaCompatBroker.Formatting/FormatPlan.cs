@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>What the format command writes for a node.</summary>
 /// <param name="ClusterId">The cluster's id.</param>

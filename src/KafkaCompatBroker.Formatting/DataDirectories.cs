@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>Checks whether a node's directories are formatted, and formats the empty ones for the host or an embedded broker.</summary>
 public sealed class DataDirectories(BrokerConfig config, IReadOnlyDictionary<string, string> properties)

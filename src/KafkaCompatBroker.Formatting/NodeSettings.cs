@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>What the storage commands take from a node's properties.</summary>
 /// <param name="NodeId">node.id</param>

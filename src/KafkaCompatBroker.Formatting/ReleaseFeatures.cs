@@ -1,7 +1,7 @@
 using System.Globalization;
 using KafkaCompatBroker.Metadata.Image;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>The features of Kafka's releases as the storage commands name, list and check them (KIP-1022).</summary>
 internal static class ReleaseFeatures

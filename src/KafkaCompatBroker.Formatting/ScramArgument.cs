@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>
 /// A value of --add-scram (KIP-900): MECHANISM=[name=NAME,password=PASSWORD,...] with salt, iterations and saltedpassword if wanted; the

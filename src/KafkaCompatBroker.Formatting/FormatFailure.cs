@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Configuration;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>A storage command failed; the message is one line for the operator.</summary>
 public sealed class FormatFailure(string message) : Exception(message)

@@ -6,7 +6,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>
 /// Formats log directories. Everything is synced, and meta.properties, which marks a directory as formatted, is written last. A crash

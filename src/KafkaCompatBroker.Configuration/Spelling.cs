@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Tools.CommandLine;
+namespace KafkaCompatBroker.Configuration;
 
 /// <summary>Suggests a correction for a mistyped name.</summary>
 public static class Spelling

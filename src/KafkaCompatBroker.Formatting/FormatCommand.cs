@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Raft;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>The format command: derives the initial cluster metadata from the arguments and writes it to the directories.</summary>
 public sealed record FormatCommand(string ClusterId, QuorumChoice Quorum, IReadOnlyList<string> ScramCredentials, bool IgnoresFormatted)

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Configuration;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>
 /// Chooses the quorum with which a controller formats itself. Controllers that each format as standalone become separate clusters, so

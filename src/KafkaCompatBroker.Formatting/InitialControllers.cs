@@ -4,7 +4,7 @@ using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Metadata;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>The voters that --initial-controllers or --standalone name (KIP-853): id@host:port:directory,...</summary>
 internal static class InitialControllers

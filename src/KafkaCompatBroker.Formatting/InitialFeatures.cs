@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>The feature levels that a new cluster begins with, from --release-version and --feature.</summary>
 /// <param name="MetadataVersion">Its metadata.version.</param>

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>The option of the format command that chooses the quorum. A broker and a static quorum need none.</summary>
 /// <param name="IsStandalone">--standalone.</param>

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 
-namespace KafkaCompatBroker.Tools.Formatting;
+namespace KafkaCompatBroker.Formatting;
 
 /// <summary>A log directory as found: formatted, empty, or with a problem.</summary>
 /// <param name="Path">The directory, an entry of log.dirs.</param>
