@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
-using KafkaCompatBroker.Controller.Tests;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 

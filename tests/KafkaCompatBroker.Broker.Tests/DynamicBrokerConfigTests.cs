@@ -1,6 +1,5 @@
 using System.Net.Sockets;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests;
 

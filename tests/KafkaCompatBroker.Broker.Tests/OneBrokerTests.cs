@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Broker.Tests;
 
 /// <summary>Base class for tests that each get their own broker and a connection to it.</summary>

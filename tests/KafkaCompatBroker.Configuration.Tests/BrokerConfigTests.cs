@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Metadata.Configs;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Configuration.Tests;
 

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Configuration.Tests;
 

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Security.Cryptography;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Host.Tests;
 

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Text;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Tiering;
 

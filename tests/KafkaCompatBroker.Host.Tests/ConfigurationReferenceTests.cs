@@ -5,7 +5,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tiering;
 
 namespace KafkaCompatBroker.Host.Tests;

@@ -1,5 +1,4 @@
 using System.Collections;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Host.Tests;
 

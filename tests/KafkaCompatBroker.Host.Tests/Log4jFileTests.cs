@@ -1,6 +1,5 @@
 using System.Collections;
 using KafkaCompatBroker.Host.Configuration;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Host.Tests;
 

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Globalization;
 using System.Net;
 using System.Text;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Http.Tests;
 

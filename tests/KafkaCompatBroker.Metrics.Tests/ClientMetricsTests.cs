@@ -1,14 +1,11 @@
 using System.Text;
 using KafkaCompatBroker.Broker.Handlers;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Telemetry;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Testing;
-using KafkaCompatBroker.WebConsole.Tests;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

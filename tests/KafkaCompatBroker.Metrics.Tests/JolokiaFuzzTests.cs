@@ -1,5 +1,4 @@
 using System.Text.Json;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

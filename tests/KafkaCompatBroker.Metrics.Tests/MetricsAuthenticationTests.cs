@@ -1,10 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
-using KafkaCompatBroker.WebConsole.Tests;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

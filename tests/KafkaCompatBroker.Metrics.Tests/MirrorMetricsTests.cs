@@ -1,8 +1,6 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

@@ -1,12 +1,10 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Balancing.Commands;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

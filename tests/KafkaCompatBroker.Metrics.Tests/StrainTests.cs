@@ -1,8 +1,6 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

@@ -1,8 +1,5 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Metrics.Tests;
 

@@ -2,7 +2,6 @@ using System.Text;
 using KafkaCompatBroker.Mirroring.Backups;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Mirroring.Tests.SourceLogs;
 
 namespace KafkaCompatBroker.Mirroring.Tests;

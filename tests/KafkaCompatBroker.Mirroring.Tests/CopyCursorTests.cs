@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Mirroring.Tests.SourceLogs;
 
 namespace KafkaCompatBroker.Mirroring.Tests;

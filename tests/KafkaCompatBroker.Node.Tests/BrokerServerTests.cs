@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Node.Tests;

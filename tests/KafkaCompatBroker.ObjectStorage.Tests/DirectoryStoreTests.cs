@@ -5,7 +5,7 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
-using static KafkaCompatBroker.ObjectStorage.Tests.StoreContract;
+using static KafkaCompatBroker.Testing.StoreContract;
 
 namespace KafkaCompatBroker.ObjectStorage.Tests;
 

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage.Scrubbing;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 

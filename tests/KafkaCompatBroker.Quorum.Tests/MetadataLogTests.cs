@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 

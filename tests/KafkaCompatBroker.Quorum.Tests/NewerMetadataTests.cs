@@ -2,7 +2,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 

@@ -3,7 +3,6 @@ using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Storage.Scrubbing;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Quorum.Tests;

@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 

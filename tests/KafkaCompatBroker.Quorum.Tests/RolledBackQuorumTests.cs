@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Quorum.Tests;
 

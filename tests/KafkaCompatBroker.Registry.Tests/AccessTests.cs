@@ -1,10 +1,8 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;

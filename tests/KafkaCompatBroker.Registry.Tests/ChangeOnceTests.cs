@@ -4,7 +4,6 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;

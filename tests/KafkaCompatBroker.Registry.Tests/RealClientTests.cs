@@ -8,7 +8,6 @@ using Confluent.SchemaRegistry.Serdes;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
-using KafkaCompatBroker.Testing;
 using Newtonsoft.Json.Linq;
 
 namespace KafkaCompatBroker.Registry.Tests;

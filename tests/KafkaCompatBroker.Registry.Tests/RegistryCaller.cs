@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Registry.Tests;
 

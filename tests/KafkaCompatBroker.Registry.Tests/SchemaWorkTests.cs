@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Schemas;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Registry.Tests;
 

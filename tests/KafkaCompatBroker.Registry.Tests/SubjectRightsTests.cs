@@ -1,10 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;

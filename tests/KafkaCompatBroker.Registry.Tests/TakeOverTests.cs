@@ -3,7 +3,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Registry.Commands;
 using KafkaCompatBroker.Registry.State;
 using KafkaCompatBroker.Schemas;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;

@@ -6,7 +6,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Registry.State;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
 namespace KafkaCompatBroker.Registry.Tests;

@@ -1,6 +1,5 @@
 using System.Text;
 using KafkaCompatBroker.Schemas;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.RegistryClient.Tests;
 

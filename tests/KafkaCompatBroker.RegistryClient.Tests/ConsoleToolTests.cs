@@ -4,7 +4,6 @@ using Avro.Generic;
 using Confluent.Kafka;
 using Confluent.SchemaRegistry;
 using Confluent.SchemaRegistry.Serdes;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.RegistryClient.Tests;

@@ -3,7 +3,6 @@ using System.Collections.Specialized;
 using System.Net;
 using System.Text;
 using KafkaCompatBroker.ObjectStorage.Settings;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.S3.Tests;
 

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Schemas.Tests;
 
 public sealed class FuzzTests

@@ -9,7 +9,6 @@ using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tests.OAuth;
 using KafkaCompatBroker.Security.Tls;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Security.Tests.Tls.CertificateStoresTests;
 
 namespace KafkaCompatBroker.Security.Tests;

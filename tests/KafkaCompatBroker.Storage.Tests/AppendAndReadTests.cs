@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Reading;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Appending;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage.Compaction;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Scrubbing;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
 
 namespace KafkaCompatBroker.Storage.Tests;

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

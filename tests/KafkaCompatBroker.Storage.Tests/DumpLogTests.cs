@@ -2,7 +2,6 @@ using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

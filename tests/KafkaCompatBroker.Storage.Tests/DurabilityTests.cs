@@ -3,7 +3,6 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Recovery;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

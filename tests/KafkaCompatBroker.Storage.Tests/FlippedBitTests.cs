@@ -7,7 +7,6 @@ using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Scrubbing;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

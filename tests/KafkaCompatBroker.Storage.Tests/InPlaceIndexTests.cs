@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using KafkaCompatBroker.Storage.Files;
-using KafkaCompatBroker.Testing;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Tests;

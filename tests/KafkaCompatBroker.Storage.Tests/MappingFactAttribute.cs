@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage.Files;
-using KafkaCompatBroker.Testing;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Tests;

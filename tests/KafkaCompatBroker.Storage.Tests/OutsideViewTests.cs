@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage.Segments;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

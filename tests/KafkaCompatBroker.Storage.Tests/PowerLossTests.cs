@@ -2,7 +2,6 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

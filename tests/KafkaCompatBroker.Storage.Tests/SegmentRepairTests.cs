@@ -3,7 +3,6 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Compaction;
 using KafkaCompatBroker.Storage.Damage;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Storage.Tests.DamagedLogs;
 
 namespace KafkaCompatBroker.Storage.Tests;

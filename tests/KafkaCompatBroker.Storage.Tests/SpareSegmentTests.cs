@@ -4,7 +4,6 @@ using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Segments;
 using KafkaCompatBroker.Storage.Spares;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Storage.Tests;

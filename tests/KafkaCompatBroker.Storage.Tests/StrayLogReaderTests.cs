@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Keeping;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

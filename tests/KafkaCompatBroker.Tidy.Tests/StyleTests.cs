@@ -125,8 +125,8 @@ public sealed partial class StyleTests
 
     private static bool IsNamespaceOf(string path, string name)
     {
-        // The two projects of test support share one namespace.
-        string folder = Path.GetDirectoryName(path)!.Replace(".Testing.Common", ".Testing", StringComparison.Ordinal);
+        // The projects of test support share one namespace.
+        string folder = Path.GetDirectoryName(path)!.Replace(".Testing.Common", ".Testing").Replace(".Testing.Core", ".Testing");
         string[] parts = folder.Replace('\\', '/').Split('/');
 
         // The language looks for this marker type in the name space of the runtime.

@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text.Json;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 

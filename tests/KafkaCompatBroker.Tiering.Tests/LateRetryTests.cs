@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -1,9 +1,7 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tiering.Tests;
 

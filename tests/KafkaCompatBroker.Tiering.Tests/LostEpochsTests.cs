@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

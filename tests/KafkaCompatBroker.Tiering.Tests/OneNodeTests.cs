@@ -1,10 +1,8 @@
 using System.Text;
-using KafkaCompatBroker.Broker.Tests.Shares;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 using AcknowledgeType = KafkaCompatBroker.Coordinators.SharedPartitions.Delivery.AcknowledgeType;
 

@@ -1,10 +1,8 @@
 using System.Collections;
 using System.Net.Http.Headers;
 using System.Text;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

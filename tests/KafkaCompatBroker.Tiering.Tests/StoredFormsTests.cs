@@ -1,12 +1,10 @@
 using System.Buffers.Binary;
 using System.Text;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Tiering.Tests.TestPartition;
 
 namespace KafkaCompatBroker.Tiering.Tests;

@@ -7,7 +7,6 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tiering.Catalog;
 using KafkaCompatBroker.Tiering.Reading;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -5,7 +5,6 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Tiering;
 

@@ -1,6 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using KafkaCompatBroker.Broker.Tests.Security;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests;
 

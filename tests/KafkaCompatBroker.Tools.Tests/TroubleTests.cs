@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+
 namespace KafkaCompatBroker.Tools.Tests;
 
 /// <summary>The tools while a broker is down or unresponsive, or a reader is slow.</summary>

@@ -1,6 +1,3 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.WebConsole.Tests;
 
 /// <summary>Inputs that multiply the work of one HTTP request have limits.</summary>

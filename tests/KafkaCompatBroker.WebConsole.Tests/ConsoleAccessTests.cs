@@ -2,14 +2,12 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using KafkaCompatBroker.Broker.Serving.Authentication;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
 

@@ -1,9 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Api;
 using KafkaCompatBroker.WebConsole.Cluster;
 

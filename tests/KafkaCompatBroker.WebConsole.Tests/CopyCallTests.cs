@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 

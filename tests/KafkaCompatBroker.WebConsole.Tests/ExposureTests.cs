@@ -1,6 +1,4 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
@@ -13,7 +11,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Access;
 using Microsoft.Extensions.Logging;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.WebConsole.Tests;
 
@@ -36,7 +35,7 @@ public sealed class OperatingCallTests
     [Fact]
     public async Task The_overview_has_the_findings_and_one_row_for_a_repeated_warning()
     {
-        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(), new Broker.Tests.Observability.LineLog());
+        await using TestBroker broker = await TestBroker.StartAsync(Browser.Properties(), new LineLog());
         using Browser visitor = new(broker);
         await visitor.CallAsync("nodes/alter", new { operation = "Maintenance", broker = 1, acceptsUnavoidable = true });
         for (int attempt = 0; attempt < 3; attempt++)

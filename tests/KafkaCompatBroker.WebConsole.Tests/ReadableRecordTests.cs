@@ -1,10 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using KafkaCompatBroker.WebConsole.Records;
 
 namespace KafkaCompatBroker.WebConsole.Tests;

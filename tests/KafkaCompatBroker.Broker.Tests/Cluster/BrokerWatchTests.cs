@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

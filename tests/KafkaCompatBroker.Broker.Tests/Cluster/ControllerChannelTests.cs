@@ -6,7 +6,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

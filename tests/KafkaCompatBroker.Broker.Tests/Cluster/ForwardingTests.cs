@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

@@ -1,7 +1,5 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

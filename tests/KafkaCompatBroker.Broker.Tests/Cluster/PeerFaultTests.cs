@@ -1,7 +1,4 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

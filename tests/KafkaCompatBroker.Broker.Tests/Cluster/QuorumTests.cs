@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

@@ -1,8 +1,6 @@
 using System.Net.NetworkInformation;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 

@@ -1,11 +1,8 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Mirrors;
 

@@ -1,8 +1,6 @@
-using KafkaCompatBroker.Broker.Tests.Security;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Mirrors;
 

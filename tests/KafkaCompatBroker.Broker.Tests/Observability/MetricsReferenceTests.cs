@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Metrics;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Broker.Tests.Observability;
 
 public sealed class RequestTraceTests

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 

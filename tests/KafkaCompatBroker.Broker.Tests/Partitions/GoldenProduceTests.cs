@@ -1,8 +1,6 @@
 using System.Text.Json;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Tests.Records;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 

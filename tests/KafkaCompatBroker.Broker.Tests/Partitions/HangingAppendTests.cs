@@ -5,7 +5,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;

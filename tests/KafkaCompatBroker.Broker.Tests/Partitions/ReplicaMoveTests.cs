@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsResponse;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;

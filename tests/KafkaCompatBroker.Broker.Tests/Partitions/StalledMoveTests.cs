@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
 public sealed class StalledMoveTests

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Broker.Tests.Partitions.FetchFixture;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;

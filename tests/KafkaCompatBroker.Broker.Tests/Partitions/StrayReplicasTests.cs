@@ -4,7 +4,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;

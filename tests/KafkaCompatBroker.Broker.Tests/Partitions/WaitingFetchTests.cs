@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Broker.Tests.Partitions.FetchFixture;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;

@@ -6,7 +6,6 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Node.Audit;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

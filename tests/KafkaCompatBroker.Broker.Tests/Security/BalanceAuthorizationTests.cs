@@ -2,7 +2,6 @@ using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

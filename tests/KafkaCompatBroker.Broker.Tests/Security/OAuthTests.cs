@@ -1,10 +1,8 @@
 using System.Net;
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

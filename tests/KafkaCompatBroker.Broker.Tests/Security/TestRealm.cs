@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Security.Kerberos;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

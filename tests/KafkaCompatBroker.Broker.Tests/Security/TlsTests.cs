@@ -5,7 +5,6 @@ using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

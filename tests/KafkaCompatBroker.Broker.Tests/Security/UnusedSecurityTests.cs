@@ -1,6 +1,4 @@
-using KafkaCompatBroker.Broker.Tests.Observability;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 

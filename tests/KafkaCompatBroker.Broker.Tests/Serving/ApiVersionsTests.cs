@@ -2,7 +2,6 @@ using KafkaCompatBroker.Broker.Handlers.Cluster;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;

@@ -6,7 +6,6 @@ using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Network;
-using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Security.Listeners;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
-using KafkaCompatBroker.Network.Tests;
 using KafkaCompatBroker.Protocol.Messages;
 using Microsoft.Extensions.Logging;
 

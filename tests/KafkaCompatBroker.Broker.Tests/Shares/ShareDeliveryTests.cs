@@ -3,7 +3,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Coordinators.SharedPartitions.Delivery.AcknowledgeType;
 
 namespace KafkaCompatBroker.Broker.Tests.Shares;

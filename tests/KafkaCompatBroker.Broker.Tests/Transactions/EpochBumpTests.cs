@@ -1,8 +1,6 @@
 using System.Globalization;
-using KafkaCompatBroker.Broker.Tests.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Broker.Tests.Transactions;
 

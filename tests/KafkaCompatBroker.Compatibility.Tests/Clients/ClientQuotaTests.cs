@@ -3,7 +3,6 @@ using System.Text.Json;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Clients;
 

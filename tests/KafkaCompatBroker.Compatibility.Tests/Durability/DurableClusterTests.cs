@@ -1,6 +1,5 @@
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Testing;
 using static KafkaCompatBroker.Compatibility.Tests.Fixtures.NodeCluster;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Durability;

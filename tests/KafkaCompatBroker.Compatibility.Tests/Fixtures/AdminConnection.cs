@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 

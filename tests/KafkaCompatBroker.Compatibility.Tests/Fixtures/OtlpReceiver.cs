@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using KafkaCompatBroker.Broker.Handlers;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Tools.Tests;
 
 namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
 

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Confluent.Kafka;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Startup;
 

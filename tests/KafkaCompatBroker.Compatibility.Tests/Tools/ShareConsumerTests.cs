@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 

@@ -1,6 +1,6 @@
-using KafkaCompatBroker.Controller.Tests;
 using KafkaCompatBroker.Coordinators.Groups.Consumer;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Coordinators.Tests.Groups;
 

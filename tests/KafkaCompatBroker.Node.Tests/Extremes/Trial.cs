@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Node.Tests.Extremes;
 

@@ -2,7 +2,6 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Testing;
 using static System.Text.Encoding;
 
 namespace KafkaCompatBroker.Node.Tests.Extremes;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf.Reflection;
-using KafkaCompatBroker.Testing;
 using Xunit.Abstractions;
 
 namespace KafkaCompatBroker.Schemas.Tests.Oracles;

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Security.Tls;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Security.Tests.Tls;
 

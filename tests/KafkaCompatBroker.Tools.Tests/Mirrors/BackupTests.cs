@@ -1,6 +1,4 @@
 using Confluent.Kafka;
-using KafkaCompatBroker.S3.Tests;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 

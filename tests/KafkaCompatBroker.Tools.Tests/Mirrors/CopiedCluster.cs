@@ -1,5 +1,4 @@
 using Confluent.Kafka;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 public sealed class DeletedTopicTests

@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Confluent.Kafka;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 

@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Testing;
-
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 /// <summary>Restores into the cluster that was backed up, under another name.</summary>

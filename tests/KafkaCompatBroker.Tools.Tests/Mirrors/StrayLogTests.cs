@@ -1,6 +1,5 @@
 using Confluent.Kafka;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 

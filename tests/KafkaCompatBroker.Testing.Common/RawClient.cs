@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 
-namespace KafkaCompatBroker.Network.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>A blocking socket that speaks frames, and whatever else a test wants to send.</summary>
-internal sealed class RawClient : IDisposable
+public sealed class RawClient : IDisposable
 {
     private const int TimeoutMs = 20_000;
 

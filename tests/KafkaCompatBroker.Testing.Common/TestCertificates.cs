@@ -2,10 +2,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace KafkaCompatBroker.Broker.Tests.Security;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>A private certificate authority and the certificates that it issues, as files in a temporary directory.</summary>
-internal sealed class TestCertificates : IDisposable
+public sealed class TestCertificates : IDisposable
 {
     public const string Password = "changeit";
 

@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Net;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>Helpers that drive a node with an HTTP endpoint and read its metrics.</summary>
-internal static class WatchedNode
+public static class WatchedNode
 {
     private static readonly HttpClient Http = new(new HttpClientHandler { AutomaticDecompression = DecompressionMethods.GZip });
 

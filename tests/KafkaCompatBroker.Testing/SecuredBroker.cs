@@ -4,12 +4,11 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Security;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>A node with a plaintext listener for its operator and one on which other clients authenticate.</summary>
-internal static class SecuredBroker
+public static class SecuredBroker
 {
     public const string Users =
         "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"secret\" user_bob=\"secret\" user_root=\"secret\";";

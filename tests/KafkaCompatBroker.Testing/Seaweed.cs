@@ -1,9 +1,8 @@
 using System.Diagnostics;
 using Amazon.Runtime;
 using Amazon.S3;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.S3.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>SeaweedFS on loopback: a real S3 server that checks signatures.</summary>
 public sealed class Seaweed : IAsyncLifetime
@@ -76,7 +75,7 @@ public sealed class Seaweed : IAsyncLifetime
     }
 }
 
-internal sealed class SeaweedFactAttribute : FactAttribute
+public sealed class SeaweedFactAttribute : FactAttribute
 {
     public SeaweedFactAttribute() => Skip = Seaweed.Program is null ? "SeaweedFS is not installed (bash tests/seaweedfs)" : null;
 }

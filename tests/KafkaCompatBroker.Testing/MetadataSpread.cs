@@ -1,12 +1,11 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>
 /// A change is acknowledged once the active controller has it, and the next request may go to a node that does not have it yet.
 /// </summary>
-internal static class MetadataSpread
+public static class MetadataSpread
 {
     /// <summary>Waits until each of these nodes of ours knows all that any of them knows now.</summary>
     public static async Task UntilEverywhereAsync(int[] ports)

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
@@ -5,10 +6,10 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
 
-namespace KafkaCompatBroker.Controller.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>A controller whose decisions are committed at once.</summary>
-internal sealed class ControllerFixture
+public sealed class ControllerFixture
 {
     public const string ClusterId = "cHJvYmUtY2x1c3Rlci1pZA";
 

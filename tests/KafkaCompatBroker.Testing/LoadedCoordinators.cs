@@ -1,13 +1,12 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Coordinators;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>
 /// Makes a single node create a coordinator's topic, and waits until all its partitions are loaded. FindCoordinator itself waits only
 /// briefly for the creation, and not at all for the loading.
 /// </summary>
-internal static class LoadedCoordinators
+public static class LoadedCoordinators
 {
     public static async Task LoadGroupsAsync(this TestClient client)
     {

@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
-using static KafkaCompatBroker.Balancer.Tests.Commands;
-using static KafkaCompatBroker.Testing.Eventually;
+using static KafkaCompatBroker.Tools.Tests.Nodes.Commands;
 
-namespace KafkaCompatBroker.Balancer.Tests;
+namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>The commands that add and remove voters, and what the doctor says before and after them.</summary>
 public sealed class GrowthTests

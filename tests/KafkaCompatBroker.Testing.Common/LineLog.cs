@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 
-namespace KafkaCompatBroker.Broker.Tests.Observability;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>Keeps the lines that a node writes, from INFO on.</summary>
-internal sealed class LineLog : ILoggerFactory, ILogger
+public sealed class LineLog : ILoggerFactory, ILogger
 {
     public ConcurrentQueue<string> Lines { get; } = [];
 

@@ -1,8 +1,6 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Tools.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>Two in-process brokers whose groups respond quickly.</summary>
 public sealed class ToolCluster : IAsyncLifetime
@@ -56,6 +54,3 @@ public sealed class ToolCluster : IAsyncLifetime
         return name;
     }
 }
-
-[CollectionDefinition(nameof(ToolCluster))]
-public sealed class ToolClusterCollection : ICollectionFixture<ToolCluster>;

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Testing;
-using static KafkaCompatBroker.Balancer.Tests.Commands;
+using static KafkaCompatBroker.Tools.Tests.Nodes.Commands;
 
-namespace KafkaCompatBroker.Balancer.Tests;
+namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>What metrics and the audit log show of the balancer and of other changes to the cluster.</summary>
 public sealed class ObservationTests

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 
-namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>The exit code and output of a program that has ended.</summary>
-internal sealed record CommandResult(string Command, int ExitCode, string Output, string Errors)
+public sealed record CommandResult(string Command, int ExitCode, string Output, string Errors)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 

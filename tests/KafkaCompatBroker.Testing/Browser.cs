@@ -1,12 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.WebConsole.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>Calls the console of a node as its page does, with cookies of its own.</summary>
-internal sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = null, string scheme = "http") : IDisposable
+public sealed class Browser(TestBroker broker, SocketsHttpHandler? handler = null, string scheme = "http") : IDisposable
 {
     public static readonly (string, string) Endpoint = ("http.listener", "127.0.0.1:0");
 

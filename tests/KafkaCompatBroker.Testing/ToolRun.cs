@@ -1,11 +1,11 @@
 using System.Text;
-using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using KafkaCompatBroker.S3;
+using KafkaCompatBroker.Tools;
 
-namespace KafkaCompatBroker.Tools.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>One of the folder's tools on a thread of this process; stopped when disposed.</summary>
-internal sealed class ToolRun : IAsyncDisposable
+public sealed class ToolRun : IAsyncDisposable
 {
     private static readonly Dictionary<string, string> Variables = new() { ["LEVEL"] = "read_committed " };
 

@@ -1,8 +1,6 @@
 using System.Text;
-using KafkaCompatBroker.Testing;
-using KafkaCompatBroker.Tools;
 
-namespace KafkaCompatBroker.Balancer.Tests;
+namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>Runs the command-line tools in this process.</summary>
 internal static class Commands

@@ -2,10 +2,10 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
-namespace KafkaCompatBroker.Controller.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>Records as they come back from the log, each checked against what a node of that metadata.version can read.</summary>
-internal static class WrittenRecords
+public static class WrittenRecords
 {
     // The first metadata.version at which Kafka's nodes read each version of a record. Records that are not listed have always existed, in
     // version 0.

@@ -1,12 +1,11 @@
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Testing;
 
-namespace KafkaCompatBroker.Broker.Tests.Shares;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>A member of the share group "g" with a session for partition 0 of a topic.</summary>
-internal sealed class ShareMember(TestClient client, string memberId, Uuid topic) : IDisposable
+public sealed class ShareMember(TestClient client, string memberId, Uuid topic) : IDisposable
 {
     private int _epoch;
 

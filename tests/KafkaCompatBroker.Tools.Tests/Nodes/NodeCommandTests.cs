@@ -1,11 +1,10 @@
 using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Testing;
-using static KafkaCompatBroker.Balancer.Tests.Commands;
+using static KafkaCompatBroker.Tools.Tests.Nodes.Commands;
 using ErrorCode = KafkaCompatBroker.Protocol.Messages.ErrorCode;
 
-namespace KafkaCompatBroker.Balancer.Tests;
+namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>The commands against nodes in this process, with librdkafka as the witness.</summary>
 public sealed class NodeCommandTests

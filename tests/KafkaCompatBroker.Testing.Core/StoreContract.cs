@@ -3,10 +3,10 @@ using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
-namespace KafkaCompatBroker.ObjectStorage.Tests;
+namespace KafkaCompatBroker.Testing;
 
 /// <summary>What every store must do, and a segment to do it with.</summary>
-internal static class StoreContract
+public static class StoreContract
 {
     public static RemoteSegmentKey Key { get; } =
         new("a-topic-7", Uuid.Parse("lZ6vvmajTWKDBUTV6SQA-Q"), 42, 100, Uuid.Parse("-dh9f8BMS4anaUnD8KWfWg"));

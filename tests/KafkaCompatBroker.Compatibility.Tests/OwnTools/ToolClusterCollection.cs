@@ -1,0 +1,4 @@
+namespace KafkaCompatBroker.Compatibility.Tests.OwnTools;
+
+[CollectionDefinition(nameof(ToolCluster))]
+public sealed class ToolClusterCollection : ICollectionFixture<ToolCluster>;

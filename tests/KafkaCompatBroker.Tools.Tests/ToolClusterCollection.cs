@@ -1,0 +1,4 @@
+namespace KafkaCompatBroker.Tools.Tests;
+
+[CollectionDefinition(nameof(ToolCluster))]
+public sealed class ToolClusterCollection : ICollectionFixture<ToolCluster>;
