@@ -15,7 +15,7 @@ internal static class Coordinators
     /// <summary>Makes sure that a key has a coordinator.</summary>
     public static void Find(WireClient client, string key, sbyte kind)
     {
-        while (client.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
+        while (client.Call(
             new FindCoordinatorRequest { Key = key, KeyType = kind }, FindVersion).ErrorCode != ErrorCode.None)
         {
             Thread.Sleep(PollMs);
@@ -40,8 +40,7 @@ internal static class Coordinators
     {
         while (true)
         {
-            OffsetFetchResponse response = client.Call<OffsetFetchRequest, OffsetFetchResponse>(
-                new OffsetFetchRequest { GroupId = group, Topics = null }, FetchVersion);
+            OffsetFetchResponse response = client.Call(new OffsetFetchRequest { GroupId = group, Topics = null }, FetchVersion);
             if (response.ErrorCode == ErrorCode.None) return;
             bool isComing =
                 response.ErrorCode is ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable;

@@ -24,7 +24,7 @@ internal sealed class GroupMember(LoadOptions options, string group) : IDisposab
     {
         while (true)
         {
-            JoinGroupResponse joined = Client.Call<JoinGroupRequest, JoinGroupResponse>(
+            JoinGroupResponse joined = Client.Call(
                 new JoinGroupRequest
                 {
                     GroupId = group,
@@ -41,7 +41,7 @@ internal sealed class GroupMember(LoadOptions options, string group) : IDisposab
 
             Generation = joined.GenerationId;
             bool leads = joined.Leader == Id;
-            SyncGroupResponse synced = Client.Call<SyncGroupRequest, SyncGroupResponse>(
+            SyncGroupResponse synced = Client.Call(
                 new SyncGroupRequest
                 {
                     GroupId = group,
@@ -58,7 +58,7 @@ internal sealed class GroupMember(LoadOptions options, string group) : IDisposab
     /// <summary>False when the member has to join again.</summary>
     public bool SendHeartbeat()
     {
-        ErrorCode error = Client.Call<HeartbeatRequest, HeartbeatResponse>(Heartbeat(), HeartbeatVersion).ErrorCode;
+        ErrorCode error = Client.Call(Heartbeat(), HeartbeatVersion).ErrorCode;
         return error switch
         {
             ErrorCode.None => true,

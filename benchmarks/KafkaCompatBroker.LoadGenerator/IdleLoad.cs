@@ -13,7 +13,7 @@ internal static class IdleLoad
         for (int i = 0; i < options.Connections; i++)
         {
             var client = new WireClient(options.Bootstrap);
-            client.Call<ApiVersionsRequest, ApiVersionsResponse>(new ApiVersionsRequest(), 0);
+            client.Call(new ApiVersionsRequest(), 0);
             clients.Add(client);
         }
         Thread.Sleep(TimeSpan.FromSeconds(options.WarmupSeconds));

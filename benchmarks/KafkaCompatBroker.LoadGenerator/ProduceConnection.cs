@@ -14,7 +14,7 @@ internal sealed class ProduceConnection(WireClient client, LoadOptions options, 
 
     private readonly ProduceFrames _frames = new(options);
     private readonly InitProducerIdResponse? _producer = options.IsIdempotent
-        ? client.Call<InitProducerIdRequest, InitProducerIdResponse>(
+        ? client.Call(
             new InitProducerIdRequest { ProducerId = -1, ProducerEpoch = -1 }, InitVersion)
         : null;
 

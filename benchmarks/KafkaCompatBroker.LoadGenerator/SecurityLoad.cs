@@ -43,8 +43,8 @@ internal static class SecurityLoad
                 PermissionType = (sbyte)AclPermission.Allow,
             };
         long start = Stopwatch.GetTimestamp();
-        int refused = acls.Chunk(AclsPerRequest).Sum(some => client.Call<CreateAclsRequest, CreateAclsResponse>(
-            new() { Creations = some }, 3).Results.Count(static result => result.ErrorCode != ErrorCode.None));
+        int refused = acls.Chunk(AclsPerRequest).Sum(some => client.Call(
+            new CreateAclsRequest { Creations = some }, 3).Results.Count(static result => result.ErrorCode != ErrorCode.None));
         return new LoadResult { Records = options.Topics, Errors = refused, Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds };
     }
 
@@ -62,7 +62,7 @@ internal static class SecurityLoad
                 using WireClient client = new WireClient(options.Bootstrap).Secure(certificate);
                 // Closed connections that linger would use up the ports.
                 client.Socket.LingerState = new LingerOption(true, 0);
-                client.Call<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
+                client.Call(new ApiVersionsRequest(), 0);
                 if (options.User is var (name, password)) Authenticate(client, name, password, ref clientKey);
             }
 
@@ -74,7 +74,7 @@ internal static class SecurityLoad
     private static void Authenticate(WireClient client, string name, string password, ref byte[]? clientKey)
     {
         ScramHash hash = ScramHash.Sha256;
-        client.Call<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = hash.Mechanism }, 1);
+        client.Call(new SaslHandshakeRequest { Mechanism = hash.Mechanism }, 1);
         string first = $"n={name},r=load";
         string challenge = Say(client, "n,," + first);
         if (challenge.Split(',') is not [var nonce, var salt, var rounds]) throw new IOException("the challenge cannot be read");
@@ -85,8 +85,7 @@ internal static class SecurityLoad
 
     private static string Say(WireClient client, string message)
     {
-        SaslAuthenticateResponse response =
-            client.Call<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = Encoding.UTF8.GetBytes(message) }, 2);
+        SaslAuthenticateResponse response = client.Call(new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes(message) }, 2);
         return response.ErrorCode == ErrorCode.None
             ? Encoding.UTF8.GetString(response.AuthBytes.Span) : throw new IOException(response.ErrorMessage);
     }

@@ -22,8 +22,11 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
     {
         string group = $"{options.GroupName}-{Guid.NewGuid()}";
         Coordinators.Find(client, group, Coordinators.Group);
-        AlterShareGroupOffsetsResponse response = client.Call<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-            new() { GroupId = group, Topics = [new() { TopicName = options.Topic, Partitions = [new() { StartOffset = offset }] }] }, 0);
+        AlterShareGroupOffsetsResponse response = client.Call(new AlterShareGroupOffsetsRequest
+        {
+            GroupId = group,
+            Topics = [new() { TopicName = options.Topic, Partitions = [new() { StartOffset = offset }] }],
+        }, 0);
         return response.Responses is [{ Partitions: [{ ErrorCode: ErrorCode.None }] } made]
             ? (group, made.TopicId) : throw new IOException($"the share group was not made: {response.ErrorCode}");
     }
@@ -40,7 +43,7 @@ internal sealed class ShareMember(WireClient client, string group, Uuid topic, L
                 LastOffset = range.LastOffset,
                 AcknowledgeTypes = [Accept],
             });
-        ShareFetchResponse response = client.Call<ShareFetchRequest, ShareFetchResponse>(new()
+        ShareFetchResponse response = client.Call(new ShareFetchRequest
         {
             GroupId = group,
             MemberId = _id,

@@ -86,7 +86,7 @@ internal static class TailLoad
 
     public static long EndOffset(WireClient client, LoadOptions options)
     {
-        ListOffsetsResponse response = client.Call<ListOffsetsRequest, ListOffsetsResponse>(
+        ListOffsetsResponse response = client.Call(
             new ListOffsetsRequest
             {
                 ReplicaId = -1,

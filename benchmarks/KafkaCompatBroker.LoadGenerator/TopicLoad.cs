@@ -38,7 +38,7 @@ internal static class TopicLoad
                 })],
             };
             long sent = Stopwatch.GetTimestamp();
-            CreateTopicsResponse response = client.Call<CreateTopicsRequest, CreateTopicsResponse>(request, CreateVersion);
+            CreateTopicsResponse response = client.Call(request, CreateVersion);
             latency.Record(Stopwatch.GetTimestamp() - sent);
             requests++;
             foreach (CreateTopicsResponse.CreatableTopicResult topic in response.Topics)
@@ -91,8 +91,7 @@ internal static class TopicLoad
             {
                 using var client = new WireClient(options.Bootstrap);
                 long asked = Stopwatch.GetTimestamp();
-                MetadataResponse metadata = client.Call<MetadataRequest, MetadataResponse>(
-                    new MetadataRequest { Topics = null }, MetadataVersion);
+                MetadataResponse metadata = client.Call(new MetadataRequest { Topics = null }, MetadataVersion);
                 double answerMs = Stopwatch.GetElapsedTime(asked).TotalMilliseconds;
                 int led = metadata.Topics.Count(
                     topic => topic.Partitions.All(partition => partition.LeaderId >= 0 && partition.IsrNodes.Length == options.InSync));
@@ -126,7 +125,7 @@ internal static class TopicLoad
         int failed = Enumerable.Range(options.FirstTopic, options.Topics).Select(number => NameOf(options, number))
             .Chunk(options.PerRequest)
             .Select(names => new DeleteTopicsRequest { TopicNames = names, TimeoutMs = TimeoutMs })
-            .SelectMany(request => client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(request, DeleteVersion).Responses)
+            .SelectMany(request => client.Call(request, DeleteVersion).Responses)
             .Count(static topic => topic.ErrorCode != ErrorCode.None);
         return new LoadResult { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds, Records = options.Topics, Errors = failed };
     }

@@ -22,8 +22,7 @@ internal static class TopicSetup
             Assignments = [.. Enumerable.Range(0, isPlaced ? options.Partitions : 0).Select(index => Placed(index, options))],
             Configs = [.. options.Configs.Select(Config)],
         };
-        CreateTopicsResponse response = client.Call<CreateTopicsRequest, CreateTopicsResponse>(
-            new CreateTopicsRequest { Topics = [topic], TimeoutMs = 30_000 }, CreateVersion);
+        CreateTopicsResponse response = client.Call(new CreateTopicsRequest { Topics = [topic], TimeoutMs = 30_000 }, CreateVersion);
         ErrorCode error = response.Topics[0].ErrorCode;
         if (error is not (ErrorCode.None or ErrorCode.TopicAlreadyExists)) throw new IOException($"the topic was not created: {error}");
         while (!HasLeaders(client, options) || !ServesAll(client, options)) Thread.Sleep(10);
@@ -33,8 +32,7 @@ internal static class TopicSetup
     public static LoadResult Delete(LoadOptions options)
     {
         using var client = new WireClient(options.Bootstrap);
-        client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new DeleteTopicsRequest { TopicNames = [options.Topic], TimeoutMs = 30_000 }, DeleteVersion);
+        client.Call(new DeleteTopicsRequest { TopicNames = [options.Topic], TimeoutMs = 30_000 }, DeleteVersion);
         return new LoadResult();
     }
 
@@ -55,7 +53,7 @@ internal static class TopicSetup
     private static bool ServesAll(WireClient client, LoadOptions options)
     {
         int step = options.SpreadsLeaders ? options.Replicas.Length : 1;
-        ListOffsetsResponse response = client.Call<ListOffsetsRequest, ListOffsetsResponse>(
+        ListOffsetsResponse response = client.Call(
             new ListOffsetsRequest
             {
                 ReplicaId = -1,
@@ -77,7 +75,7 @@ internal static class TopicSetup
     private static bool HasLeaders(WireClient client, LoadOptions options)
     {
         string topic = options.Topic;
-        MetadataResponse metadata = client.Call<MetadataRequest, MetadataResponse>(
+        MetadataResponse metadata = client.Call(
             new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, MetadataVersion);
         return metadata.Topics[0].ErrorCode == ErrorCode.None
             && metadata.Topics[0].Partitions.All(partition =>

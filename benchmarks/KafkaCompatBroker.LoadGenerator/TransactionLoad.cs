@@ -91,7 +91,7 @@ internal static class TransactionLoad
         {
             while (true)
             {
-                InitProducerIdResponse response = client.Call<InitProducerIdRequest, InitProducerIdResponse>(
+                InitProducerIdResponse response = client.Call(
                     new InitProducerIdRequest
                     {
                         TransactionalId = _id,
@@ -123,7 +123,7 @@ internal static class TransactionLoad
             byte[] batch = builder.Build();
             while (true)
             {
-                ProduceResponse response = client.Call<ProduceRequest, ProduceResponse>(
+                ProduceResponse response = client.Call(
                     new ProduceRequest
                     {
                         TransactionalId = _id,
@@ -146,7 +146,7 @@ internal static class TransactionLoad
         {
             while (true)
             {
-                EndTxnResponse response = client.Call<EndTxnRequest, EndTxnResponse>(
+                EndTxnResponse response = client.Call(
                     new EndTxnRequest { TransactionalId = _id, ProducerId = _producerId, ProducerEpoch = _epoch, Committed = true },
                     EndVersion);
                 if (response.ErrorCode == ErrorCode.None)

@@ -39,16 +39,15 @@ internal sealed class WireClient : IDisposable
     }
 
     /// <summary>A whole frame, length prefix included.</summary>
-    public static byte[] Frame<TRequest>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    public static byte[] Frame<TResponse>(IRequestFor<TResponse> request, short version)
     {
         using var buffer = new WireBuffer();
         buffer.WriteInt32(0);
-        buffer.WriteInt16((short)TRequest.ApiKey);
+        buffer.WriteInt16((short)request.ApiKey);
         buffer.WriteInt16(version);
         buffer.WriteInt32(0);
         buffer.WriteString(false, ClientId);
-        if (ApiTable.RequestHeaderVersion(TRequest.ApiKey, version) > 1) buffer.WriteUnsignedVarint(0);
+        if (ApiTable.RequestHeaderVersion(request.ApiKey, version) > 1) buffer.WriteUnsignedVarint(0);
         request.Write(buffer, version);
         byte[] frame = buffer.ToArray();
         BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length - sizeof(int));
@@ -56,8 +55,7 @@ internal sealed class WireClient : IDisposable
     }
 
     /// <summary>Sends a request. The response's bytes are in <paramref name="buffer"/> when one is given.</summary>
-    public TResponse Call<TRequest, TResponse>(TRequest request, short version, byte[]? buffer = null)
-        where TRequest : IRequest<TRequest>
+    public TResponse Call<TResponse>(IRequestFor<TResponse> request, short version, byte[]? buffer = null)
         where TResponse : IMessage<TResponse>
     {
         if (Tls is null) Socket.Send(Frame(request, version));
@@ -65,7 +63,7 @@ internal sealed class WireClient : IDisposable
         Memory<byte> response = Read(BinaryPrimitives.ReadInt32BigEndian(Read(sizeof(int), buffer).Span), buffer);
         var reader = new WireReader(response);
         reader.ReadInt32();
-        if (ApiTable.ResponseHeaderVersion(TRequest.ApiKey, version) > 0) reader.SkipTaggedFields();
+        if (ApiTable.ResponseHeaderVersion(request.ApiKey, version) > 0) reader.SkipTaggedFields();
         return TResponse.Read(ref reader, version);
     }
 

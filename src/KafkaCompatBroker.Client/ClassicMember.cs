@@ -51,7 +51,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
         Revoke(Assigned);
         if (Id.Length == 0 || settings.InstanceId is not null) return;
         LeaveGroupRequest request = new() { GroupId = settings.Group, Members = [new() { MemberId = Id }] };
-        client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>("leaveGroup", CoordinatorKind.Group, settings.Group, request);
+        client.CallCoordinator("leaveGroup", CoordinatorKind.Group, settings.Group, request);
     }
 
     private static (ErrorCode, string?) UnlessRejoin(ErrorCode code) =>
@@ -67,7 +67,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
             MemberId = Id,
             GroupInstanceId = settings.InstanceId,
         };
-        ErrorCode error = client.CallCoordinator<HeartbeatRequest, HeartbeatResponse>(
+        ErrorCode error = client.CallCoordinator(
             "heartbeat", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode)).ErrorCode;
         _nextHeartbeatMs = Environment.TickCount64 + settings.HeartbeatMs;
         return error;
@@ -96,7 +96,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
                 Metadata = ClassicMessages.WriteSubscription(name, new ClassicSubscription(_topics, Assigned, _lastAssigned), Epoch),
             }),
         };
-        JoinGroupResponse joined = client.CallCoordinator<JoinGroupRequest, JoinGroupResponse>(
+        JoinGroupResponse joined = client.CallCoordinator(
             "joinGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));
         if (joined.ErrorCode is ErrorCode.None or ErrorCode.MemberIdRequired) Id = joined.MemberId;
         if (!IsAccepted(joined.ErrorCode)) return null;
@@ -128,7 +128,7 @@ public sealed class ClassicMember(ClusterClient client, MemberSettings settings)
                 Assignment = ClassicMessages.WriteAssignment(share),
             }),
         };
-        SyncGroupResponse synced = client.CallCoordinator<SyncGroupRequest, SyncGroupResponse>(
+        SyncGroupResponse synced = client.CallCoordinator(
             "syncGroup", CoordinatorKind.Group, settings.Group, request, static response => UnlessRejoin(response.ErrorCode));
         return IsAccepted(synced.ErrorCode) ? ClassicMessages.ReadAssignment(synced.Assignment) : null;
     }

@@ -54,33 +54,31 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     /// <param name="request">The request.</param>
     /// <param name="error">Extracts the top-level error of a response, if it has one.</param>
     /// <param name="highest">The newest version to use.</param>
-    public TResponse Call<TRequest, TResponse>(
-        string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null, short highest = short.MaxValue)
-        where TRequest : IRequest<TRequest>
+    public TResponse Call<TResponse>(
+        string call, IRequestFor<TResponse> request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
+        short highest = short.MaxValue)
         where TResponse : IMessage<TResponse> =>
         Retry(call, () => SendChecked(Any(), request, error, highest));
 
     /// <summary>Sends a request to one broker.</summary>
-    public TResponse CallBroker<TRequest, TResponse>(
-        string call, int broker, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
+    public TResponse CallBroker<TResponse>(
+        string call, int broker, IRequestFor<TResponse> request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
         short highest = short.MaxValue)
-        where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Retry(call, () => SendChecked(Broker(broker), request, error, highest));
 
     /// <summary>Sends a request to every broker. If one is lost, all are retried, because others take over its work.</summary>
-    public List<(int Broker, TResponse Response)> CallAll<TRequest, TResponse>(
-        string call, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)> error)
-        where TRequest : IRequest<TRequest>
+    public List<(int Broker, TResponse Response)> CallAll<TResponse>(
+        string call, IRequestFor<TResponse> request, Func<TResponse, (ErrorCode Code, string? Text)> error)
         where TResponse : IMessage<TResponse> =>
         Retry(call, () => Metadata(call, []).Brokers.Select(broker => (broker.NodeId, CallBroker(call, broker.NodeId, request, error)))
             .ToList());
 
     /// <summary>Sends a request to the coordinator of a group or a transactional id.</summary>
-    public TResponse CallCoordinator<TRequest, TResponse>(
-        string call, CoordinatorKind kind, string key, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
+    public TResponse CallCoordinator<TResponse>(
+        string call, CoordinatorKind kind, string key, IRequestFor<TResponse> request,
+        Func<TResponse, (ErrorCode Code, string? Text)>? error = null,
         short highest = short.MaxValue)
-        where TRequest : IRequest<TRequest>
         where TResponse : IMessage<TResponse> =>
         Retry($"{call}(api=FIND_COORDINATOR)", () => SendChecked(Broker(FindCoordinator(kind, key).NodeId), request, error, highest));
 
@@ -96,7 +94,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             Topics = topics?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
             AllowAutoTopicCreation = mayCreate,
         };
-        MetadataResponse response = Call<MetadataRequest, MetadataResponse>(call, request);
+        MetadataResponse response = Call(call, request);
         Remember(response);
         return response;
     }
@@ -122,7 +120,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     public List<TopicPartition> Partitions(IEnumerable<string> topics) => [.. Leaders("metadata", topics).Keys.InOrder()];
 
     /// <summary>Describes the brokers, or the controllers when the servers are controllers.</summary>
-    public DescribeClusterResponse Describe(bool withFenced = false) => Call<DescribeClusterRequest, DescribeClusterResponse>(
+    public DescribeClusterResponse Describe(bool withFenced = false) => Call(
         "listNodes",
         new DescribeClusterRequest
         {
@@ -228,12 +226,11 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
         or ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch or ErrorCode.ConcurrentTransactions
         or ErrorCode.UnstableOffsetCommit or ErrorCode.NetworkException;
 
-    private static TResponse SendChecked<TRequest, TResponse>(
-        ServerConnection server, TRequest request, Func<TResponse, (ErrorCode Code, string? Text)>? error, short highest)
-        where TRequest : IRequest<TRequest>
+    private static TResponse SendChecked<TResponse>(
+        ServerConnection server, IRequestFor<TResponse> request, Func<TResponse, (ErrorCode Code, string? Text)>? error, short highest)
         where TResponse : IMessage<TResponse>
     {
-        TResponse response = server.Call<TRequest, TResponse>(request, highest);
+        TResponse response = server.Call(request, highest);
         if (error?.Invoke(response) is { Code: not ErrorCode.None } refusal) throw new ServerErrorException(refusal.Code, refusal.Text);
         return response;
     }
@@ -242,8 +239,9 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         ServerConnection server = Any();
         bool takesSeveral = server.VersionOf(ApiKey.FindCoordinator) >= FindCoordinatorsLowest;
-        FindCoordinatorResponse response = server.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
-            takesSeveral ? new() { KeyType = (sbyte)kind, CoordinatorKeys = [key] } : new() { KeyType = (sbyte)kind, Key = key });
+        FindCoordinatorResponse response = server.Call(
+            takesSeveral ? new FindCoordinatorRequest { KeyType = (sbyte)kind, CoordinatorKeys = [key] }
+                : new() { KeyType = (sbyte)kind, Key = key });
         FindCoordinatorResponse.Coordinator found = response.Coordinators.FirstOrDefault() ?? new()
         {
             Key = key,
@@ -267,14 +265,13 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         if (_brokers.TryGetValue(id, out DnsEndPoint? address)) return address;
         ServerConnection any = Any();
-        if (!settings.AreControllers) Remember(any.Call<MetadataRequest, MetadataResponse>(new MetadataRequest { Topics = [] }));
+        if (!settings.AreControllers) Remember(any.Call(new MetadataRequest { Topics = [] }));
         return _brokers.GetValueOrDefault(id);
     }
 
     private ServerConnection ActiveController(ServerConnection one)
     {
-        DescribeClusterResponse cluster = one.Call<DescribeClusterRequest, DescribeClusterResponse>(
-            new DescribeClusterRequest { EndpointType = ControllerEndpoints });
+        DescribeClusterResponse cluster = one.Call(new DescribeClusterRequest { EndpointType = ControllerEndpoints });
         if (cluster.ErrorCode != ErrorCode.None) throw new ServerErrorException(cluster.ErrorCode, cluster.ErrorMessage);
         foreach (DescribeClusterResponse.DescribeClusterBroker node in cluster.Brokers)
         {

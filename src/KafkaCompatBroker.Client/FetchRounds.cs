@@ -36,10 +36,9 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
     }
 
     /// <summary>Runs one round. Its records are valid until the next. Partitions without a reachable leader are skipped.</summary>
-    public List<(ServerConnection Leader, TResponse Response)> Send<TRequest, TResponse>(
+    public List<(ServerConnection Leader, TResponse Response)> Send<TResponse>(
         IReadOnlyCollection<TopicPartition> partitions, int waitMs, short highest,
-        Func<ServerConnection, IEnumerable<TopicPartition>, int, TRequest> createRequest)
-        where TRequest : IRequest<TRequest>
+        Func<ServerConnection, IEnumerable<TopicPartition>, int, IRequestFor<TResponse>> createRequest)
         where TResponse : IMessage<TResponse>
     {
         if (_wasRefused && !HadRecords) Thread.Sleep(client.Settings.RetryBackoffMs);
@@ -63,22 +62,23 @@ internal sealed class FetchRounds(ClusterClient client, FetcherSettings settings
         if (requested.Count > 1) waitMs = HadRecords ? 0 : Math.Min(waitMs, SharedWaitMs);
         waitMs = Math.Min(waitMs, Math.Min(settings.WaitMsMax, client.Settings.RequestTimeoutMs / 2));
         long sentAt = Stopwatch.GetTimestamp();
+        List<(ServerConnection Leader, IRequestFor<TResponse> Request, short Version)> sent = [];
         foreach ((ServerConnection leader, IGrouping<int, TopicPartition> own) in requested)
         {
-            leader.Send(createRequest(leader, own, waitMs), Version(leader));
+            IRequestFor<TResponse> request = createRequest(leader, own, waitMs);
+            sent.Add((leader, request, leader.VersionOf(request.ApiKey, highest)));
+            leader.Send(request, sent[^1].Version);
         }
 
         List<(ServerConnection, TResponse)> responses = [];
-        foreach ((ServerConnection leader, _) in requested)
+        foreach (var (leader, request, version) in sent)
         {
-            responses.Add((leader, leader.Receive<TRequest, TResponse>(Version(leader), isBorrowed: true)));
+            responses.Add((leader, leader.Receive(request, version, isBorrowed: true)));
             Statistics.LatencyMs.Add(Stopwatch.GetElapsedTime(sentAt).TotalMilliseconds);
         }
 
         _wasRefused = isAnyLost;
         return responses;
-
-        short Version(ServerConnection leader) => leader.VersionOf(TRequest.ApiKey, highest);
     }
 
     /// <summary>Returns false for a retriable error.</summary>

@@ -27,7 +27,7 @@ public static class GroupOffsets
     {
         OffsetFetchRequest request = coordinator.VersionOf(ApiKey.OffsetFetch) >= SeveralGroupsLowest
             ? new() { Groups = [new() { GroupId = group, Topics = null }] } : new() { GroupId = group, Topics = null };
-        return Read(coordinator.Call<OffsetFetchRequest, OffsetFetchResponse>(request, NamesHighest));
+        return Read(coordinator.Call(request, NamesHighest));
     }
 
     /// <summary>The offsets in a response for one group.</summary>
@@ -85,7 +85,7 @@ public static class GroupOffsets
                     }),
                 }),
         };
-        client.CallCoordinator<OffsetCommitRequest, OffsetCommitResponse>(
+        client.CallCoordinator(
             "alterConsumerGroupOffsets", CoordinatorKind.Group, group, request,
             static response => (response.Topics.SelectMany(static topic => topic.Partitions)
                 .FirstOrDefault(static partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None, null),

@@ -130,7 +130,7 @@ public sealed class ConsumerMember(ClusterClient client, MemberSettings settings
             TopicPartitions = Assigned.ByTopic((topic, numbers) =>
                 new ConsumerGroupHeartbeatRequest.TopicPartitionsData { TopicId = IdOf(topic), Partitions = numbers }),
         };
-        ConsumerGroupHeartbeatResponse response = Cluster.CallCoordinator<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
+        ConsumerGroupHeartbeatResponse response = Cluster.CallCoordinator(
             "heartbeat", CoordinatorKind.Group, settings.Group, request, static response => (response.ErrorCode, response.ErrorMessage));
         return new HeartbeatResult(
             response.MemberEpoch, response.HeartbeatIntervalMs,
@@ -144,7 +144,7 @@ internal sealed class ShareMember(ClusterClient client, string group) : Heartbea
     protected override HeartbeatResult SendHeartbeat(string[]? topics)
     {
         ShareGroupHeartbeatRequest request = new() { GroupId = group, MemberId = Id, MemberEpoch = Epoch, SubscribedTopicNames = topics };
-        ShareGroupHeartbeatResponse response = Cluster.CallCoordinator<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
+        ShareGroupHeartbeatResponse response = Cluster.CallCoordinator(
             "heartbeat", CoordinatorKind.Group, group, request, static response => (response.ErrorCode, response.ErrorMessage));
         return new HeartbeatResult(
             response.MemberEpoch, response.HeartbeatIntervalMs,

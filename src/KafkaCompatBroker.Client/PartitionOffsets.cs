@@ -81,7 +81,7 @@ public static class PartitionOffsets
             throw new ServerErrorException(ErrorCode.UnsupportedVersion);
         }
 
-        foreach (ListedOffset result in OffsetListing.Results(leader.Call<ListOffsetsRequest, ListOffsetsResponse>(request)))
+        foreach (ListedOffset result in OffsetListing.Results(leader.Call(request)))
         {
             // A leader may learn of a new topic later than the broker that named it as the leader.
             if (result.Error == ErrorCode.UnknownTopicOrPartition) throw new ServerErrorException(ErrorCode.NotLeaderOrFollower);

@@ -107,7 +107,7 @@ public sealed class RecordFetcher(ClusterClient client, FetcherSettings settings
     private int Fetch(IReadOnlyCollection<TopicPartition> partitions, int waitMs, RecordVisitor visit)
     {
         int count = 0;
-        foreach ((_, FetchResponse response) in _rounds.Send<FetchRequest, FetchResponse>(partitions, waitMs, NamesHighest, CreateRequest))
+        foreach ((_, FetchResponse response) in _rounds.Send(partitions, waitMs, NamesHighest, CreateRequest))
         {
             if (!_rounds.IsSuccess(response.ErrorCode)) continue;
             Statistics.ThrottleMs.Add(response.ThrottleTimeMs);

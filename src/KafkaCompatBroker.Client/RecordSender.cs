@@ -207,7 +207,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
             long sentAt = Stopwatch.GetTimestamp();
             Count(batches, sentAt);
             server.Send(request, version);
-            ProduceResponse? response = request.Acks == 0 ? null : server.Receive<ProduceRequest, ProduceResponse>(version);
+            ProduceResponse? response = request.Acks == 0 ? null : server.Receive(request, version);
             results = response is null
                 ? data.ToDictionary(static sent => sent.Index, static _ => new ProduceResponse.PartitionProduceResponse { BaseOffset = -1 })
                 : response.Responses.SelectMany(static read => read.PartitionResponses).ToDictionary(static part => part.Index);
@@ -298,7 +298,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     {
         try
         {
-            InitProducerIdResponse made = client.Call<InitProducerIdRequest, InitProducerIdResponse>(
+            InitProducerIdResponse made = client.Call(
                 "initProducerId", new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = int.MaxValue },
                 static result => (result.ErrorCode, null));
             return (made.ProducerId, made.ProducerEpoch);

@@ -16,7 +16,7 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
     /// <summary>Gets a producer id and epoch, which fences earlier producers with this transactional id.</summary>
     public (long Id, short Epoch) Begin()
     {
-        InitProducerIdResponse made = client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
+        InitProducerIdResponse made = client.CallCoordinator(
             "initTransactions", CoordinatorKind.Transaction, id,
                 new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = timeoutMs },
             static response => (response.ErrorCode, null));
@@ -35,7 +35,7 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
             V3AndBelowProducerEpoch = _producer.Epoch,
             V3AndBelowTopics = [new AddPartitionsToTxnRequest.AddPartitionsToTxnTopic { Name = topic, Partitions = fresh }],
         };
-        client.CallCoordinator<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
+        client.CallCoordinator(
             "addPartitionsToTxn", CoordinatorKind.Transaction, id, request,
             static response => (response.ResultsByTopicV3AndBelow.SelectMany(static result => result.ResultsByPartition)
                 .FirstOrDefault(static partition => partition.PartitionErrorCode != ErrorCode.None)?.PartitionErrorCode
@@ -46,7 +46,7 @@ internal sealed class SenderTransaction(ClusterClient client, string id, string 
     public void Commit()
     {
         if (_partitions.Count == 0) return;
-        client.CallCoordinator<EndTxnRequest, EndTxnResponse>(
+        client.CallCoordinator(
             "commitTransaction", CoordinatorKind.Transaction, id,
             new EndTxnRequest { TransactionalId = id, ProducerId = _producer.Id, ProducerEpoch = _producer.Epoch, Committed = true },
             static response => (response.ErrorCode, null), EndHighest);

@@ -71,8 +71,7 @@ public sealed class ServerConnection : IDisposable
             };
             ServerConnection connection = new(address, socket, settings.Security?.Secure(stream, address.Host) ?? stream, settings);
             connection.Authenticate();
-            connection._versions = new(connection.Exchange<ApiVersionsRequest, ApiVersionsResponse>(
-                VersionNegotiation.Request(SoftwareName), VersionNegotiation.FirstVersion));
+            connection._versions = new(connection.Exchange(VersionNegotiation.Request(SoftwareName), VersionNegotiation.FirstVersion));
             stream.ReadTimeout = settings.RequestTimeoutMs;
             return connection;
         }
@@ -98,8 +97,7 @@ public sealed class ServerConnection : IDisposable
     /// <summary>
     /// Sends ApiVersions in a newer version, because the one that every server supports omits features whose lowest level is 0.
     /// </summary>
-    public ApiVersionsResponse FetchFeatures() =>
-        Call<ApiVersionsRequest, ApiVersionsResponse>(VersionNegotiation.Request(SoftwareName), AllFeaturesVersion);
+    public ApiVersionsResponse FetchFeatures() => Call(VersionNegotiation.Request(SoftwareName), AllFeaturesVersion);
 
     public bool Serves(ApiKey api) => _versions.Supports(api);
 
@@ -109,31 +107,29 @@ public sealed class ServerConnection : IDisposable
         _versions.Choose(api, highest) ?? throw new ServerErrorException(ErrorCode.UnsupportedVersion, $"The node does not support {api}");
 
     /// <summary>Sends a request and waits for its response. No other request may be in flight.</summary>
-    public TResponse Call<TRequest, TResponse>(TRequest request, short highest = short.MaxValue)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => Exchange<TRequest, TResponse>(request, VersionOf(TRequest.ApiKey, highest));
+    public TResponse Call<TResponse>(IRequestFor<TResponse> request, short highest = short.MaxValue)
+        where TResponse : IMessage<TResponse> => Exchange(request, VersionOf(request.ApiKey, highest));
 
     /// <summary>Sends a request.</summary>
-    public void Send<TRequest>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    public void Send<TResponse>(IRequestFor<TResponse> request, short version)
     {
         if (Environment.TickCount64 >= _reauthenticateAtMs) Authenticate();
-        using WireBuffer buffer = ClientFrames.Encode(TRequest.ApiKey, request, version, ++_lastCorrelationId, _settings.ClientId);
+        using WireBuffer buffer = ClientFrames.Encode(request.ApiKey, request, version, ++_lastCorrelationId, _settings.ClientId);
         foreach (ReadOnlyMemory<byte> segment in buffer.Segments) _stream.Write(segment.Span);
     }
 
     /// <summary>Waits for the oldest outstanding response.</summary>
+    /// <param name="request">The oldest request that has no response yet.</param>
     /// <param name="version">The version of the request.</param>
     /// <param name="isBorrowed">Whether the next borrowed response may overwrite this one's bytes.</param>
     /// <param name="buffer">The caller's buffer for the response, which is valid until that is reused.</param>
     /// <exception cref="TimeoutException">The response did not arrive in time.</exception>
-    public TResponse Receive<TRequest, TResponse>(short version, bool isBorrowed = false, ReusedFrame? buffer = null)
-        where TRequest : IRequest<TRequest>
+    public TResponse Receive<TResponse>(IRequestFor<TResponse> request, short version, bool isBorrowed = false, ReusedFrame? buffer = null)
         where TResponse : IMessage<TResponse>
     {
         try
         {
-            AwaitResponse(TRequest.ApiKey);
+            AwaitResponse(request.ApiKey);
             _stream.ReadExactly(_length);
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (!ClientFrames.IsResponseSize(size))
@@ -144,14 +140,14 @@ public sealed class ServerConnection : IDisposable
             if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
             Memory<byte> frame = buffer?.Room(size) ?? (isBorrowed ? _lent.AsMemory(0, size) : GC.AllocateUninitializedArray<byte>(size));
             _stream.ReadExactly(frame.Span);
-            return ClientFrames.Decode<TResponse>(frame, TRequest.ApiKey, version);
+            return ClientFrames.Decode<TResponse>(frame, request.ApiKey, version);
         }
         catch (IOException cause) when (cause.InnerException is SocketException
         {
             SocketErrorCode: SocketError.TimedOut or SocketError.WouldBlock,
         })
         {
-            throw TimedOut(TRequest.ApiKey, _socket.ReceiveTimeout);
+            throw TimedOut(request.ApiKey, _socket.ReceiveTimeout);
         }
         catch (IOException cause) when (cause is EndOfStreamException || cause.InnerException is SocketException)
         {
@@ -160,7 +156,7 @@ public sealed class ServerConnection : IDisposable
         }
         catch (WireFormatException cause)
         {
-            throw new IOException($"{Address.Host}:{Address.Port} sent a malformed {TRequest.ApiKey} response: {cause.Message}",
+            throw new IOException($"{Address.Host}:{Address.Port} sent a malformed {request.ApiKey} response: {cause.Message}",
                 cause);
         }
     }
@@ -184,12 +180,11 @@ public sealed class ServerConnection : IDisposable
         }
     }
 
-    private TResponse Exchange<TRequest, TResponse>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    private TResponse Exchange<TResponse>(IRequestFor<TResponse> request, short version)
         where TResponse : IMessage<TResponse>
     {
         Send(request, version);
-        return Receive<TRequest, TResponse>(version);
+        return Receive(request, version);
     }
 
     private static Socket Connect(DnsEndPoint address, int timeoutMs)
@@ -228,12 +223,10 @@ public sealed class ServerConnection : IDisposable
         if (_settings.Security?.BeginAuthentication(Address.Host) is not { } mechanism) return;
         _reauthenticateAtMs = long.MaxValue;
         SaslAuthentication sasl = new(mechanism);
-        SaslAuthenticateRequest? request =
-            sasl.Next(Exchange<SaslHandshakeRequest, SaslHandshakeResponse>(sasl.Handshake, SaslAuthentication.HandshakeVersion));
+        SaslAuthenticateRequest? request = sasl.Next(Exchange(sasl.Handshake, SaslAuthentication.HandshakeVersion));
         while (request is not null)
         {
-            request = sasl.Next(
-                Exchange<SaslAuthenticateRequest, SaslAuthenticateResponse>(request, SaslAuthentication.AuthenticateVersion));
+            request = sasl.Next(Exchange(request, SaslAuthentication.AuthenticateVersion));
         }
 
         _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);

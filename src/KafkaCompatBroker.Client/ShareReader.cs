@@ -65,7 +65,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
             // A fetch would overwrite the bytes of records that were renewed again.
             if (count > 0) return;
             foreach ((ServerConnection leader, ShareFetchResponse response) in
-                _rounds.Send<ShareFetchRequest, ShareFetchResponse>(_member.Assigned, waitMs, short.MaxValue, CreateRequest))
+                _rounds.Send(_member.Assigned, waitMs, short.MaxValue, CreateRequest))
             {
                 if (!_rounds.IsSuccess(response.ErrorCode, response.ErrorMessage)) _sessions.Remove(leader);
                 Statistics.ThrottleMs.Add(response.ThrottleTimeMs);
@@ -105,7 +105,7 @@ public sealed class ShareReader(ClusterClient client, string group, string topic
                 Topics = isLast ? [] : [new() { TopicId = _member.IdOf(topic), Partitions = [.. session.Acquired] }],
             };
             ShareAcknowledgeResponse response = new() { ErrorCode = ErrorCode.NetworkException };
-            if (!leader.IsClosed) client.Attempt(() => response = leader.Call<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(request));
+            if (!leader.IsClosed) client.Attempt(() => response = leader.Call(request));
             foreach (int partition in session.Acquired.Select(static partition => partition.PartitionIndex))
             {
                 ErrorCode error = response.Responses.SelectMany(static topic => topic.Partitions)

@@ -52,7 +52,7 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
     {
         if (endpoints.Find(id) is not { } address) return null;
         using NodeConnection connection = endpoints.Connect(id, address, $"broker-{node.Config.NodeId}-quorum-epoch");
-        Task<DescribeQuorumResponse> describing = connection.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
+        Task<DescribeQuorumResponse> describing = connection.CallAsync(
             new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] }, timeout);
         await describing.SuppressThrowing();
         return describing is { IsCompletedSuccessfully: true, Result.Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] }

@@ -109,10 +109,10 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         RaftEndQuorumEpochRequest end => await EndAsync(connection, end).WithoutHostPool(),
         AddVoterRequest add => await JoinAsync(connection, add).WithoutHostPool(),
         RemoveVoterRequest remove => VoterMessages.FromWire(
-            await connection.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
+            await connection.CallAsync(
                 VoterMessages.ToWire(remove, clusterId), _requestTimeout).WithoutHostPool(), remove),
         UpdateVoterRequest update => VoterMessages.FromWire(
-            await connection.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
+            await connection.CallAsync(
                 VoterMessages.ToWire(update, clusterId), _requestTimeout).WithoutHostPool(), update),
         KRaftVersionRequest version => await RequestVersionAsync(connection, version).WithoutHostPool(),
         _ => null,
@@ -122,8 +122,8 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
     {
         // A LastBatchCheck needs one batch, and a leader always returns one.
         int bytesMax = request.Replica.Id < 0 ? 1 : options.FetchBytesMax;
-        var response = await connection.CallAsync<FetchRequest, FetchResponse>(
-            version => FetchMessages.ToWire(request, version, clusterId, bytesMax), _requestTimeout).WithoutHostPool();
+        var response = await connection.CallAsync<FetchResponse>(
+            ApiKey.Fetch, version => FetchMessages.ToWire(request, version, clusterId, bytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         var log = response.Responses is [{ Partitions: [var only] }] ? only : null;
         if (log?.CurrentLeader?.LeaderId == nodeId && Endpoints.VoterIds.Count == 0) connection.Peer?.NamedOwnId();
@@ -133,7 +133,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> FetchSnapshotAsync(NodeConnection connection, RaftFetchSnapshotRequest request)
     {
-        var response = await connection.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
+        var response = await connection.CallAsync(
             SnapshotMessages.ToWire(request, clusterId, options.SnapshotBytesMax), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return SnapshotMessages.FromWire(response, request);
@@ -150,8 +150,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
                 Granted: true);
         }
 
-        var response = await connection.CallAsync<VoteRequest, VoteResponse>(
-            ElectionMessages.ToWire(request, clusterId), _requestTimeout).WithoutHostPool();
+        var response = await connection.CallAsync(ElectionMessages.ToWire(request, clusterId), _requestTimeout).WithoutHostPool();
         connection.Peer?.Responded(ApiKey.Vote, response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode);
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
@@ -159,7 +158,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> BeginAsync(NodeConnection connection, RaftBeginQuorumEpochRequest request)
     {
-        var response = await connection.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
+        var response = await connection.CallAsync(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
         connection.Peer?.Responded(
             ApiKey.BeginQuorumEpoch, response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode);
@@ -169,7 +168,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> EndAsync(NodeConnection connection, RaftEndQuorumEpochRequest request)
     {
-        var response = await connection.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
+        var response = await connection.CallAsync(
             ElectionMessages.ToWire(request, clusterId, OwnEndpoints), _requestTimeout).WithoutHostPool();
         foreach (var node in response.NodeEndpoints) Endpoints.Learn(node.NodeId, node.Host, node.Port);
         return ElectionMessages.FromWire(response, request);
@@ -177,7 +176,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> JoinAsync(NodeConnection connection, AddVoterRequest request)
     {
-        var response = await connection.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(
+        var response = await connection.CallAsync(
             VoterMessages.ToWire(request, clusterId, options.RequestTimeoutMs), _requestTimeout).WithoutHostPool();
         connection.Peer?.Responded(ApiKey.AddRaftVoter, response.ErrorCode, response.ErrorMessage);
         return VoterMessages.FromWire(response, request);
@@ -185,8 +184,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
 
     private async Task<RaftResponse?> RequestVersionAsync(NodeConnection connection, KRaftVersionRequest request)
     {
-        var response = await connection.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            NodeConnection.CreateApiVersionsRequest(), _requestTimeout).WithoutHostPool();
+        var response = await connection.CallAsync(NodeConnection.CreateApiVersionsRequest(), _requestTimeout).WithoutHostPool();
         if (response.ErrorCode != ErrorCode.None) return null;
         var feature = response.SupportedFeatures.FirstOrDefault(static key => key.Name == FeatureNames.KRaftVersion);
         return new KRaftVersionResponse(

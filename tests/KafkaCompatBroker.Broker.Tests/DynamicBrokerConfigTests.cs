@@ -28,8 +28,7 @@ public sealed class DynamicBrokerConfigTests
         foreach (bool isCordoned in (bool[])[true, false, true, false])
         {
             await AlterAsync(admin, "cordoned.log.dirs", isCordoned ? "*" : "");
-            await UntilAsync(async () =>
-                (await admin.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new(), 5)).Results[0].IsCordoned == isCordoned);
+            await UntilAsync(async () => (await admin.CallAsync(new DescribeLogDirsRequest(), 5)).Results[0].IsCordoned == isCordoned);
             Assert.Equal(isCordoned ? ErrorCode.InvalidReplicationFactor : ErrorCode.None, await CreateAsync(admin));
         }
     }
@@ -107,7 +106,7 @@ public sealed class DynamicBrokerConfigTests
 
     private static async Task<ErrorCode> CreateAsync(TestClient admin)
     {
-        CreateTopicsResponse response = await admin.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
+        CreateTopicsResponse response = await admin.CallAsync(
             new CreateTopicsRequest
             {
                 Topics = [new CreateTopicsRequest.CreatableTopic
@@ -127,7 +126,7 @@ public sealed class DynamicBrokerConfigTests
     private static async Task<(ErrorCode Error, bool HasText)> TryAlterAsync(
         TestClient admin, string text, params (string Name, string Value)[] configs)
     {
-        IncrementalAlterConfigsResponse response = await admin.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+        IncrementalAlterConfigsResponse response = await admin.CallAsync(
             new IncrementalAlterConfigsRequest
             {
                 Resources =

@@ -29,12 +29,11 @@ public sealed class NodeConnectionTests
         silent.Start();
         DnsEndPoint address = new("127.0.0.1", ((IPEndPoint)silent.LocalEndpoint).Port);
         NodeConnection connection = new(address, "test", NodeSecurity.None) { ThreadName = threadName };
-        Task waiting = connection.CallAsync<VoteRequest, VoteResponse>(new VoteRequest(), TimeSpan.FromMinutes(5));
+        Task waiting = connection.CallAsync(new VoteRequest(), TimeSpan.FromMinutes(5));
         using Socket accepted = await silent.AcceptSocketAsync();
         Assert.True(await accepted.ReceiveAsync(new byte[1]) > 0);
 
-        await Assert.ThrowsAsync<TimeoutException>(
-            () => connection.CallAsync<VoteRequest, VoteResponse>(new VoteRequest(), TimeSpan.FromMilliseconds(20)));
+        await Assert.ThrowsAsync<TimeoutException>(() => connection.CallAsync(new VoteRequest(), TimeSpan.FromMilliseconds(20)));
         connection.Dispose();
 
         await Assert.ThrowsAsync<IOException>(() => waiting);
@@ -54,7 +53,7 @@ public sealed class NodeConnectionTests
             Task[] calls =
             [
                 .. Enumerable.Range(0, 4).Select(_ => Task.Run(() =>
-                    connection.CallAsync<VoteRequest, VoteResponse>(new VoteRequest(), TimeSpan.FromSeconds(20)))),
+                    connection.CallAsync(new VoteRequest(), TimeSpan.FromSeconds(20)))),
             ];
             foreach (Task call in calls) await Assert.ThrowsAsync<IOException>(() => call);
             Assert.True(connection.IsBroken);

@@ -131,8 +131,7 @@ public sealed class PartitionClientTests
 
         public List<int> Dropped { get; } = [];
 
-        public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame)
-            where TRequest : IRequest<TRequest>
+        public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame)
             where TResponse : IMessage<TResponse>
         {
             Called.Add(brokerId);

@@ -94,23 +94,21 @@ public sealed class ClientMetricsTests
     }
 
     private static async Task<bool> IsOfferedAsync(TestClient client) =>
-        (await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0)).ApiKeys
-            .Any(static api => api.ApiKey == (short)ApiKey.PushTelemetry);
+        (await client.CallAsync(new ApiVersionsRequest(), 0)).ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.PushTelemetry);
 
     private static async Task SubscribeAsync(TestClient client, string? metrics)
     {
         IncrementalAlterConfigsRequest.AlterableConfig change =
             new() { Name = "metrics", Value = metrics, ConfigOperation = (sbyte)(metrics is null ? 1 : 0) };
-        await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [new() { ResourceType = 16, ResourceName = "all", Configs = [change] }] }, 1);
+        await client.CallAsync(
+            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = 16, ResourceName = "all", Configs = [change] }] }, 1);
     }
 
     private static async Task PushAsync(TestClient client, byte[] metrics)
     {
-        GetTelemetrySubscriptionsResponse terms =
-            await client.CallAsync<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>(new(), 0);
-        PushTelemetryResponse response = await client.CallAsync<PushTelemetryRequest, PushTelemetryResponse>(
-            new()
+        GetTelemetrySubscriptionsResponse terms = await client.CallAsync(new GetTelemetrySubscriptionsRequest(), 0);
+        PushTelemetryResponse response = await client.CallAsync(
+            new PushTelemetryRequest
             {
                 ClientInstanceId = terms.ClientInstanceId,
                 SubscriptionId = terms.SubscriptionId,

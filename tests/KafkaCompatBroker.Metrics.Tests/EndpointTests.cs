@@ -30,8 +30,8 @@ public sealed class EndpointTests : IAsyncLifetime
         byte[] records = Batches.Of("a", "b", "c");
         await _broker.AppendAsync("orders", records);
         await _broker.AppendAsync("missing", records);
-        await client.CallAsync<FetchRequest, FetchResponse>(
-            new()
+        await client.CallAsync(
+            new FetchRequest
             {
                 ReplicaId = -1,
                 MaxBytes = 1 << 20,
@@ -73,7 +73,7 @@ public sealed class EndpointTests : IAsyncLifetime
             MinBytes = 1,
             Topics = [new() { Topic = "orders", Partitions = [new() { FetchOffset = 1, PartitionMaxBytes = 1 }] }],
         };
-        await client.CallAsync<FetchRequest, FetchResponse>(inVain, 12);
+        await client.CallAsync(inVain, 12);
 
         const string Requests = "kafka_network_requestmetrics_";
         await _broker.UntilShownAsync(static series =>
@@ -92,7 +92,7 @@ public sealed class EndpointTests : IAsyncLifetime
         // The wait for records is remote time, unless the handler's thread stood still through it.
         await UntilPassesAsync(async () =>
         {
-            await client.CallAsync<FetchRequest, FetchResponse>(inVain, 12);
+            await client.CallAsync(inVain, 12);
             Dictionary<string, double> series = await _broker.ScrapeAsync();
             Assert.InRange(
                 series[Requests + """remotetimems{request="Fetch",quantile="0.50"}"""], 20,
@@ -106,7 +106,7 @@ public sealed class EndpointTests : IAsyncLifetime
         await _broker.CreateTopicAsync("gone");
         using TestClient client = await _broker.ConnectAsync();
         await _broker.AppendAsync("gone", Batches.Of("a", "b"));
-        await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["gone"], TimeoutMs = 10_000 }, 5);
+        await client.CallAsync(new DeleteTopicsRequest { TopicNames = ["gone"], TimeoutMs = 10_000 }, 5);
 
         await _broker.UntilShownAsync(series =>
         {

@@ -25,7 +25,7 @@ public sealed class MirrorMetricsTests
         await NoteAsync(MirrorOperation.ForgetBackup);
         await node.UntilShownAsync(series => Assert.False(series.ContainsKey(Mirror) || series.ContainsKey(Backup)));
 
-        Task NoteAsync(MirrorOperation operation) => client.CallAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
-            new() { Operation = (sbyte)operation, BackupCompleteAtMs = hourAgoMs }, 0);
+        Task NoteAsync(MirrorOperation operation) => client.CallAsync(
+            new AlterMirrorsRequest { Operation = (sbyte)operation, BackupCompleteAtMs = hourAgoMs }, 0);
     }
 }

@@ -106,8 +106,8 @@ public sealed class SeriesTests
     {
         await using TestBroker node = await WatchedNode.StartAsync(["quota.window.size.seconds=100"]);
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            new()
+        await client.CallAsync(
+            new AlterClientQuotasRequest
             {
                 Entries =
                 [
@@ -194,7 +194,7 @@ public sealed class SeriesTests
         await first.CreateTopicAsync("orders", 2);
         using TestClient client = await first.ConnectAsync();
         FindCoordinatorResponse found = await UntilAsync(
-            () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 3),
+            () => client.CallAsync(new FindCoordinatorRequest { Key = "g" }, 3),
             static response => response.NodeId > 0);
         await cluster.Brokers[found.NodeId - 1].CommitAsync("g", 1, 0);
         await UntilAsync(async () =>
@@ -223,7 +223,7 @@ public sealed class SeriesTests
             new() { Operation = (sbyte)BalanceOperation.Maintenance, BrokerId = quorum.Nodes[0].Server.NodeId };
         using NodeConnection connection = new(new("127.0.0.1", quorum.Nodes[0].Port), "test", NodeSecurity.None);
         await UntilAsync(
-            () => connection.CallAsync<AlterBalanceRequest, AlterBalanceResponse>(maintenance, TimeSpan.FromMinutes(1)),
+            () => connection.CallAsync(maintenance, TimeSpan.FromMinutes(1)),
             static response => response.ErrorCode == ErrorCode.None);
 
         await UntilAsync(

@@ -61,8 +61,14 @@ public sealed class TroubleTests
             await WatchedNode.StartAsync(["group.min.session.timeout.ms=1", "group.initial.rebalance.delay.ms=0"], _log);
         await node.CommitAsync("g", 0);
         using TestClient client = await node.ConnectAsync();
-        JoinGroupResponse joined = await client.CallAsync<JoinGroupRequest, JoinGroupResponse>(
-            new() { GroupId = "g", SessionTimeoutMs = 50, RebalanceTimeoutMs = 60_000, ProtocolType = "x", Protocols = [new()] }, 3);
+        JoinGroupResponse joined = await client.CallAsync(new JoinGroupRequest
+        {
+            GroupId = "g",
+            SessionTimeoutMs = 50,
+            RebalanceTimeoutMs = 60_000,
+            ProtocolType = "x",
+            Protocols = [new()],
+        }, 3);
         await _log.FindAsync($"Member {joined.MemberId} in group g has failed, removing it from the group");
     }
 }

@@ -133,8 +133,8 @@ public sealed class BrokerServerTests
     private static async Task<ErrorCode> ErrorOfAsync(TestBroker broker, string topic)
     {
         using TestClient client = await broker.ConnectAsync();
-        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
-            new() { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, 9);
+        MetadataResponse response = await client.CallAsync(
+            new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, 9);
         return response.Topics[0].ErrorCode;
     }
 }

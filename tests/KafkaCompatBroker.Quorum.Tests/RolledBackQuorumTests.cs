@@ -228,7 +228,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     {
         using TestClient client = await node.ConnectAsync();
         InitProducerIdResponse producer = await UntilAsync(
-            () => client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4),
+            () => client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4),
             static response => response.ErrorCode == ErrorCode.None);
         ProduceRequest request = new()
         {
@@ -237,7 +237,7 @@ public sealed class RolledBackQuorumTests : IDisposable
             TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(producer.ProducerId, 0, 0, "a") }] }],
         };
         await UntilAsync(
-            () => client.CallAsync<ProduceRequest, ProduceResponse>(request, 9),
+            () => client.CallAsync(request, 9),
             static response => response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None);
         return (node.Server.Metadata.Image.Topic("t")!.Partitions[0].LeaderEpoch, producer.ProducerId);
     }
@@ -246,7 +246,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     {
         using TestClient client = await node.ConnectAsync();
         DescribeQuorumRequest request = new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] };
-        return (await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, 1)).Topics[0].Partitions[0].LeaderEpoch;
+        return (await client.CallAsync(request, 1)).Topics[0].Partitions[0].LeaderEpoch;
     }
 
     private static string DataOf(TestBroker node) => Path.Combine(node.Directory, "data");

@@ -111,9 +111,9 @@ public sealed class VoterRepairTests
     {
         using TestClient client = await node.ConnectAsync();
         InitProducerIdResponse producer = await UntilAsync(
-            () => client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4),
+            () => client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4),
             response => response.ErrorCode == ErrorCode.None);
-        MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
+        MetadataResponse metadata = await client.CallAsync(new MetadataRequest { Topics = null }, 12);
         return (metadata.Topics.Single(topic => topic.Name == "earlier").Partitions[0].LeaderEpoch, producer.ProducerId);
     }
 
@@ -123,7 +123,7 @@ public sealed class VoterRepairTests
     {
         using TestClient client = await node.ConnectAsync();
         await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            () => client.CallAsync(new MetadataRequest { Topics = null }, 12),
             seen => seen.Topics.Any(known => known.Name == topic));
     }
 }

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using static KafkaCompatBroker.Registry.Tests.RegistryCaller;
 
@@ -40,7 +39,7 @@ public sealed class ChangeOnceTests
         using TestClient admin = await leader.ConnectAsync();
         CreateTopicsRequest.CreatableTopic topic =
             new() { Name = "_schemas", NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = [1, 2] }] };
-        await admin.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { Topics = [topic] }, 7);
+        await admin.CallAsync(new CreateTopicsRequest { Topics = [topic] }, 7);
         using RegistryCaller stalled = new(leader), healthy = new(reference);
         foreach (RegistryCaller registry in (RegistryCaller[])[stalled, healthy])
         {
@@ -71,7 +70,7 @@ public sealed class ChangeOnceTests
         await using TestBroker broker = await TestBroker.StartAsync(Properties(("num.partitions", "3"), ("policy.all.name", "a+")));
         using RegistryCaller registry = new(broker);
         using TestClient client = await broker.ConnectAsync();
-        if (isByFirstUse) await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "_schemas" }] }, 12);
+        if (isByFirstUse) await client.CallAsync(new MetadataRequest { Topics = [new() { Name = "_schemas" }] }, 12);
         else await broker.CreateTopicAsync("_schemas", partitions: 3);
         await Eventually.UntilAsync(() => broker.Server.Metadata.Image.Topic("_schemas") is not null);
 

@@ -82,7 +82,7 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
             TopicData = [new() { Name = "_schemas", PartitionData = [new() { Index = partition, Records = batch }] }],
         };
         return await Eventually.UntilAsync(
-            async () => (await client.CallAsync<ProduceRequest, ProduceResponse>(request, 9)).Responses[0].PartitionResponses[0].ErrorCode,
+            async () => (await client.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode,
             static error => !error.IsRetriable());
     }
 
@@ -90,8 +90,8 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
     public async Task<List<(string Key, string? Value)>> FetchAsync()
     {
         using TestClient client = await broker.ConnectAsync();
-        FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
-            new() { Topics = [new() { Topic = "_schemas", Partitions = [new() { PartitionMaxBytes = 1 << 20 }] }] }, 12);
+        FetchResponse response = await client.CallAsync(
+            new FetchRequest { Topics = [new() { Topic = "_schemas", Partitions = [new() { PartitionMaxBytes = 1 << 20 }] }] }, 12);
         List<(string, string?)> records = [];
         for (ReadOnlySpan<byte> bytes = response.Responses[0].Partitions[0].Records.GetValueOrDefault().Span;
             RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])

@@ -195,13 +195,13 @@ public sealed class TopicTests
         JoinGroupResponse joined = await Eventually.UntilAsync(
             async () =>
             {
-                await peer.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = Group }, 3);
-                return await peer.CallAsync<JoinGroupRequest, JoinGroupResponse>(join, 3);
+                await peer.CallAsync(new FindCoordinatorRequest { Key = Group }, 3);
+                return await peer.CallAsync(join, 3);
             },
             static response => response.ErrorCode == ErrorCode.None);
         byte[] assignment = """{"error":0,"master_identity":{"host":"peer.invalid","port":8081,"scheme":"https"}}"""u8.ToArray();
-        await peer.CallAsync<SyncGroupRequest, SyncGroupResponse>(
-            new()
+        await peer.CallAsync(
+            new SyncGroupRequest
             {
                 GroupId = Group,
                 GenerationId = joined.GenerationId,
@@ -214,7 +214,7 @@ public sealed class TopicTests
             "50004.*https://peer.invalid:8081", (await registry.SendAsync("POST /subjects/t/versions", new { schema = "\"long\"" })).Body);
         Assert.Equal(1, await registry.RegisterAsync("s", "\"int\""));
         Assert.Single(await registry.FetchAsync());
-        await peer.CallAsync<LeaveGroupRequest, LeaveGroupResponse>(new() { GroupId = Group, MemberId = joined.MemberId }, 2);
+        await peer.CallAsync(new LeaveGroupRequest { GroupId = Group, MemberId = joined.MemberId }, 2);
         Assert.Equal(2, await registry.RegisterAsync("t", "\"long\""));
     }
 

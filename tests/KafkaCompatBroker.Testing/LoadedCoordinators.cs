@@ -12,7 +12,7 @@ public static class LoadedCoordinators
     {
         await FindAsync(client, keyType: 0);
         await UntilAsync(
-            () => client.CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5),
+            () => client.CallAsync(new ListGroupsRequest(), 5),
             static response => response.ErrorCode == ErrorCode.None);
     }
 
@@ -20,11 +20,11 @@ public static class LoadedCoordinators
     {
         await FindAsync(client, keyType: 1);
         await UntilAsync(
-            () => client.CallAsync<ListTransactionsRequest, ListTransactionsResponse>(new(), 0),
+            () => client.CallAsync(new ListTransactionsRequest(), 0),
             static response => response.ErrorCode == ErrorCode.None);
     }
 
     private static Task<FindCoordinatorResponse> FindAsync(TestClient client, sbyte keyType) => UntilAsync(
-        () => client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "any", KeyType = keyType }, 3),
+        () => client.CallAsync(new FindCoordinatorRequest { Key = "any", KeyType = keyType }, 3),
         static response => response.ErrorCode == ErrorCode.None);
 }

@@ -21,7 +21,7 @@ public static class MetadataSpread
     private static async Task<long> OffsetAsync(int port)
     {
         using TestClient client = await TestClient.ConnectAsync(port);
-        return (await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            new() { ClientSoftwareName = "tests", ClientSoftwareVersion = "1" }, 3)).FinalizedFeaturesEpoch;
+        return (await client.CallAsync(
+            new ApiVersionsRequest { ClientSoftwareName = "tests", ClientSoftwareVersion = "1" }, 3)).FinalizedFeaturesEpoch;
     }
 }

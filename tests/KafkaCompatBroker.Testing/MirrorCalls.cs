@@ -21,7 +21,7 @@ public static class MirrorCalls
             SourceTopic = "orders",
         });
         await Eventually.UntilAsync(async () =>
-            (await client.CallAsync<DescribeMirrorsRequest, DescribeMirrorsResponse>(new() { Topics = [name] }, 0)).Topics.Length == 1);
+            (await client.CallAsync(new DescribeMirrorsRequest { Topics = [name] }, 0)).Topics.Length == 1);
         return created.TopicId;
     }
 
@@ -32,8 +32,7 @@ public static class MirrorCalls
     public static async Task<AlterMirrorsResponse.TopicResult> AlterMirrorAsync(
         this TestClient client, MirrorOperation operation, AlterMirrorsRequest.TopicData topic)
     {
-        var response = await client.CallAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
-            new() { Operation = (sbyte)operation, Topics = [topic] }, 0);
+        var response = await client.CallAsync(new AlterMirrorsRequest { Operation = (sbyte)operation, Topics = [topic] }, 0);
         return response.Topics is [{ ErrorCode: ErrorCode.None } result]
             ? result : throw new InvalidOperationException(response.ErrorMessage ?? response.Topics[0].ErrorMessage);
     }
@@ -42,8 +41,8 @@ public static class MirrorCalls
         this TestClient client, Uuid topicId, long expectedEnd, byte[]? batches, long logStart = -1, int timeoutMs = 15_000)
     {
         AppendMirroredRequest.PartitionData data = new() { ExpectedEndOffset = expectedEnd, Records = batches, LogStartOffset = logStart };
-        var response = await client.CallAsync<AppendMirroredRequest, AppendMirroredResponse>(
-            new() { TimeoutMs = timeoutMs, Topics = [new() { TopicId = topicId, Partitions = [data] }] }, 0);
+        var response = await client.CallAsync(
+            new AppendMirroredRequest { TimeoutMs = timeoutMs, Topics = [new() { TopicId = topicId, Partitions = [data] }] }, 0);
         return response.Topics[0].Partitions[0];
     }
 }

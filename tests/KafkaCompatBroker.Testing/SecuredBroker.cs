@@ -42,14 +42,12 @@ public static class SecuredBroker
     /// <summary>Authenticates and returns the last response.</summary>
     public static async Task<SaslAuthenticateResponse> AuthenticateAsync(this TestClient client, ISaslClient user)
     {
-        SaslHandshakeResponse handshake = await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
-            new SaslHandshakeRequest { Mechanism = user.Mechanism }, 1);
+        SaslHandshakeResponse handshake = await client.CallAsync(new SaslHandshakeRequest { Mechanism = user.Mechanism }, 1);
         Assert.Equal(ErrorCode.None, handshake.ErrorCode);
         byte[]? message = user.First();
         while (true)
         {
-            SaslAuthenticateResponse response = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                new SaslAuthenticateRequest { AuthBytes = message }, 2);
+            SaslAuthenticateResponse response = await client.CallAsync(new SaslAuthenticateRequest { AuthBytes = message }, 2);
             if (response.ErrorCode != ErrorCode.None || (message = user.Next(response.AuthBytes.Span)) is null) return response;
         }
     }
@@ -72,17 +70,17 @@ public static class SecuredBroker
     {
         using TestClient client = await broker.ConnectAsync("CLIENTS");
         return (await client.AuthenticateAsync(user)).ErrorCode == ErrorCode.SaslAuthenticationFailed ? null
-            : (await client.CallAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(new(), 2)).PrincipalName;
+            : (await client.CallAsync(new CreateDelegationTokenRequest(), 2)).PrincipalName;
     }
 
     /// <summary>The error code that the client gets when it requests metadata for the topic "orders".</summary>
     public static async Task<ErrorCode> DescribeOrdersAsync(this TestClient client) => Assert.Single(
-        (await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "orders" }] }, 12)).Topics).ErrorCode;
+        (await client.CallAsync(new MetadataRequest { Topics = [new() { Name = "orders" }] }, 12)).Topics).ErrorCode;
 
     /// <summary>Sets one property of a topic or a broker.</summary>
     public static async Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(
         this TestClient client, ConfigResourceType type, string resource, string name, string value) =>
-        (await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(new()
+        (await client.CallAsync(new IncrementalAlterConfigsRequest
         {
             Resources = [new() { ResourceType = (sbyte)type, ResourceName = resource, Configs = [new() { Name = name, Value = value }] }],
         }, 1)).Responses[0];
@@ -93,7 +91,7 @@ public static class SecuredBroker
         AclPermission permission = AclPermission.Allow)
     {
         using TestClient client = await broker.ConnectAsync();
-        CreateAclsResponse response = await client.CallAsync<CreateAclsRequest, CreateAclsResponse>(new CreateAclsRequest
+        CreateAclsResponse response = await client.CallAsync(new CreateAclsRequest
         {
             Creations =
             [
@@ -116,7 +114,7 @@ public static class SecuredBroker
     {
         byte[] salt = Encoding.UTF8.GetBytes("salt of " + user);
         using TestClient client = await broker.ConnectAsync();
-        var response = await client.CallAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
+        var response = await client.CallAsync(
             new AlterUserScramCredentialsRequest
             {
                 Upsertions =

@@ -12,7 +12,7 @@ public sealed class ShareMember(TestClient client, string memberId, Uuid topic) 
     /// <summary>Returns the acquired records as FIRST-LASTxDELIVERIES.</summary>
     public async Task<string> FetchAsync(int recordsMax = 500, int waitMs = 20_000)
     {
-        ShareFetchResponse response = await client.CallAsync<ShareFetchRequest, ShareFetchResponse>(new()
+        ShareFetchResponse response = await client.CallAsync(new ShareFetchRequest
         {
             GroupId = "g",
             MemberId = memberId,
@@ -35,7 +35,7 @@ public sealed class ShareMember(TestClient client, string memberId, Uuid topic) 
             {
                 FirstOffset = range.First, LastOffset = range.Last, AcknowledgeTypes = [(sbyte)range.Type],
             })];
-        ShareAcknowledgeResponse response = await client.CallAsync<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(new()
+        ShareAcknowledgeResponse response = await client.CallAsync(new ShareAcknowledgeRequest
         {
             GroupId = "g",
             MemberId = memberId,

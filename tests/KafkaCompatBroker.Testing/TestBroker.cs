@@ -73,8 +73,8 @@ public sealed class TestBroker : IAsyncDisposable
     public async Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs)
     {
         using TestClient client = await ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        CreateTopicsResponse response = await client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =

@@ -37,29 +37,27 @@ public sealed class TestClient : IDisposable
     }
 
     /// <summary>Sends a request and reads its response.</summary>
-    public async Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, short version)
         where TResponse : IMessage<TResponse>
     {
         await SendAsync(request, version);
-        return await ReceiveAsync<TResponse>(TRequest.ApiKey, version);
+        return await ReceiveAsync<TResponse>(request.ApiKey, version);
     }
 
     /// <summary>Sends a request without reading. Returns its correlation id.</summary>
-    public async Task<int> SendAsync<TRequest>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    public async Task<int> SendAsync<TResponse>(IRequestFor<TResponse> request, short version)
     {
         int correlationId = ++_correlationId;
         RequestHeader header = new()
         {
-            RequestApiKey = (short)TRequest.ApiKey,
+            RequestApiKey = (short)request.ApiKey,
             RequestApiVersion = version,
             CorrelationId = correlationId,
             ClientId = ClientId,
         };
         using WireBuffer buffer = new();
         buffer.WriteInt32(0);
-        header.Write(buffer, ApiTable.RequestHeaderVersion(TRequest.ApiKey, version));
+        header.Write(buffer, ApiTable.RequestHeaderVersion(request.ApiKey, version));
         request.Write(buffer, version);
         buffer.PatchInt32(0, buffer.Length - LengthBytes);
         await SendRawAsync(buffer.ToArray());

@@ -54,8 +54,8 @@ public static class WatchedNode
     public static async Task AppendAsync(this TestBroker node, string topic, byte[] records, int partition = 0)
     {
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        await client.CallAsync(
+            new ProduceRequest
             {
                 Acks = -1,
                 TimeoutMs = 10_000,
@@ -73,9 +73,14 @@ public static class WatchedNode
                 new OffsetCommitRequest.OffsetCommitRequestPartition { PartitionIndex = index, CommittedOffset = offset })];
         await UntilAsync(async () =>
         {
-            await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = [group] }, 6);
-            OffsetCommitResponse committed = await client.CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-                new() { GroupId = group, GenerationIdOrMemberEpoch = -1, Topics = [new() { Name = "orders", Partitions = partitions }] },
+            await client.CallAsync(new FindCoordinatorRequest { CoordinatorKeys = [group] }, 6);
+            OffsetCommitResponse committed = await client.CallAsync(
+                new OffsetCommitRequest
+                {
+                    GroupId = group,
+                    GenerationIdOrMemberEpoch = -1,
+                    Topics = [new() { Name = "orders", Partitions = partitions }],
+                },
                 8);
             return committed.Topics[0].Partitions[0].ErrorCode == ErrorCode.None;
         });

@@ -24,15 +24,15 @@ public sealed class ClusterTests : IDisposable
         await first.UntilOffsetAsync(EarliestLocal, 4);
         await first.UntilOffsetAsync(LatestTiered, 11);
 
-        await first.CallAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            new() { Topics = [new() { Name = first.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
+        await first.CallAsync(
+            new AlterPartitionReassignmentsRequest { Topics = [new() { Name = first.Topic, Partitions = [new() { Replicas = [2] }] }] }, 0);
 
         await UntilAsync(async () => (await second.ListAsync(OffsetListing.Latest)).Offset == 13);
         Assert.Equal(localStart, (await second.ListAsync(EarliestLocal)).Offset);
         Assert.Equal((0, 0), await second.ListAsync(OffsetListing.Earliest) is var start ? (start.Offset, start.LeaderEpoch) : default);
         Assert.Equal(ProducerId, Assert.Single(await second.ProducersAsync()));
         await second.AssertRecordsAsync(0, 13);
-        await second.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [first.Topic] }, 5);
+        await second.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, TopicNames = [first.Topic] }, 5);
         await UntilAsync(() => _store.Objects().Length == 0);
     }
 
@@ -70,7 +70,7 @@ public sealed class ClusterTests : IDisposable
         await leader.FillAsync([1]);
         await leader.Broker.Server.KillAsync();
 
-        await other.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [leader.Topic] }, 5);
+        await other.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, TopicNames = [leader.Topic] }, 5);
 
         await UntilAsync(() => _store.Objects().Length == 0);
     }

@@ -164,6 +164,9 @@ public sealed class DeletionTests : IAsyncLifetime, IDisposable
     }
 
     private Task<DeleteRecordsResponse> DeleteRecordsAsync(long offset) =>
-        _partition.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = 60_000, Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = offset }] }] }, 2);
+        _partition.CallAsync(new DeleteRecordsRequest
+        {
+            TimeoutMs = 60_000,
+            Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = offset }] }],
+        }, 2);
 }

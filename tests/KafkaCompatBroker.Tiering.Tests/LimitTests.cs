@@ -91,7 +91,7 @@ public sealed class LimitTests : IAsyncLifetime, IDisposable
         ListOffsetsRequest request = new OffsetListing().Request([new(_partition.Topic, 0)], StartMs + 6);
         request.TimeoutMs = requestMs;
 
-        ListOffsetsResponse response = await _partition.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(request, 11);
+        ListOffsetsResponse response = await _partition.CallAsync(request, 11);
 
         Assert.Equal(ErrorCode.RequestTimedOut, response.Topics[0].Partitions[0].ErrorCode);
         await _partition.ProduceAsync(13, 17);

@@ -52,13 +52,13 @@ public sealed class LostEpochsTests : IDisposable
             SessionEpoch = -1,
             Topics = [new() { Topic = leader.Topic, Partitions = [new() { FetchOffset = 15, LastFetchedEpoch = 0 }] }],
         };
-        return (await leader.CallAsync<FetchRequest, FetchResponse>(request, 12)).Responses[0].Partitions[0];
+        return (await leader.CallAsync(request, 12)).Responses[0].Partitions[0];
     }
 
     private static async Task<OffsetForLeaderEpochResponse.EpochEndOffset> FindEndOfFirstEpochAsync(TestPartition leader, int replicaId)
     {
         OffsetForLeaderEpochRequest request =
             new() { ReplicaId = replicaId, Topics = [new() { Topic = leader.Topic, Partitions = [new() { LeaderEpoch = 0 }] }] };
-        return (await leader.CallAsync<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(request, 4)).Topics[0].Partitions[0];
+        return (await leader.CallAsync(request, 4)).Topics[0].Partitions[0];
     }
 }

@@ -72,8 +72,11 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     {
         await _partition.FillAsync();
 
-        await _partition.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = 60_000, Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = 6 }] }] }, 2);
+        await _partition.CallAsync(new DeleteRecordsRequest
+        {
+            TimeoutMs = 60_000,
+            Topics = [new() { Name = _partition.Topic, Partitions = [new() { Offset = 6 }] }],
+        }, 2);
         await UntilAsync(() => _store.Objects("*.log").Length == 2);
         Assert.Equal(ErrorCode.OffsetOutOfRange, (await _partition.FetchAsync(5)).ErrorCode);
         await _partition.AssertRecordsAsync(6, 13);
@@ -95,8 +98,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     {
         await _partition.FillAsync();
 
-        await _partition.CallAsync<DeleteTopicsRequest,
-            DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = [_partition.Topic] }, 5);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, TopicNames = [_partition.Topic] }, 5);
 
         await UntilAsync(() => _store.Objects().Length == 0);
     }
@@ -186,7 +188,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
 
         WriteTxnMarkersRequest.WritableTxnMarker commit =
             new() { ProducerId = 1, TransactionResult = true, Topics = [new() { Name = _partition.Topic, PartitionIndexes = [0] }] };
-        await _partition.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(new() { Markers = [commit] }, 1);
+        await _partition.CallAsync(new WriteTxnMarkersRequest { Markers = [commit] }, 1);
         await _partition.UntilOffsetAsync(LatestTiered, 3);
         await _broker.Server.StopAsync();
         Directory.Delete(LocalDirectory(), recursive: true);
@@ -204,8 +206,10 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         string target =
             Path.Combine(_broker.Directory, Path.GetFileName(Path.GetDirectoryName(LocalDirectory())) == "data" ? "other" : "data");
 
-        await _partition.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-            new() { Dirs = [new() { Path = target, Topics = [new() { Name = _partition.Topic, Partitions = [0] }] }] }, 2);
+        await _partition.CallAsync(new AlterReplicaLogDirsRequest
+        {
+            Dirs = [new() { Path = target, Topics = [new() { Name = _partition.Topic, Partitions = [0] }] }],
+        }, 2);
 
         await UntilAsync(() => Directory.Exists(Path.Combine(target, "tiered-0")));
         await _broker.RestartAsync();
@@ -221,10 +225,10 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
         await _partition.AlterGroupAsync(
             "g", ("share.auto.offset.reset", "by_duration:P1D"), ("errors.deadletterqueue.topic.name", deadLetters.Topic),
             ("errors.deadletterqueue.copy.record.enable", "true"));
-        await _partition.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 2);
+        await _partition.CallAsync(new FindCoordinatorRequest { Key = "g" }, 2);
         ShareGroupHeartbeatResponse joined = await UntilAsync(
-            () => _partition.CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-                new() { GroupId = "g", MemberId = "member", SubscribedTopicNames = [_partition.Topic] }, 1),
+            () => _partition.CallAsync(
+                new ShareGroupHeartbeatRequest { GroupId = "g", MemberId = "member", SubscribedTopicNames = [_partition.Topic] }, 1),
             response => response.Assignment is { TopicPartitions.Length: > 0 });
         using ShareMember member = new(await _broker.ConnectAsync(), "member", joined.Assignment!.TopicPartitions[0].TopicId);
         List<int> acquired = [];

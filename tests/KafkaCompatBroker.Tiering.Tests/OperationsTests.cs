@@ -53,7 +53,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         long bytes = _store.Objects("*.log").Sum(path => new FileInfo(path).Length);
         await UntilMetricsAsync($"{Series}remotecopybytes_total{{topic=\"tiered\"}} {bytes}");
 
-        await _partition.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TimeoutMs = 60_000, TopicNames = ["tiered"] }, 5);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, TopicNames = ["tiered"] }, 5);
 
         using HttpClient client = new();
         await UntilAsync(async () => !(await client.GetStringAsync($"http://{_http}/metrics"))
@@ -154,8 +154,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
         Plant("foreign", DateTime.UtcNow);
         Assert.Contains("0 added, 3 already listed, 1 of unknown topics", Rebuild());
 
-        await _partition.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
+        await _partition.CallAsync(new DeleteTopicsRequest { TimeoutMs = 60_000, Topics = [new() { Name = RemoteLogRecords.Topic }] }, 6);
         await _broker.RestartAsync();
         await UntilAsync(() => Rebuild("--dry-run").Contains("3 to add", StringComparison.Ordinal));
         Assert.Contains("3 added, 0 already listed", Rebuild());

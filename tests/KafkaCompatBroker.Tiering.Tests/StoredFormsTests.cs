@@ -272,7 +272,7 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
             TransactionResult = commits,
             Topics = [new() { Name = _partition.Topic, PartitionIndexes = [0] }],
         };
-        await _partition.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(new() { Markers = [marker] }, 1);
+        await _partition.CallAsync(new WriteTxnMarkersRequest { Markers = [marker] }, 1);
     }
 
     // Kafka's segment ids are random, and before version 4.0 its records did not say that a segment has no transaction index.

@@ -51,7 +51,7 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
             Configs =
                 [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Key, Value = config.Value })],
         };
-        var response = await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { TimeoutMs = 60_000, Topics = [topic] }, 7);
+        var response = await CallAsync(new CreateTopicsRequest { TimeoutMs = 60_000, Topics = [topic] }, 7);
         Assert.True(response.Topics[0].ErrorCode == ErrorCode.None, response.Topics[0].ErrorMessage);
     }
 
@@ -101,15 +101,14 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
             TopicData = [new() { Name = Topic, PartitionData = [new() { Index = Index, Records = batch }] }],
         };
         var response = await UntilAsync(
-            async () => (await CallAsync<ProduceRequest, ProduceResponse>(request, 9)).Responses[0].PartitionResponses[0],
+            async () => (await CallAsync(request, 9)).Responses[0].PartitionResponses[0],
             partition => partition.ErrorCode is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition));
         Assert.Equal(ErrorCode.None, response.ErrorCode);
         return response.BaseOffset;
     }
 
     public async Task<ListOffsetsResponse.ListOffsetsPartitionResponse> ListAsync(long timestamp, int replicaId = -1) =>
-        (await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new OffsetListing { ReplicaId = replicaId }.Request([new(Topic, Index)], timestamp), 11)).Topics[0].Partitions[0];
+        (await CallAsync(new OffsetListing { ReplicaId = replicaId }.Request([new(Topic, Index)], timestamp), 11)).Topics[0].Partitions[0];
 
     /// <summary>After a start, the only replica first searches the store.</summary>
     public Task UntilServedAsync() =>
@@ -132,7 +131,7 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
             Topics = [new() { Topic = Topic,
                 Partitions = [new() { Partition = Index, FetchOffset = offset, PartitionMaxBytes = bytesMax }] }],
         };
-        return (await CallAsync<FetchRequest, FetchResponse>(request, 12)).Responses[0].Partitions[0];
+        return (await CallAsync(request, 12)).Responses[0].Partitions[0];
     }
 
     /// <summary>Reads the values of a range of offsets as a consumer does.</summary>
@@ -156,17 +155,15 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
 
     public async Task<long[]> ProducersAsync() =>
     [
-        .. (await CallAsync<DescribeProducersRequest,
-        DescribeProducersResponse>(new() { Topics = [new() { Name = Topic, PartitionIndexes = [Index] }] }, 0))
+        .. (await CallAsync(new DescribeProducersRequest { Topics = [new() { Name = Topic, PartitionIndexes = [Index] }] }, 0))
             .Topics[0].Partitions[0].ActiveProducers.Select(producer => producer.ProducerId).Order(),
     ];
 
-    public async Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, short version)
         where TResponse : IMessage<TResponse>
     {
         using TestClient client = await Broker.ConnectAsync();
-        return await client.CallAsync<TRequest, TResponse>(request, version);
+        return await client.CallAsync(request, version);
     }
 
     private async Task AlterAsync(sbyte type, string name, (string Name, string Value)[] configs)
@@ -184,7 +181,7 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
                 },
             ],
         };
-        var response = await CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1);
+        var response = await CallAsync(request, 1);
         Assert.True(response.Responses[0].ErrorCode == ErrorCode.None, response.Responses[0].ErrorMessage);
     }
 

@@ -22,7 +22,7 @@ internal static class StreamsMember
     public static StreamsGroupHeartbeatResponse Heartbeat(ClusterClient client, string group, StreamsGroupHeartbeatRequest request)
     {
         (request.GroupId, request.MemberId) = (group, "member");
-        return client.CallCoordinator<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(
+        return client.CallCoordinator(
             "heartbeat", CoordinatorKind.Group, group, request, response => (response.ErrorCode, response.ErrorMessage));
     }
 }

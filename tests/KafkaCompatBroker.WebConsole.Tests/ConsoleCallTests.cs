@@ -174,12 +174,20 @@ public sealed class ConsoleCallTests : IAsyncLifetime
 
     private async Task<ErrorCode> JoinAsync(string type, string group, int epoch = 0) => type switch
     {
-        "classic" => (await _client.CallAsync<JoinGroupRequest, JoinGroupResponse>(
-            new() { GroupId = group, SessionTimeoutMs = 300_000, ProtocolType = "p", Protocols = [new() { Name = "a" }] }, 0)).ErrorCode,
-        "consumer" => (await _client.CallAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-            new() { GroupId = group, RebalanceTimeoutMs = 300_000, SubscribedTopicNames = ["orders"], TopicPartitions = [] }, 0)).ErrorCode,
-        _ => (await _client.CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-            new() { GroupId = group, MemberId = "m", MemberEpoch = epoch, SubscribedTopicNames = ["other"] }, 1)).ErrorCode,
+        "classic" => (await _client.CallAsync(
+            new JoinGroupRequest { GroupId = group, SessionTimeoutMs = 300_000, ProtocolType = "p", Protocols = [new() { Name = "a" }] },
+            0)).ErrorCode,
+        "consumer" => (await _client.CallAsync(
+            new ConsumerGroupHeartbeatRequest
+            {
+                GroupId = group,
+                RebalanceTimeoutMs = 300_000,
+                SubscribedTopicNames = ["orders"],
+                TopicPartitions = [],
+            }, 0)).ErrorCode,
+        _ => (await _client.CallAsync(
+            new ShareGroupHeartbeatRequest { GroupId = group, MemberId = "m", MemberEpoch = epoch, SubscribedTopicNames = ["other"] },
+            1)).ErrorCode,
     };
 
     /// <summary>Records a millisecond apart, in batches of any length and codec; gives their values.</summary>
@@ -197,8 +205,8 @@ public sealed class ConsoleCallTests : IAsyncLifetime
             }
 
             ProduceRequest.PartitionProduceData data = new() { Index = turn % 3, Records = batch.Build() };
-            await _client.CallAsync<ProduceRequest, ProduceResponse>(
-                new() { Acks = -1, TimeoutMs = 10_000, TopicData = [new() { Name = "orders", PartitionData = [data] }] }, 9);
+            await _client.CallAsync(
+                new ProduceRequest { Acks = -1, TimeoutMs = 10_000, TopicData = [new() { Name = "orders", PartitionData = [data] }] }, 9);
         }
 
         return values;

@@ -50,6 +50,6 @@ public sealed class ActiveController(
     /// <summary>Sends DescribeQuorum to the quorum leader, which is another node.</summary>
     /// <exception cref="TimeoutException">There is no leader, or it could not be reached.</exception>
     public Task<DescribeQuorumResponse> DescribeQuorumAsync() => requests.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-        static () => new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
+        static () => new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
         null, static response => response.ErrorCode, heartbeatTimeout, CancellationToken.None);
 }

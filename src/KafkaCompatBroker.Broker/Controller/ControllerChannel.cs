@@ -55,7 +55,8 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
 
                 if (Connection() is { } connection)
                 {
-                    Task<TResponse> call = connection.CallAsync<TRequest, TResponse>(request(), left).Observed();
+                    TRequest sent = request();
+                    Task<TResponse> call = connection.CallAsync<TResponse>(TRequest.ApiKey, _ => sent, left).Observed();
                     TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).WithoutHostPool();
                     // The error in the response to a forwarded request is about its client.
                     if (TRequest.ApiKey is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration)

@@ -11,8 +11,7 @@ public interface IBrokerConnections
     /// <param name="request">The request.</param>
     /// <param name="timeout">The timeout of the whole call, including connecting.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
-    Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
+    Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
         where TResponse : IMessage<TResponse>;
 
     /// <summary>Closes the connection to a broker; the next request makes another.</summary>

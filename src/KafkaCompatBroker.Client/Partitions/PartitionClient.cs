@@ -24,13 +24,12 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     private const short AllReplicas = -1;
 
     /// <summary>Sends any request to a broker.</summary>
-    public async Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, ReusedFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
         try
         {
-            return await brokers.CallAsync<TRequest, TResponse>(brokerId, request, timeout, frame).WithoutHostPool();
+            return await brokers.CallAsync(brokerId, request, timeout, frame).WithoutHostPool();
         }
         catch (Exception cause) when (cause is TimeoutException or WireFormatException)
         {
@@ -51,7 +50,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
             TimeoutMs = timeoutMs,
             TopicData = [new() { Name = partition.Topic, TopicId = partition.TopicId, PartitionData = [data] }],
         };
-        ProduceResponse response = await CallAsync<ProduceRequest, ProduceResponse>(partition.Leader, request).WithoutHostPool();
+        ProduceResponse response = await CallAsync(partition.Leader, request).WithoutHostPool();
         if (response.Responses is not [{ PartitionResponses: [var result] }]) return new(ErrorCode.UnknownServerError);
         string? message = result.RecordErrors.FirstOrDefault()?.BatchIndexErrorMessage ?? result.ErrorMessage;
         return new(result.ErrorCode, message, result.BaseOffset);
@@ -62,7 +61,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     {
         int leader = fetch.Partition.Leader;
         if (leader < 0) return new() { ErrorCode = ErrorCode.LeaderNotAvailable };
-        FetchResponse response = await CallAsync<FetchRequest, FetchResponse>(leader, fetch.CreateRequest(), frame).WithoutHostPool();
+        FetchResponse response = await CallAsync(leader, fetch.CreateRequest(), frame).WithoutHostPool();
         return PartitionFetch.ResultOf(response);
     }
 
@@ -70,7 +69,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     public async Task<FetchResults> FetchAsync(FetchSeries series, IReadOnlyList<PartitionFetch> fetches, ReusedFrame? frame = null)
     {
         FetchRequest request = series.CreateRequest(fetches);
-        return series.ResultsOf(await CallAsync<FetchRequest, FetchResponse>(series.Leader, request, frame).WithoutHostPool());
+        return series.ResultsOf(await CallAsync(series.Leader, request, frame).WithoutHostPool());
     }
 
     /// <summary>The offset of a partition at a timestamp, which may be one of the special values of <see cref="OffsetListing"/>.</summary>
@@ -113,7 +112,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
         if (led[0].Leader < 0) return Failed(led, ErrorCode.LeaderNotAvailable);
         ListOffsetsRequest request = ((listing ?? new()) with { LeaderEpoch = led[0].LeaderEpoch })
             .Request(led.Select(static partition => partition.Key), timestamp);
-        ListOffsetsResponse response = await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(led[0].Leader, request).WithoutHostPool();
+        ListOffsetsResponse response = await CallAsync(led[0].Leader, request).WithoutHostPool();
         ILookup<TopicPartition, ListedOffset> results = OffsetListing.Results(response).ToLookup(static listed => listed.Partition);
         return led.ToArray(partition => results[partition.Key].FirstOrDefault() ?? new(partition.Key, ErrorCode.UnknownServerError, -1));
     }

@@ -77,16 +77,14 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <param name="request">The request.</param>
     /// <param name="timeout">The timeout of the whole call, including connecting.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
-    public Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => CallAsync<TRequest, TResponse>(_ => request, timeout, frame);
+    public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
+        where TResponse : IMessage<TResponse> => CallAsync<TResponse>(request.ApiKey, _ => request, timeout, frame);
 
     /// <summary>As above, for a request that depends on the version.</summary>
-    public async Task<TResponse> CallAsync<TRequest, TResponse>(Func<short, TRequest> request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse> CallAsync<TResponse>(
+        ApiKey api, Func<short, IMessage> request, TimeSpan timeout, ReusedFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
-        ApiKey api = TRequest.ApiKey;
         using CancellationTokenSource deadline = new(timeout, Workers.Time);
         try
         {
@@ -198,8 +196,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _stage = security.HasSasl ? ConnectionStage.Authenticating : ConnectionStage.Negotiating;
         await AuthenticateAsync(token).WithoutHostPool();
         if (Introduction is not null) await IntroduceAsync(Introduction, token).WithoutHostPool();
-        return new(await SetUpAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).WithoutHostPool());
+        return new(await SetUpAsync(CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).WithoutHostPool());
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -207,7 +204,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         const string Refusal = "It does not let this node act for a user: for that the brokers have to be in super.users.";
         try
         {
-            var response = await SetUpAsync<EnvelopeRequest, EnvelopeResponse>(user, 0, isInTurn: true, token).WithoutHostPool();
+            var response = await SetUpAsync(user, 0, isInTurn: true, token).WithoutHostPool();
             if (response.ErrorCode == ErrorCode.None) return;
         }
         catch (IOException cause)
@@ -235,12 +232,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     }
 
     /// <summary>A request that opens the connection or authenticates it.</summary>
-    private async Task<TResponse> SetUpAsync<TRequest, TResponse>(TRequest request, short version, bool isInTurn, CancellationToken token)
-        where TRequest : IRequest<TRequest>
+    private async Task<TResponse> SetUpAsync<TResponse>(
+        IRequestFor<TResponse> request, short version, bool isInTurn, CancellationToken token)
         where TResponse : IMessage<TResponse> =>
         ClientFrames.Decode<TResponse>(
-            await ExchangeAsync(TRequest.ApiKey, request, version, frame: null, isInTurn, token).WithoutHostPool(),
-            TRequest.ApiKey, version);
+            await ExchangeAsync(request.ApiKey, request, version, frame: null, isInTurn, token).WithoutHostPool(),
+            request.ApiKey, version);
 
     /// <summary>Returns the frame of the response. With <paramref name="isInTurn"/> the caller keeps other requests out.</summary>
     private async Task<ReadOnlyMemory<byte>> ExchangeAsync(
@@ -292,12 +289,11 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     {
         if (await security.BeginAuthenticationAsync(Address.Host, token).WithoutHostPool() is not { } mechanism) return;
         SaslAuthentication sasl = new(mechanism);
-        SaslAuthenticateRequest? request = sasl.Next(await SetUpAsync<SaslHandshakeRequest, SaslHandshakeResponse>(
+        SaslAuthenticateRequest? request = sasl.Next(await SetUpAsync(
             sasl.Handshake, SaslAuthentication.HandshakeVersion, isInTurn: true, token).WithoutHostPool());
         while (request is not null)
         {
-            request = sasl.Next(await SetUpAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                request, SaslAuthentication.AuthenticateVersion, isInTurn: true, token).WithoutHostPool());
+            request = sasl.Next(await SetUpAsync(request, SaslAuthentication.AuthenticateVersion, isInTurn: true, token).WithoutHostPool());
         }
 
         _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);

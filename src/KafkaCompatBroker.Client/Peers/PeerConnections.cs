@@ -24,10 +24,9 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     /// <inheritdoc cref="NodeConnection.ThreadName"/>
     public string? ThreadName { get; init; }
 
-    public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
+    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
         where TResponse : IMessage<TResponse> =>
-        Connection(brokerId).CallAsync<TRequest, TResponse>(request, timeout, frame);
+        Connection(brokerId).CallAsync(request, timeout, frame);
 
     /// <inheritdoc cref="WatchedPeer.Responded"/>
     public void Responded(int brokerId, ApiKey api, ErrorCode error)

@@ -120,8 +120,12 @@ public sealed class ClusterAccess : ICluster, IDisposable
     }
 
     /// <summary>All topics that the user may describe, with the user's rights on them.</summary>
-    public MetadataResponse.MetadataResponseTopic[] ListTopics() => Checked(Admin.Call<MetadataRequest, MetadataResponse>(
-        "listTopics", new() { Topics = null, AllowAutoTopicCreation = false, IncludeTopicAuthorizedOperations = true })).Topics;
+    public MetadataResponse.MetadataResponseTopic[] ListTopics() => Checked(Admin.Call("listTopics", new MetadataRequest
+    {
+        Topics = null,
+        AllowAutoTopicCreation = false,
+        IncludeTopicAuthorizedOperations = true,
+    })).Topics;
 
     /// <summary>Asks once for an offset of each partition.</summary>
     public Dictionary<TopicPartition, ListedOffset> ListOffsets(IEnumerable<LedPartition> partitions, long time, bool isCommitted = false)

@@ -29,8 +29,8 @@ internal static class ConfigCalls
                 }),
             };
             DescribeConfigsResponse response = type == ConfigResourceType.Broker && int.TryParse(some[0], out int broker)
-                ? cluster.Admin.CallBroker<DescribeConfigsRequest, DescribeConfigsResponse>("describeConfigs", broker, request)
-                : cluster.Admin.Call<DescribeConfigsRequest, DescribeConfigsResponse>("describeConfigs", request);
+                ? cluster.Admin.CallBroker("describeConfigs", broker, request)
+                : cluster.Admin.Call("describeConfigs", request);
             foreach (string name in some) found[name] = new([], $"At {cluster.Name}: the properties of {name} were not returned.");
             foreach (DescribeConfigsResponse.DescribeConfigsResult result in response.Results)
             {
@@ -61,9 +61,12 @@ internal static class ConfigCalls
             });
         cluster.Needing(
             $"ALTER_CONFIGS on {Called(type, name)}",
-            () => cluster.Admin.Call<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            () => cluster.Admin.Call(
                 "incrementalAlterConfigs",
-                new() { Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = configs }] },
+                new IncrementalAlterConfigsRequest
+                {
+                    Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = configs }],
+                },
                 static response => response.Responses.Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
     }
 

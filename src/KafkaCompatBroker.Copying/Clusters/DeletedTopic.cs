@@ -41,8 +41,7 @@ public sealed class DeletedTopic(IReadOnlyList<(int Broker, DescribeDeletedRespo
             new() { TopicIds = discarded, Discard = discarded is not null, IncludeOffsets = discarded is null };
         var responses = cluster.Needing(
             "ALTER on the cluster",
-            () => cluster.Admin.CallAll<DescribeDeletedRequest, DescribeDeletedResponse>(
-                "describeDeleted", request, static response => (response.ErrorCode, response.ErrorMessage)));
+            () => cluster.Admin.CallAll("describeDeleted", request, static response => (response.ErrorCode, response.ErrorMessage)));
         List<(int Broker, DescribeDeletedResponse.TopicData Data)> found = [];
         foreach ((int broker, DescribeDeletedResponse response) in responses)
         {

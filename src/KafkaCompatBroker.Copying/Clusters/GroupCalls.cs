@@ -12,7 +12,7 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     private const string Share = "share";
 
     public ListedGroup[] List() => cluster.Admin
-        .CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", new(), static response => (response.ErrorCode, null))
+        .CallAll("listGroups", new ListGroupsRequest(), static response => (response.ErrorCode, null))
         .SelectMany(each => ToListed(each.Broker, each.Response.Groups)).DistinctBy(static group => group.Id).ToArray();
 
     public Dictionary<string, FetchedGroup> Fetch(IReadOnlyList<ListedGroup> groups) => new OffsetFetches(cluster).Run(groups);
@@ -73,24 +73,24 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     }
 
     private DescribeGroupsResponse Describe(int broker, string[] ids) =>
-        cluster.Admin.CallBroker<DescribeGroupsRequest, DescribeGroupsResponse>("describeGroups", broker, new() { Groups = ids });
+        cluster.Admin.CallBroker("describeGroups", broker, new DescribeGroupsRequest { Groups = ids });
 
     /// <summary>A topic of null stands for any: a classic group shows no assignments while it rebalances.</summary>
     private IEnumerable<(string Group, string? Topic)> ReadAssignments(int broker, string type, string[] ids) => type switch
     {
         Share =>
-            from each in cluster.Admin.CallBroker<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
-                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from each in cluster.Admin.CallBroker(
+                "describeGroups", broker, new ShareGroupDescribeRequest { GroupIds = ids }).Groups
             from topic in each.Members.SelectMany(static member => member.SubscribedTopicNames)
             select (each.GroupId, topic),
         "consumer" =>
-            from each in cluster.Admin.CallBroker<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from each in cluster.Admin.CallBroker(
+                "describeGroups", broker, new ConsumerGroupDescribeRequest { GroupIds = ids }).Groups
             from topic in each.Members.SelectMany(static member => member.TargetAssignment.TopicPartitions)
             select (each.GroupId, topic.TopicName),
         "streams" =>
-            from each in cluster.Admin.CallBroker<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
-                "describeGroups", broker, new() { GroupIds = ids }).Groups
+            from each in cluster.Admin.CallBroker(
+                "describeGroups", broker, new StreamsGroupDescribeRequest { GroupIds = ids }).Groups
             from topic in (each.Topology?.Subtopologies ?? []).SelectMany(static part => part.SourceTopics)
             select (each.GroupId, topic),
         _ =>
@@ -117,7 +117,7 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
                     }),
                 }),
         };
-        client.CallCoordinator<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+        client.CallCoordinator(
             "alterShareGroupOffsets", CoordinatorKind.Group, id, request,
             static response => response.Responses.SelectMany(static topic => topic.Partitions)
                 .Select(static each => (each.ErrorCode, each.ErrorMessage)).Prepend((response.ErrorCode, response.ErrorMessage))

@@ -31,13 +31,13 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
 
     public DescribeMirrorsResponse Describe() => cluster.Needing(
         "DESCRIBE on the cluster",
-        () => cluster.Admin.Call<DescribeMirrorsRequest, DescribeMirrorsResponse>(
-            "describeMirrors", new(), static response => (response.ErrorCode, response.ErrorMessage)));
+        () => cluster.Admin.Call(
+            "describeMirrors", new DescribeMirrorsRequest(), static response => (response.ErrorCode, response.ErrorMessage)));
 
     public AlterMirrorsResponse Send(AlterMirrorsRequest request)
     {
         request.TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs;
-        return cluster.Needing("ALTER on the cluster", () => cluster.Admin.Call<AlterMirrorsRequest, AlterMirrorsResponse>(
+        return cluster.Needing("ALTER on the cluster", () => cluster.Admin.Call(
             "alterMirrors", request, static response => (response.ErrorCode, response.ErrorMessage)));
     }
 
@@ -52,9 +52,9 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
     ];
 
     public void DeleteTopic(MirrorData note) =>
-        cluster.Needing($"DELETE on the topic {note.Name}", () => cluster.Admin.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
+        cluster.Needing($"DELETE on the topic {note.Name}", () => cluster.Admin.Call(
             "deleteTopics",
-            new() { Topics = [new() { TopicId = note.TopicId }], TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs },
+            new DeleteTopicsRequest { Topics = [new() { TopicId = note.TopicId }], TimeoutMs = cluster.Admin.Settings.RequestTimeoutMs },
             static response => response.Responses.Where(static result => result.ErrorCode != ErrorCode.UnknownTopicId)
                 .Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
 
@@ -65,15 +65,16 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
             Topics = begun.SelectMany(MirrorTopics.PartitionsOf).ByTopic(
                 static (name, numbers) => new DescribeLogDirsRequest.DescribableLogDirTopic { Topic = name, Partitions = numbers }),
         };
-        var directories = cluster.Admin.Broker(broker).Call<DescribeLogDirsRequest, DescribeLogDirsResponse>(request).Results;
+        var directories = cluster.Admin.Broker(broker).Call(request).Results;
         long restored = directories.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
             .Sum(static partition => partition.PartitionSize);
 
         // An older release does not tell its reserve.
         IEnumerable<long> spare = !cluster.Admin.Broker(broker).Serves(ApiKey.DescribeStrays)
             ? directories.Select(static directory => directory.UsableBytes - (directory.UsableBytes / 10))
-            : cluster.Admin.CallBroker<DescribeStraysRequest, DescribeStraysResponse>(
-                    "describeStrays", broker, new() { Topics = [] }, static response => (response.ErrorCode, response.ErrorMessage))
+            : cluster.Admin.CallBroker(
+                    "describeStrays", broker, new DescribeStraysRequest { Topics = [] },
+                    static response => (response.ErrorCode, response.ErrorMessage))
                 .Directories.Select(static directory => directory.SpareBytes);
         return new(broker, [.. spare.Where(static bytes => bytes >= 0)], restored);
     }

@@ -33,8 +33,7 @@ internal sealed record MirroredAppend(LedPartition Partition, Piece? Piece)
         AppendMirroredResponse response;
         try
         {
-            response =
-                await cluster.Partitions.CallAsync<AppendMirroredRequest, AppendMirroredResponse>(appends[0].Partition.Leader, request);
+            response = await cluster.Partitions.CallAsync(appends[0].Partition.Leader, request);
         }
         catch (Exception cause) when (CallFailures.Covers(cause))
         {

@@ -45,7 +45,7 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
         string[] others = [.. from each in groups where each.Coordinator is null select each.Id];
         if (others.Length > 0 && cluster.Admin.Any().VersionOf(ApiKey.FindCoordinator) >= FindCoordinatorsLowest)
         {
-            var response = cluster.Admin.Any().Call<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = others });
+            var response = cluster.Admin.Any().Call(new FindCoordinatorRequest { CoordinatorKeys = others });
             found.AddRange(from each in response.Coordinators where each.ErrorCode == ErrorCode.None select (each.NodeId, each.Key));
         }
 
@@ -59,7 +59,7 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
         {
             OffsetFetchRequest request =
                 new() { Groups = ids.ToArray(static id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null }) };
-            foreach (var group in server.Call<OffsetFetchRequest, OffsetFetchResponse>(request, GroupOffsets.NamesHighest).Groups)
+            foreach (var group in server.Call(request, GroupOffsets.NamesHighest).Groups)
             {
                 if (group.ErrorCode == ErrorCode.None) _fetched[group.GroupId] = ToFetched(GroupOffsets.Read(new() { Groups = [group] }));
             }
@@ -69,8 +69,7 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
 
         foreach (string[] some in ids.Chunk(RequestsAtOnce))
         {
-            var calls = some.Select(
-                id => cluster.Partitions.CallAsync<OffsetFetchRequest, OffsetFetchResponse>(broker, new() { GroupId = id, Topics = null }));
+            var calls = some.Select(id => cluster.Partitions.CallAsync(broker, new OffsetFetchRequest { GroupId = id, Topics = null }));
             foreach ((string id, OffsetFetchResponse response) in some.Zip(Task.WhenAll(calls).GetAwaiter().GetResult()))
             {
                 if (response.ErrorCode == ErrorCode.None) _fetched[id] = ToFetched(GroupOffsets.Read(response));
@@ -110,8 +109,8 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
 
     private static FetchedGroup ReadShareOffsets(ServerConnection coordinator, string id)
     {
-        DescribeShareGroupOffsetsResponse response = coordinator.Call<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-            new() { Groups = [new() { GroupId = id, Topics = null }] });
+        DescribeShareGroupOffsetsResponse response = coordinator.Call(
+            new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = id, Topics = null }] });
         List<GroupOffset> offsets = [];
         Dictionary<TopicPartition, long> lags = [];
         foreach (DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group in response.Groups)

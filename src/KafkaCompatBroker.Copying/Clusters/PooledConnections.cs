@@ -21,8 +21,7 @@ internal sealed class PooledConnections(ClientSettings settings, Func<int, DnsEn
     private readonly ConcurrentDictionary<int, ConcurrentStack<Line>> _idle = new();
     private readonly ConcurrentQueue<Line> _all = new();
 
-    public Task<TResponse> CallAsync<TRequest, TResponse>(int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TRequest : IRequest<TRequest>
+    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
         ConcurrentStack<Line> idle = _idle.GetOrAdd(brokerId, static _ => new());
@@ -34,9 +33,9 @@ internal sealed class PooledConnections(ClientSettings settings, Func<int, DnsEn
             try
             {
                 ServerConnection connection = line.Connect(addressOf(brokerId), settings);
-                short version = connection.VersionOf(TRequest.ApiKey, highestVersion(TRequest.ApiKey));
+                short version = connection.VersionOf(request.ApiKey, highestVersion(request.ApiKey));
                 connection.Send(request, version);
-                response = connection.Receive<TRequest, TResponse>(version, buffer: frame);
+                response = connection.Receive(request, version, buffer: frame);
             }
             catch (Exception cause) when (CallFailures.Covers(cause))
             {

@@ -24,7 +24,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
 
     public Acl[]? ReadAcls()
     {
-        DescribeAclsResponse response = cluster.Admin.Call<DescribeAclsRequest, DescribeAclsResponse>("describeAcls", new()
+        DescribeAclsResponse response = cluster.Admin.Call("describeAcls", new DescribeAclsRequest
         {
             ResourceTypeFilter = (sbyte)AclResourceType.Any,
             ResourceNameFilter = null,
@@ -49,7 +49,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     public Quota[] ReadQuotas()
     {
         if (!cluster.Serves(ApiKey.DescribeClientQuotas)) return [];
-        var response = cluster.Admin.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>("describeClientQuotas", new());
+        var response = cluster.Admin.Call("describeClientQuotas", new DescribeClientQuotasRequest());
         Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE_CONFIGS on the cluster");
         return
         [
@@ -63,8 +63,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     public string[] ReadScramUsers()
     {
         if (!cluster.Serves(ApiKey.DescribeUserScramCredentials)) return [];
-        var response = cluster.Admin.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-            "describeUserScramCredentials", new() { Users = null });
+        var response = cluster.Admin.Call("describeUserScramCredentials", new DescribeUserScramCredentialsRequest { Users = null });
         Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE on the cluster");
         return [.. response.Results.Select(static result => result.User).Order(StringComparer.Ordinal)];
     }
@@ -78,8 +77,8 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             return [];
         }
 
-        var response = cluster.Admin.Call<ListConfigResourcesRequest, ListConfigResourcesResponse>(
-            "listConfigResources", new() { ResourceTypes = [(sbyte)ConfigResourceType.Group] });
+        var response = cluster.Admin.Call(
+            "listConfigResources", new ListConfigResourcesRequest { ResourceTypes = [(sbyte)ConfigResourceType.Group] });
         Check([(response.ErrorCode, null)], "DESCRIBE_CONFIGS on the cluster");
         return ReadProperties(
             ConfigResourceType.Group, response.ConfigResources.Select(static group => group.ResourceName).Where(filter.HasGroup));
@@ -105,8 +104,10 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     {
         AlterClientQuotasRequest.EntityData[] entity =
             quota.Entity.ToArray(static part => new AlterClientQuotasRequest.EntityData { EntityType = part.Type, EntityName = part.Name });
-        var response = cluster.Admin.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            "alterClientQuotas", new() { Entries = [new() { Entity = entity, Ops = [new() { Key = quota.Name, Value = quota.Value }] }] });
+        var response = cluster.Admin.Call("alterClientQuotas", new AlterClientQuotasRequest
+        {
+            Entries = [new() { Entity = entity, Ops = [new() { Key = quota.Name, Value = quota.Value }] }],
+        });
         Check(response.Entries.Select(static entry => (entry.ErrorCode, entry.ErrorMessage)), "ALTER_CONFIGS on the cluster");
     }
 
@@ -122,7 +123,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             Operation = (sbyte)acl.Operation,
             PermissionType = (sbyte)acl.Permission,
         });
-        return cluster.Admin.Call<CreateAclsRequest, CreateAclsResponse>("createAcls", new() { Creations = creations })
+        return cluster.Admin.Call("createAcls", new CreateAclsRequest { Creations = creations })
             .Results.Select(static result => (result.ErrorCode, result.ErrorMessage));
     }
 
@@ -138,7 +139,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
             Operation = (sbyte)acl.Operation,
             PermissionType = (sbyte)acl.Permission,
         });
-        return cluster.Admin.Call<DeleteAclsRequest, DeleteAclsResponse>("deleteAcls", new() { Filters = filters })
+        return cluster.Admin.Call("deleteAcls", new DeleteAclsRequest { Filters = filters })
             .FilterResults.Select(static result => (result.ErrorCode, result.ErrorMessage));
     }
 

@@ -44,8 +44,8 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
     public Dictionary<long, bool> FindCommitting(IReadOnlyCollection<long> producerIds)
     {
         if (producerIds.Count == 0 || !cluster.Serves(ApiKey.ListTransactions)) return [];
-        return cluster.Admin.CallAll<ListTransactionsRequest, ListTransactionsResponse>(
-                "listTransactions", new() { ProducerIdFilters = [.. producerIds] }, static _ => default)
+        return cluster.Admin.CallAll(
+                "listTransactions", new ListTransactionsRequest { ProducerIdFilters = [.. producerIds] }, static _ => default)
             .SelectMany(static each => each.Response.TransactionStates).GroupBy(static state => state.ProducerId)
             .ToDictionary(static same => same.Key, static same => same.Any(static state => state.TransactionState == "PrepareCommit"));
     }
@@ -87,7 +87,7 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
         };
         if (request.Topics.Length == 0 || !cluster.Serves(ApiKey.DescribeLogDirs)) return [];
         var replicas =
-            from broker in cluster.Admin.CallAll<DescribeLogDirsRequest, DescribeLogDirsResponse>(
+            from broker in cluster.Admin.CallAll(
                 "describeLogDirs", request, static _ => default)
             from directory in broker.Response.Results
             from topic in directory.Topics
@@ -105,8 +105,7 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
         };
         try
         {
-            return cluster.Partitions.CallAsync<DescribeProducersRequest, DescribeProducersResponse>(led.Key, request)
-                .GetAwaiter().GetResult();
+            return cluster.Partitions.CallAsync(led.Key, request).GetAwaiter().GetResult();
         }
         catch (Exception cause) when (CallFailures.Covers(cause))
         {

@@ -42,8 +42,7 @@ public sealed class DeletedSource(ClusterAccess cluster, IEnumerable<DeletedTopi
                 }),
             }),
         };
-        var response =
-            cluster.Partitions.CallAsync<FetchDeletedRequest, FetchDeletedResponse>(lane, request, frame).GetAwaiter().GetResult();
+        var response = cluster.Partitions.CallAsync(lane, request, frame).GetAwaiter().GetResult();
         Dictionary<PartitionCopy, Fetched> fetched = [];
         IEnumerable<FetchDeletedResponse.PartitionResult> results = response.Topics.SelectMany(static topic => topic.Partitions);
         foreach ((PartitionCopy copy, FetchDeletedResponse.PartitionResult result) in asked.SelectMany(static topic => topic).Zip(results))

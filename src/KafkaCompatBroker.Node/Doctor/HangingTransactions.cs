@@ -66,13 +66,12 @@ internal sealed class HangingTransactions(PartitionHost host, ClusterView cluste
         try
         {
             // ListTransactions leaves out the ids that this broker's principal may not describe, without an error.
-            var probe = await peers.CallAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-                cluster.NodeId, new() { TransactionalIds = ["kafka-broker-doctor"] }, Timeout).WithoutHostPool();
+            var probe = await peers.CallAsync(
+                cluster.NodeId, new DescribeTransactionsRequest { TransactionalIds = ["kafka-broker-doctor"] }, Timeout).WithoutHostPool();
             if (probe.TransactionStates is [{ ErrorCode: ErrorCode.TransactionalIdAuthorizationFailed }]) return null;
             foreach (int id in cluster.Image.Brokers.Keys.Where(cluster.Image.IsAlive))
             {
-                var response = await peers.CallAsync<ListTransactionsRequest, ListTransactionsResponse>(id, request, Timeout)
-                    .WithoutHostPool();
+                var response = await peers.CallAsync(id, request, Timeout).WithoutHostPool();
                 if (response.ErrorCode != ErrorCode.None) return null;
                 open.UnionWith(response.TransactionStates.Select(static transaction => transaction.ProducerId));
             }

@@ -142,8 +142,7 @@ internal sealed class NodeDoctor(
         using NodeConnection connection = new(address, $"broker-{cluster.NodeId}-doctor", endpoints.Security) { Link = endpoints.Link };
         try
         {
-            var response = await connection.CallAsync<DescribeFindingsRequest, DescribeFindingsResponse>(
-                new DescribeFindingsRequest(), Timeout).WithoutHostPool();
+            var response = await connection.CallAsync(new DescribeFindingsRequest(), Timeout).WithoutHostPool();
 
             // An empty release tells the caller that the node has refused.
             return response.ErrorCode == ErrorCode.None ? response : new() { Nodes = [new() { NodeId = id, Release = "" }] };

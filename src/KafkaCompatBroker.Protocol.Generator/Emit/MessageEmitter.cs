@@ -16,15 +16,19 @@ internal static class MessageEmitter
         HashSet<string> askedForDefault = FieldDefaults.StructsNeedingIsDefault(message);
 
         code.Line($"/// <summary>{Summary(message)}</summary>");
-        string contract = message.Role == MessageRole.Request ? "IRequest" : "IMessage";
+        bool isRequest = message.Role == MessageRole.Request;
+        string api = isRequest ? message.Name.Substring(0, message.Name.Length - "Request".Length) : "";
+        string sent = $"IRequestFor<{api}Response>";
+        string contract = isRequest ? $"{sent}, IRequest" : "IMessage";
         string throttled = TellsThrottleTime(message) ? ", IThrottledResponse" : "";
         string errors = ErrorsEmitter.Suits(message) ? ", IErrorResponse" : "";
         string json = hasJson ? ", IJsonMessage" : "";
         code.Open($"public sealed class {message.Name} : {contract}<{message.Name}>{throttled}{errors}{json}");
-        if (message.Role == MessageRole.Request)
+        if (isRequest)
         {
-            string api = message.Name.Substring(0, message.Name.Length - "Request".Length);
             code.Line($"public static ApiKey ApiKey => ApiKey.{api};");
+            code.Line();
+            code.Line($"ApiKey {sent}.ApiKey => ApiKey;");
             code.Line();
         }
 

@@ -33,6 +33,12 @@ public interface IRequest<TSelf> : IMessage<TSelf>
     static abstract ApiKey ApiKey { get; }
 }
 
+/// <summary>A request as its sender sees it: it names the type of its response.</summary>
+public interface IRequestFor<TResponse> : IMessage
+{
+    ApiKey ApiKey { get; }
+}
+
 /// <summary>A response that says how long its client is throttled (KIP-13, KIP-219).</summary>
 public interface IThrottledResponse : IMessage
 {

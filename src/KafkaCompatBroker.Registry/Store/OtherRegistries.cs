@@ -57,11 +57,12 @@ internal sealed class OtherRegistries(RegistryNode node) : IDisposable
     {
         // There are no groups then, and FindCoordinator would create the topic.
         if (node.Image().Topic(TopicName.GroupMetadata) is null) return null;
-        FindCoordinatorResponse.Coordinator coordinator = (await _brokers.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-            node.Config.NodeId, new() { CoordinatorKeys = [Group] }, ResponseTimeout).WithoutHostPool()).Coordinators[0];
+        FindCoordinatorResponse.Coordinator coordinator = (await _brokers.CallAsync(
+            node.Config.NodeId, new FindCoordinatorRequest { CoordinatorKeys = [Group] },
+            ResponseTimeout).WithoutHostPool()).Coordinators[0];
         ThrowIfError(coordinator.ErrorCode);
-        DescribeGroupsResponse.DescribedGroup group = (await _brokers.CallAsync<DescribeGroupsRequest, DescribeGroupsResponse>(
-            coordinator.NodeId, new() { Groups = [Group] }, ResponseTimeout).WithoutHostPool()).Groups[0];
+        DescribeGroupsResponse.DescribedGroup group = (await _brokers.CallAsync(
+            coordinator.NodeId, new DescribeGroupsRequest { Groups = [Group] }, ResponseTimeout).WithoutHostPool()).Groups[0];
         if (group.ErrorCode != ErrorCode.GroupIdNotFound) ThrowIfError(group.ErrorCode);
         return group;
     }

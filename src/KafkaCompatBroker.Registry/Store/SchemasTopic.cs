@@ -95,8 +95,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         ];
         IncrementalAlterConfigsRequest request =
             new() { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = Name, Configs = configs }] };
-        var response = await Writer.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            node.Config.NodeId, request).WithoutHostPool();
+        var response = await Writer.CallAsync(node.Config.NodeId, request).WithoutHostPool();
         ErrorCode error = response.Responses[0].ErrorCode;
         if (error != ErrorCode.None && !error.IsRetriable()) throw NotCompacted();
         ThrowIfError(error);
@@ -220,7 +219,7 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     private async Task<CreateTopicsResponse.CreatableTopicResult> SendCreateAsync(PartitionClient brokers, bool isDryRun)
     {
         CreateTopicsRequest request = new() { TimeoutMs = TimeoutMs, ValidateOnly = isDryRun, Topics = [Describe()] };
-        var response = await brokers.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(node.Config.NodeId, request).WithoutHostPool();
+        var response = await brokers.CallAsync(node.Config.NodeId, request).WithoutHostPool();
         CreateTopicsResponse.CreatableTopicResult result = response.Topics[0];
         if (result.ErrorCode.IsRetriable()) ThrowIfError(result.ErrorCode, result.ErrorMessage);
         return result;

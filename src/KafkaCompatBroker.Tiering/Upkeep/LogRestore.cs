@@ -201,8 +201,7 @@ public sealed class LogRestore
             Topics = [new() { Topic = log.TopicPartition.Topic, Partitions = [wanted] }],
         };
         OffsetForLeaderEpochResponse response = await _context.Host.Peers
-            .CallAsync<OffsetForLeaderEpochRequest,
-            OffsetForLeaderEpochResponse>(leaderId, request).WaitAsync(_stopping).WithoutHostPool();
+            .CallAsync(leaderId, request).WaitAsync(_stopping).WithoutHostPool();
         return response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } end] }]
             ? end.LeaderEpoch == segment.LastEpoch && end.EndOffset >= segment.NextOffset
             : throw new OperationCanceledException("The leader has changed.");

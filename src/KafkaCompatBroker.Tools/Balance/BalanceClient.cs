@@ -47,7 +47,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
 
     public DescribeBalanceResponse Describe()
     {
-        DescribeBalanceResponse response = Call<DescribeBalanceRequest, DescribeBalanceResponse>(new());
+        DescribeBalanceResponse response = Call(new DescribeBalanceRequest());
         return response.ErrorCode == ErrorCode.None ? response : throw new ToolFailure(response.ErrorMessage ?? response.ErrorCode.Text());
     }
 
@@ -59,7 +59,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         string? shown = null;
         while (true)
         {
-            AlterBalanceResponse response = Call<AlterBalanceRequest, AlterBalanceResponse>(request);
+            AlterBalanceResponse response = Call(request);
             if (response.ErrorCode == ErrorCode.None) return response;
             string message = response.ErrorMessage ?? response.ErrorCode.Text();
             if (message.StartsWith("Unknown operation", StringComparison.Ordinal))
@@ -81,8 +81,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         {
             Cluster.Attempt(() =>
             {
-                var response =
-                    Cluster.BrokerIfReachable(id)?.Call<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null });
+                var response = Cluster.BrokerIfReachable(id)?.Call(new DescribeLogDirsRequest { Topics = null });
                 if (response?.ErrorCode == ErrorCode.None) reports.Add(DiskReports.Condense(id, response));
             });
         }
@@ -159,15 +158,14 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
     }
 
     // In a mixed cluster the bootstrap server may be Apache Kafka, which does not know these requests.
-    private TResponse Call<TRequest, TResponse>(TRequest request)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => Cluster.Retry($"{TRequest.ApiKey}", () =>
+    private TResponse Call<TResponse>(IRequestFor<TResponse> request)
+        where TResponse : IMessage<TResponse> => Cluster.Retry($"{request.ApiKey}", () =>
         {
             IEnumerable<ServerConnection?> servers = HasBalancer() ? [Cluster.Any()]
                 : Cluster.Metadata("listNodes", []).Brokers.Select(broker => Cluster.BrokerIfReachable(broker.NodeId));
-            ServerConnection server = servers.FirstOrDefault(static server => server?.Served.ApiKeys.Any(
-                static api => api.ApiKey == (short)TRequest.ApiKey) == true)
+            ServerConnection server = servers.FirstOrDefault(server => server?.Served.ApiKeys.Any(
+                api => api.ApiKey == (short)request.ApiKey) == true)
                 ?? throw new ToolFailure("No broker of this cluster has a balancer. With Apache Kafka only balance --dry-run works.");
-            return server.Call<TRequest, TResponse>(request);
+            return server.Call(request);
         });
 }

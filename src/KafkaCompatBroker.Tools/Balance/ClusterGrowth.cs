@@ -57,8 +57,7 @@ internal static class ClusterGrowth
         {
             FeatureUpdates = [new() { Feature = FeatureNames.KRaftVersion, MaxVersionLevel = 1 }],
         };
-        client.Cluster.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(
-            "updateFeatures", request, static response => (response.ErrorCode, response.ErrorMessage));
+        client.Cluster.Call("updateFeatures", request, static response => (response.ErrorCode, response.ErrorMessage));
         context.Say("The quorum is dynamic now. Replace controller.quorum.voters by controller.quorum.bootstrap.servers in all files.");
     }
 

@@ -33,8 +33,9 @@ internal static class ClusterTool
     public static int Run(ToolContext context, string[] arguments) => Commands.Run(context, arguments);
 
     public static void UnregisterController(ClusterClient client, int id) =>
-        client.Call<UnregisterControllerRequest, UnregisterControllerResponse>(
-            "unregisterController", new() { ControllerId = id }, static response => (response.ErrorCode, response.ErrorMessage));
+        client.Call(
+            "unregisterController", new UnregisterControllerRequest { ControllerId = id },
+            static response => (response.ErrorCode, response.ErrorMessage));
 
     private static int UnregisterController(ToolContext context, CommandArguments given)
     {
@@ -63,7 +64,7 @@ internal static class ClusterTool
     {
         using ClusterClient client = ClusterOptions.Connect(context, given);
         int id = given.Int("id")!.Value;
-        client.Call<UnregisterBrokerRequest, UnregisterBrokerResponse>(
+        client.Call(
             "unregisterBroker", new UnregisterBrokerRequest { BrokerId = id },
             static response => (response.ErrorCode, response.ErrorMessage));
         context.Out.WriteLine($"Broker {id} is no longer registered.");

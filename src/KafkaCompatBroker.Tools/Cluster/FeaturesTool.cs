@@ -81,7 +81,7 @@ internal static class FeaturesTool
             FeatureUpdates = levels.ToArray(feature =>
                 new UpdateFeaturesRequest.FeatureUpdateKey { Feature = feature.Key, MaxVersionLevel = feature.Value, UpgradeType = type }),
         };
-        UpdateFeaturesResponse response = client.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(
+        UpdateFeaturesResponse response = client.Call(
             "updateFeatures", request, static response => response.ErrorCode == ErrorCode.NotController ? (response.ErrorCode, null)
                 : default);
         int failed = 0;

@@ -58,8 +58,7 @@ internal static class LeaderElectionTool
         };
         try
         {
-            return Print(context, type, client.Call<ElectLeadersRequest, ElectLeadersResponse>(
-                "electLeaders", request, static response => (response.ErrorCode, null)));
+            return Print(context, type, client.Call("electLeaders", request, static response => (response.ErrorCode, null)));
         }
         catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.ClusterAuthorizationFailed)
         {

@@ -40,7 +40,7 @@ internal static class LogDirsTool
         List<string> brokers = [];
         foreach (int broker in requested)
         {
-            DescribeLogDirsResponse response = client.CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>(
+            DescribeLogDirsResponse response = client.CallBroker(
                 "describeLogDirs", broker, new DescribeLogDirsRequest { Topics = null }, static response => (response.ErrorCode, null));
             string directories = string.Join(',', response.Results.Select(directory => Directory(directory, topics)));
             brokers.Add($"{{\"broker\":{broker},\"logDirs\":[{directories}]}}");

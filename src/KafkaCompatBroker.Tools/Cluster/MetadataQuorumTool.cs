@@ -53,7 +53,7 @@ internal static class MetadataQuorumTool
             Topics =
                 [new DescribeQuorumRequest.TopicData { TopicName = LogTopic, Partitions = [new DescribeQuorumRequest.PartitionData()] }],
         };
-        Quorum quorum = client.Call<DescribeQuorumRequest, Quorum>(
+        Quorum quorum = client.Call(
             "describeMetadataQuorum", request, static response => response.ErrorCode != ErrorCode.None
                 ? (response.ErrorCode, response.ErrorMessage)
                 : (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].ErrorMessage));
@@ -132,8 +132,7 @@ internal static class MetadataQuorumTool
                 VoterDirectoryId = joining.DirectoryId,
                 Listeners = joining.Listeners,
             };
-            client.Call<AddRaftVoterRequest, AddRaftVoterResponse>(
-                "addRaftVoter", request, static response => (response.ErrorCode, response.ErrorMessage));
+            client.Call("addRaftVoter", request, static response => (response.ErrorCode, response.ErrorMessage));
         }
 
         context.Out.WriteLine(given.Has("dry-run") ? $"DRY RUN of adding {text}" : $"Added {text}");
@@ -158,7 +157,7 @@ internal static class MetadataQuorumTool
             return 0;
         }
 
-        client.Call<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
+        client.Call(
             "removeRaftVoter", new RemoveRaftVoterRequest { ClusterId = null, VoterId = id, VoterDirectoryId = directoryId },
             static response => (response.ErrorCode, response.ErrorMessage));
         context.Out.WriteLine($"Removed  KRaft controller {id} with directory id {directoryId}");

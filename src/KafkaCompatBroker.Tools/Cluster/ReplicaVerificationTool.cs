@@ -79,8 +79,7 @@ internal static class ReplicaVerificationTool
             FetchRequest request =
                 new() { ReplicaId = AnyReplica, Topics = RecordFetcher.Wanted(broker, partition => offsets[partition], bytes) };
             FetchResponse response = new();
-            client.Attempt(
-                () => response = client.Broker(broker.Key).Call<FetchRequest, FetchResponse>(request, RecordFetcher.NamesHighest));
+            client.Attempt(() => response = client.Broker(broker.Key).Call(request, RecordFetcher.NamesHighest));
             foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
             {
                 foreach (FetchResponse.PartitionData data in topic.Partitions)

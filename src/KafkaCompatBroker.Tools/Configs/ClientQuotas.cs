@@ -100,8 +100,7 @@ internal static class ClientQuotas
                 },
             ],
         };
-        client.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            "alterClientQuotas", request, static response => (response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage));
+        client.Call("alterClientQuotas", request, static response => (response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage));
     }
 
     private static DescribeClientQuotasResponse.EntryData[] Read(ClusterClient client, ConfigEntities entities)
@@ -111,7 +110,7 @@ internal static class ClientQuotas
             Strict = true,
             Components = entities.Types.ToArray((type, i) => Component(type, i < entities.Names.Count ? entities.Names[i] : null)),
         };
-        DescribeClientQuotasResponse response = client.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
+        DescribeClientQuotasResponse response = client.Call(
             "describeClientQuotas", request, static response => (response.ErrorCode, response.ErrorMessage));
         return response.Entries ?? [];
     }

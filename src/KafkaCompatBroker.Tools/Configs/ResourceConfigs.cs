@@ -3,6 +3,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Tools.Groups;
 using KafkaCompatBroker.Tools.Topics;
 using Entry = KafkaCompatBroker.Protocol.Messages.DescribeConfigsResponse.DescribeConfigsResourceResult;
@@ -71,8 +72,8 @@ internal static class ResourceConfigs
                 Value = config.Value ?? "",
             }),
         };
-        Send<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            client, "incrementalAlterConfigs", type, name, new() { Resources = [resource] },
+        Send(
+            client, "incrementalAlterConfigs", type, name, new IncrementalAlterConfigsRequest { Resources = [resource] },
             static response => (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage));
     }
 
@@ -93,17 +94,16 @@ internal static class ResourceConfigs
                 },
             ],
         };
-        return Send<DescribeConfigsRequest, DescribeConfigsResponse>(
+        return Send(
             client, "describeConfigs", type, name, request,
             static response => (response.Results[0].ErrorCode, response.Results[0].ErrorMessage)).Results[0].Configs;
     }
 
     /// <summary>A request about one broker's configs or loggers goes to that broker.</summary>
-    private static TResponse Send<TRequest, TResponse>(
-        ClusterClient client, string call, string type, string name, TRequest request,
-            Func<TResponse, (ErrorCode Code, string? Text)> error)
-        where TRequest : Protocol.Wire.IRequest<TRequest>
-        where TResponse : Protocol.Wire.IMessage<TResponse> =>
+    private static TResponse Send<TResponse>(
+        ClusterClient client, string call, string type, string name, IRequestFor<TResponse> request,
+        Func<TResponse, (ErrorCode Code, string? Text)> error)
+        where TResponse : IMessage<TResponse> =>
         name.Length > 0 && (type == ConfigEntities.Loggers
             || (type == ConfigEntities.Brokers && (!client.Settings.AreControllers || request is DescribeConfigsRequest)))
             ? client.CallBroker(call, int.Parse(name), request, error) : client.Call(call, request, error);
@@ -122,7 +122,7 @@ internal static class ResourceConfigs
     /// <summary>The names of resources that have properties of their own.</summary>
     public static List<string> Listed(ClusterClient client, ConfigResourceType type) =>
     [
-        .. client.Call<ListConfigResourcesRequest, ListConfigResourcesResponse>(
+        .. client.Call(
             "listConfigResources", new ListConfigResourcesRequest { ResourceTypes = [(sbyte)type] },
                 static response => (response.ErrorCode, null))
             .ConfigResources.Where(resource => resource.ResourceType == (sbyte)type).Select(static resource => resource.ResourceName),

@@ -26,8 +26,7 @@ internal static class UserCredentials
                 : users.ToArray(static name => new DescribeUserScramCredentialsRequest.UserName { Name = name }),
         };
         DescribeUserScramCredentialsResponse response =
-            client.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-                "describeUserScramCredentials", request, static response => (response.ErrorCode, response.ErrorMessage));
+            client.Call("describeUserScramCredentials", request, static response => (response.ErrorCode, response.ErrorMessage));
         foreach (DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult user in response.Results)
         {
             if (user.ErrorCode == ErrorCode.ResourceNotFound) continue;
@@ -49,7 +48,7 @@ internal static class UserCredentials
             }),
             Upsertions = change.Added.ToArray(pair => Hash(user, pair.Key, pair.Value)),
         };
-        client.Call<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
+        client.Call(
             "alterUserScramCredentials", request,
             static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);

@@ -82,7 +82,7 @@ internal sealed class Examination(ClusterClient client)
             return hasBalancer;
         }
 
-        var response = server.Call<DescribeFindingsRequest, DescribeFindingsResponse>(new() { IncludeCluster = !_hasCluster });
+        var response = server.Call(new DescribeFindingsRequest { IncludeCluster = !_hasCluster });
         if (response.ErrorCode != ErrorCode.None)
         {
             throw new ServerErrorException(response.ErrorCode, "The doctor needs DESCRIBE on the cluster.");

@@ -123,8 +123,9 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         hasController = true;
         try
         {
-            var response = client.Call<DescribeQuorumRequest, DescribeQuorumResponse>(
-                "describeMetadataQuorum", new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
+            var response = client.Call(
+                "describeMetadataQuorum",
+                new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
                 static response => (response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode, null));
             return response.Topics[0].Partitions[0];
         }
@@ -150,7 +151,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
                     ConfigurationKeys = [TopicDefinitions.MinInsyncReplicas.Name],
                 }),
             };
-            foreach (var result in client.Call<DescribeConfigsRequest, DescribeConfigsResponse>("describeConfigs", request).Results)
+            foreach (var result in client.Call("describeConfigs", request).Results)
             {
                 if (result.Configs is [var minimum]) found[result.ResourceName] = minimum;
             }
@@ -167,13 +168,14 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         {
             Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = $"{id}", ConfigurationKeys = null }],
         };
-        var response = client.CallBroker<DescribeConfigsRequest, DescribeConfigsResponse>(
+        var response = client.CallBroker(
             "describeConfigs", id, request, static response => (response.Results[0].ErrorCode, response.Results[0].ErrorMessage));
         return response.Results[0].Configs.Where(
             static config => config.Value is not null && config.ConfigSource != (sbyte)ConfigSource.Default)
             .ToDictionary(static config => config.Name, static config => config.Value!);
     }
 
-    private DirectoryFacts[] DescribeDirectories(int id) => client.CallBroker<DescribeLogDirsRequest, DescribeLogDirsResponse>(
-        "describeLogDirs", id, new() { Topics = [] }, static response => (response.ErrorCode, null)).Results.ToArray(DirectoryFacts.Of);
+    private DirectoryFacts[] DescribeDirectories(int id) => client.CallBroker(
+        "describeLogDirs", id, new DescribeLogDirsRequest { Topics = [] },
+        static response => (response.ErrorCode, null)).Results.ToArray(DirectoryFacts.Of);
 }

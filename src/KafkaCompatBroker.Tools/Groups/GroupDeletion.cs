@@ -54,7 +54,7 @@ internal static class GroupDeletion
         Dictionary<TopicPartition, ErrorCode> results;
         try
         {
-            results = command.Client.CallCoordinator<OffsetDeleteRequest, OffsetDeleteResponse>(
+            results = command.Client.CallCoordinator(
                     "deleteConsumerGroupOffsets", CoordinatorKind.Group, group, request, static response => (response.ErrorCode, null))
                 .Topics.SelectMany(static topic => topic.Partitions
                     .Select(partition => (new TopicPartition(topic.Name, partition.PartitionIndex), partition.ErrorCode))).ToDictionary();
@@ -94,7 +94,7 @@ internal static class GroupDeletion
     {
         try
         {
-            command.Client.CallCoordinator<DeleteGroupsRequest, DeleteGroupsResponse>(
+            command.Client.CallCoordinator(
                 "deleteConsumerGroups", CoordinatorKind.Group, group, new DeleteGroupsRequest { GroupsNames = [group] },
                 static response => (response.Results[0].ErrorCode, null), TextsHighest);
             return null;

@@ -41,7 +41,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
     private static GroupDescription OfConsumerProtocol(ClusterClient client, string group)
     {
         ConsumerGroupDescribeResponse.DescribedGroup found = client
-            .CallCoordinator<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
+            .CallCoordinator(
                 "describeConsumerGroups", CoordinatorKind.Group, group, new ConsumerGroupDescribeRequest { GroupIds = [group] },
                 static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
         return new GroupDescription(group, found.GroupState, found.AssignorName, found.Members.ToArray(static member =>
@@ -59,7 +59,7 @@ internal sealed record GroupDescription(string Id, string State, string Assignor
 
     private static GroupDescription OfClassicProtocol(ClusterClient client, string group)
     {
-        DescribeGroupsResponse.DescribedGroup found = client.CallCoordinator<DescribeGroupsRequest, DescribeGroupsResponse>(
+        DescribeGroupsResponse.DescribedGroup found = client.CallCoordinator(
             "describeConsumerGroups", CoordinatorKind.Group, group, new DescribeGroupsRequest { Groups = [group] },
             static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
         if (found.ProtocolType is not ("" or "consumer"))

@@ -13,7 +13,7 @@ internal static class GroupListing
     {
         ListGroupsRequest request = new() { StatesFilter = [.. states ?? []], TypesFilter = [.. types ?? []] };
         RequireBroker(client);
-        return client.CallAll<ListGroupsRequest, ListGroupsResponse>("listGroups", request, static response => (response.ErrorCode, null))
+        return client.CallAll("listGroups", request, static response => (response.ErrorCode, null))
             .SelectMany(static reply => reply.Response.Groups).DistinctBy(static group => group.GroupId)
             .InHashOrder(static group => group.GroupId);
     }

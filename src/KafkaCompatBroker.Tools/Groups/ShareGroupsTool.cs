@@ -35,13 +35,14 @@ internal static class ShareGroupsTool
     }
 
     private static Described Read(ClusterClient client, string group) =>
-        client.CallCoordinator<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
+        client.CallCoordinator(
             "describeShareGroups", CoordinatorKind.Group, group, new ShareGroupDescribeRequest { GroupIds = [group] },
             static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
 
     private static Dictionary<TopicPartition, Progress> ReadOffsets(ClusterClient client, string group) =>
-        client.CallCoordinator<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-                "listShareGroupOffsets", CoordinatorKind.Group, group, new() { Groups = [new() { GroupId = group, Topics = null }] },
+        client.CallCoordinator(
+                "listShareGroupOffsets", CoordinatorKind.Group, group,
+                new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = null }] },
                 static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage))
             .Groups[0].Topics.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None)
                 .Select(partition => (new TopicPartition(topic.TopicName, partition.PartitionIndex), partition))).ToDictionary();
@@ -137,7 +138,7 @@ internal static class ShareGroupsTool
         };
         if (command.Given.Has("execute") && offsets.Count > 0)
         {
-            command.Client.CallCoordinator<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
+            command.Client.CallCoordinator(
                 "alterShareGroupOffsets", CoordinatorKind.Group, group, request,
                 static response => response.Responses.SelectMany(topic => topic.Partitions)
                     .Select(partition => (partition.ErrorCode, partition.ErrorMessage))
@@ -160,7 +161,7 @@ internal static class ShareGroupsTool
         Dictionary<string, ServerErrorException> errors;
         try
         {
-            errors = command.Client.CallCoordinator<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
+            errors = command.Client.CallCoordinator(
                     "deleteShareGroupOffsets", CoordinatorKind.Group, group, request,
                     response => (response.ErrorCode, response.ErrorMessage))
                 .Responses.Where(static topic => topic.ErrorCode != ErrorCode.None)

@@ -43,7 +43,7 @@ internal static class StreamsGroupsTool
     }
 
     private static Described Read(GroupCommand command, string group) =>
-        command.Client.CallCoordinator<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
+        command.Client.CallCoordinator(
             "describeStreamsGroups", CoordinatorKind.Group, group,
             new StreamsGroupDescribeRequest { GroupIds = [group], IncludeTopologyDescription = command.Given.Has("topology") },
             static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];

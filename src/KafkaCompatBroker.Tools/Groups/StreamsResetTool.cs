@@ -144,7 +144,7 @@ internal static partial class StreamsResetTool
                 GroupInstanceId = member.InstanceId is "" ? null : member.InstanceId,
             }),
         };
-        client.CallCoordinator<LeaveGroupRequest, LeaveGroupResponse>(
+        client.CallCoordinator(
             "removeMembersFromConsumerGroup", CoordinatorKind.Group, group, request,
             static response => (response.Members.Select(static member => member.ErrorCode).Prepend(response.ErrorCode)
                 .FirstOrDefault(static error => error is not (ErrorCode.None or ErrorCode.UnknownMemberId)), null));

@@ -12,7 +12,7 @@ internal readonly record struct ReplicaDirectories(string? Current, string? Futu
 internal sealed class ClusterMoves(ClusterClient client)
 {
     public Dictionary<TopicPartition, Ongoing> Ongoing() =>
-        client.Call<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
+        client.Call(
             "listPartitionReassignments", new ListPartitionReassignmentsRequest { TimeoutMs = client.Settings.RequestTimeoutMs },
             static response => (response.ErrorCode, response.ErrorMessage))
             .Topics.SelectMany(static topic =>
@@ -65,8 +65,7 @@ internal sealed class ClusterMoves(ClusterClient client)
                         }),
             };
             foreach (
-                DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker<DescribeLogDirsRequest,
-                    DescribeLogDirsResponse>(
+                DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker(
                 "describeReplicaLogDirs", broker.Key, request, static response => (response.ErrorCode, null)).Results)
             {
                 foreach (DescribeLogDirsResponse.DescribeLogDirsTopic topic in directory.Topics)
@@ -104,7 +103,7 @@ internal sealed class ClusterMoves(ClusterClient client)
                         }),
                     }),
         };
-        return client.Call<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
+        return client.Call(
             "alterPartitionReassignments", request, static response => (response.ErrorCode, response.ErrorMessage))
             .Responses.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.None)
                 .Select(partition =>
@@ -134,7 +133,7 @@ internal sealed class ClusterMoves(ClusterClient client)
                     }),
             };
             foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult topic in
-                client.CallBroker<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>("alterReplicaLogDirs", broker.Key,
+                client.CallBroker("alterReplicaLogDirs", broker.Key,
                     request).Results)
             {
                 foreach (AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult partition in topic.Partitions)

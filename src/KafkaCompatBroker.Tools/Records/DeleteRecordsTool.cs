@@ -96,7 +96,7 @@ internal static class DeleteRecordsTool
                         new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = number, Offset = offsets[new(topic, number)] }),
                 }),
             };
-            foreach (var topic in leader.Call<DeleteRecordsRequest, DeleteRecordsResponse>(request).Topics)
+            foreach (var topic in leader.Call(request).Topics)
             {
                 foreach (Result result in topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.NotLeaderOrFollower))
                 {

@@ -176,7 +176,7 @@ internal static class AclsTool
                     PermissionType = (sbyte)line.Permission,
                 }),
             };
-            client.Call<CreateAclsRequest, CreateAclsResponse>(
+            client.Call(
                 "createAcls", request,
                     static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                     ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
@@ -215,7 +215,7 @@ internal static class AclsTool
                             PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
                         }),
             };
-            client.Call<DeleteAclsRequest, DeleteAclsResponse>(
+            client.Call(
                 "deleteAcls", request,
                 static response => response.FilterResults
                     .SelectMany(static filter => filter.MatchingAcls.Select(static acl => (acl.ErrorCode, acl.ErrorMessage))
@@ -236,7 +236,7 @@ internal static class AclsTool
             Operation = (sbyte)AclOperation.Any,
             PermissionType = (sbyte)AclPermission.Any,
         };
-        return client.Call<DescribeAclsRequest, DescribeAclsResponse>(
+        return client.Call(
             "describeAcls", request, static response => (response.ErrorCode, response.ErrorMessage)).Resources.Select(static resource =>
                 (new AclResource((AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType),
                     resource.Acls.ToArray(AclLine.Of)));

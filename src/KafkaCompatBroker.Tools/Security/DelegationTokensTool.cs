@@ -61,8 +61,7 @@ internal static class DelegationTokensTool
                 new CreateDelegationTokenRequest.CreatableRenewers { PrincipalType = principal.Type, PrincipalName = principal.Name }),
         };
         context.Say($"Calling create token operation with renewers :{JavaText.List(renewers)} , {Lifetime} :{request.MaxLifetimeMs}");
-        CreateDelegationTokenResponse made = client.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(
-            "createDelegationToken", request, static response => (response.ErrorCode, null));
+        CreateDelegationTokenResponse made = client.Call("createDelegationToken", request, static response => (response.ErrorCode, null));
         context.Out.WriteLine($"Created delegation token with tokenId : {made.TokenId}");
         TextTable table = Table();
         table.Add(
@@ -85,8 +84,7 @@ internal static class DelegationTokensTool
                     PrincipalName = principal.Name,
                 }),
         };
-        Token[] tokens = client.Call<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(
-            "describeDelegationToken", request, static response => (response.ErrorCode, null)).Tokens;
+        Token[] tokens = client.Call("describeDelegationToken", request, static response => (response.ErrorCode, null)).Tokens;
         context.Out.Write($"Total number of tokens : {tokens.Length}");
         TextTable table = Table();
         foreach (Token token in tokens)
@@ -109,11 +107,12 @@ internal static class DelegationTokensTool
         context.Say($"Calling {action} token operation with hmac :{text} , {action}-time-period :{periodMs}");
         byte[] hmac = Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
         long expiryMs = action == "renew"
-            ? client.Call<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(
-                "renewDelegationToken", new() { Hmac = hmac, RenewPeriodMs = periodMs }, static response => (response.ErrorCode, null))
+            ? client.Call(
+                "renewDelegationToken", new RenewDelegationTokenRequest { Hmac = hmac, RenewPeriodMs = periodMs },
+                static response => (response.ErrorCode, null))
                 .ExpiryTimestampMs
-            : client.Call<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
-                "expireDelegationToken", new() { Hmac = hmac, ExpiryTimePeriodMs = periodMs },
+            : client.Call(
+                "expireDelegationToken", new ExpireDelegationTokenRequest { Hmac = hmac, ExpiryTimePeriodMs = periodMs },
                 static response => (response.ErrorCode, null))
                 .ExpiryTimestampMs;
         context.Out.Write($"Completed {action} operation. New expiry date : {Date(context, expiryMs)}{(context.IsTerminal ? "\n" : "")}");

@@ -122,7 +122,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
     }
 
     private ListOffsetsResponse.ListOffsetsPartitionResponse List(TopicPartition partition, long timestamp) =>
-        client.CallBroker<ListOffsetsRequest, ListOffsetsResponse>(
+        client.CallBroker(
             "listOffsets", client.Leaders("metadata", [partition.Topic]).GetValueOrDefault(partition, -1),
             new OffsetListing().Request([partition], timestamp), static response => (response.Topics[0].Partitions[0].ErrorCode, null))
         .Topics[0].Partitions[0];
@@ -177,7 +177,7 @@ internal sealed class MetadataRebuild(ToolContext context, ClusterClient client,
         ServerConnection leader = client.Broker(client.Leaders("metadata", [Topic]).GetValueOrDefault(target, -1));
         short version = leader.VersionOf(ApiKey.Produce, LastProduceVersionWithNames);
         leader.Send(request, version);
-        var result = leader.Receive<ProduceRequest, ProduceResponse>(version).Responses[0].PartitionResponses[0];
+        var result = leader.Receive(request, version).Responses[0].PartitionResponses[0];
         return result.ErrorCode == ErrorCode.None ? result : throw new ServerErrorException(result.ErrorCode, result.ErrorMessage);
     });
 }

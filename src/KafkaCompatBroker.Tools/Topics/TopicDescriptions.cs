@@ -75,8 +75,7 @@ internal static class TopicDescriptions
         };
         while (true)
         {
-            DescribeTopicPartitionsResponse response = client.Call<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(
-                "describeTopics", request);
+            DescribeTopicPartitionsResponse response = client.Call("describeTopics", request);
             foreach (DescribedTopic topic in response.Topics)
             {
                 if (topic.ErrorCode != ErrorCode.None) throw new ServerErrorException(topic.ErrorCode);
@@ -131,7 +130,7 @@ internal static class TopicDescriptions
                 ConfigurationKeys = null,
             }),
         };
-        return client.Call<DescribeConfigsRequest, DescribeConfigsResponse>(
+        return client.Call(
             "describeConfigs", request,
             static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default)

@@ -100,7 +100,7 @@ internal static class TopicsTool
     }
 
     public static void CreateTopic(ClusterClient client, CreateTopicsRequest.CreatableTopic topic) =>
-        client.Call<CreateTopicsRequest, CreateTopicsResponse>(
+        client.Call(
             "createTopics", new CreateTopicsRequest { TimeoutMs = client.Settings.RequestTimeoutMs, Topics = [topic] },
             static response => (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
 
@@ -196,7 +196,7 @@ internal static class TopicsTool
                         new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers }),
             }),
         };
-        client.Call<CreatePartitionsRequest, CreatePartitionsResponse>(
+        client.Call(
             "createPartitions", request,
             static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
@@ -210,7 +210,7 @@ internal static class TopicsTool
             TimeoutMs = client.Settings.RequestTimeoutMs,
             Topics = names.ToArray(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }),
         };
-        client.Call<DeleteTopicsRequest, DeleteTopicsResponse>(
+        client.Call(
             "deleteTopics", request,
             static response => response.Responses.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
                 ? (refusal.ErrorCode, refusal.ErrorMessage) : default);

@@ -81,7 +81,7 @@ internal static class HangingTransactions
         foreach ((int _, ListTransactionsResponse.TransactionStateData transaction) in TransactionsTool.ListAll(client, request))
         {
             DescribeTransactionsResponse.TransactionStateData state =
-                client.CallCoordinator<DescribeTransactionsRequest, DescribeTransactionsResponse>(
+                client.CallCoordinator(
                     "describeTransactions", CoordinatorKind.Transaction, transaction.TransactionalId,
                     new DescribeTransactionsRequest { TransactionalIds = [transaction.TransactionalId] },
                 static response => response.TransactionStates[0].ErrorCode is not ErrorCode.TransactionalIdNotFound and var error

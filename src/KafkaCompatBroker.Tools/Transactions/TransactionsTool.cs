@@ -55,7 +55,7 @@ internal static class TransactionsTool
     /// <summary>The transactions of all coordinators, each with the id of its coordinator.</summary>
     public static IEnumerable<(int Broker, ListTransactionsResponse.TransactionStateData State)> ListAll(
         ClusterClient client, ListTransactionsRequest request) =>
-        client.CallAll<ListTransactionsRequest, ListTransactionsResponse>(
+        client.CallAll(
                 "listTransactions", request, response => (response.ErrorCode, null))
             .SelectMany(static listed => listed.Response.TransactionStates.Select(transaction => (listed.Broker, transaction)));
 
@@ -86,7 +86,7 @@ internal static class TransactionsTool
                         }),
                 };
                 foreach (DescribeProducersResponse.TopicResponse topic in
-                    client.Broker(group.Key).Call<DescribeProducersRequest, DescribeProducersResponse>(request).Topics)
+                    client.Broker(group.Key).Call(request).Topics)
                 {
                     foreach (DescribeProducersResponse.PartitionResponse result in topic.Partitions)
                     {
@@ -134,7 +134,7 @@ internal static class TransactionsTool
         DescribeTransactionsResponse.TransactionStateData state;
         try
         {
-            state = client.CallCoordinator<DescribeTransactionsRequest, DescribeTransactionsResponse>(
+            state = client.CallCoordinator(
                 "describeTransactions", CoordinatorKind.Transaction, id, new DescribeTransactionsRequest { TransactionalIds = [id] },
                 static response => (response.TransactionStates[0].ErrorCode, null)).TransactionStates[0];
         }
@@ -229,7 +229,7 @@ internal static class TransactionsTool
             client.Leaders("writeTxnMarkers", [partition.Topic]).TryGetValue(partition, out int known)
             ? known
             : throw new ServerErrorException(ErrorCode.UnknownTopicOrPartition);
-        client.CallBroker<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
+        client.CallBroker(
             "writeTxnMarkers", leader, request, static response => (response.Markers[0].Topics[0].Partitions[0].ErrorCode, null));
         return 0;
     }
@@ -239,7 +239,7 @@ internal static class TransactionsTool
         string id = given.Value("transactionalId")!;
         using ClusterClient client = ClusterOptions.Connect(context, given);
         // InitProducerId fences the old producer: the coordinator aborts its open transaction.
-        client.CallCoordinator<InitProducerIdRequest, InitProducerIdResponse>(
+        client.CallCoordinator(
             "fenceProducers", CoordinatorKind.Transaction, id, new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1 },
             static response => (response.ErrorCode, null));
         return 0;

@@ -12,7 +12,7 @@ internal static class AclCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<DescribeAclsRequest, DescribeAclsResponse>(new()
+        var response = await call.Link.SendAsync(new DescribeAclsRequest
         {
             ResourceTypeFilter = (sbyte)AclResourceType.Any,
             ResourceNameFilter = null,
@@ -51,8 +51,7 @@ internal static class AclCalls
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<CreateAclsRequest, CreateAclsResponse>(new() { Creations = [Read(call.Given)] })
-            .WithoutHostPool();
+        var response = await call.Link.SendAsync(new CreateAclsRequest { Creations = [Read(call.Given)] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
@@ -70,7 +69,7 @@ internal static class AclCalls
             ResourceNameFilter = acl.ResourceName,
             PatternTypeFilter = acl.ResourcePatternType,
         };
-        var response = await call.Link.SendAsync<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).WithoutHostPool();
+        var response = await call.Link.SendAsync(new DeleteAclsRequest { Filters = [filter] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.FilterResults[0].ErrorCode, response.FilterResults[0].ErrorMessage);
         return [];
     }

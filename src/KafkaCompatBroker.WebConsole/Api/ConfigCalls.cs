@@ -23,7 +23,7 @@ internal static class ConfigCalls
             IncludeSynonyms = true,
             IncludeDocumentation = true,
         };
-        var response = await call.Link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(request, broker).WithoutHostPool();
+        var response = await call.Link.SendAsync(request, broker).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         ListPage<DescribeConfigsResponse.DescribeConfigsResourceResult> page = new(
             call.Given, name.Length == 0 ? ListDefaults(call.Node) : response.Results[0].Configs, static config => config.Name,
@@ -51,16 +51,17 @@ internal static class ConfigCalls
             Value = config.TextOrNull("value"),
             ConfigOperation = config.TextOrNull("value") is null ? Delete : Set,
         });
-        var response = await call.Link.SendAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] }, broker).WithoutHostPool();
+        var response = await call.Link.SendAsync(
+            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] },
+            broker).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> ListSubscriptionsAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<ListConfigResourcesRequest, ListConfigResourcesResponse>(
-            new() { ResourceTypes = [(sbyte)ConfigResourceType.ClientMetrics] }).WithoutHostPool();
+        var response = await call.Link.SendAsync(
+            new ListConfigResourcesRequest { ResourceTypes = [(sbyte)ConfigResourceType.ClientMetrics] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode);
         ListPage<string> page =
             new(call.Given, response.ConfigResources.Select(static resource => resource.ResourceName), static name => name);
@@ -78,8 +79,7 @@ internal static class ConfigCalls
             ResourceName = name,
             ConfigurationKeys = keys,
         });
-        var response = await link.SendAsync<DescribeConfigsRequest, DescribeConfigsResponse>(new() { Resources = [.. resources] })
-            .WithoutHostPool();
+        var response = await link.SendAsync(new DescribeConfigsRequest { Resources = [.. resources] }).WithoutHostPool();
         return response.Results.Where(static result => result.ErrorCode == ErrorCode.None).ToDictionary(
             static result => result.ResourceName,
             static result => new JsonObject(

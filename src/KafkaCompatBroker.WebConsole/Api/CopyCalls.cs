@@ -32,7 +32,7 @@ internal static class CopyCalls
         bool mayList = (await call.Link.FindAuthorizedOperationsAsync().WithoutHostPool()).Has(AclOperation.Alter);
         IEnumerable<int> brokers = mayList ? image.Brokers.Keys.Where(image.IsAlive).Except(image.NodesWithoutMirrors()) : [];
         DescribeDeletedResponse?[] responses = await Task.WhenAll(
-            brokers.Select(id => call.Link.TrySendAsync<DescribeDeletedRequest, DescribeDeletedResponse>(new(), id))).WithoutHostPool();
+            brokers.Select(id => call.Link.TrySendAsync(new DescribeDeletedRequest(), id))).WithoutHostPool();
         return new()
         {
             ["rows"] = responses.SelectMany(static response => response?.Topics ?? [])

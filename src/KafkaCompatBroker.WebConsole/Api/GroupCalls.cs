@@ -55,8 +55,8 @@ internal static class GroupCalls
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
         (_, GroupSummary group) = await FindAsync(call).WithoutHostPool();
-        var response = await call.Link.SendAsync<DeleteGroupsRequest, DeleteGroupsResponse>(
-            new() { GroupsNames = [group.Name] }, group.Coordinator).WithoutHostPool();
+        var response = await call.Link.SendAsync(
+            new DeleteGroupsRequest { GroupsNames = [group.Name] }, group.Coordinator).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
@@ -70,8 +70,8 @@ internal static class GroupCalls
             GroupInstanceId = call.Given.TextOrNull("instanceId"),
             Reason = "removed in the console",
         };
-        var response = await call.Link.SendAsync<LeaveGroupRequest, LeaveGroupResponse>(
-            new() { GroupId = group.Name, Members = [member] }, group.Coordinator).WithoutHostPool();
+        var response = await call.Link.SendAsync(
+            new LeaveGroupRequest { GroupId = group.Name, Members = [member] }, group.Coordinator).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode);
         RefusedCallException.ThrowIfError(response.Members[0].ErrorCode);
         return [];

@@ -15,10 +15,9 @@ internal static class NodeCalls
 
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        var status = await call.Link.SendAsync<DescribeBalanceRequest, DescribeBalanceResponse>(new()).WithoutHostPool();
+        var status = await call.Link.SendAsync(new DescribeBalanceRequest()).WithoutHostPool();
         RefusedCallException.ThrowIfError(status.ErrorCode, status.ErrorMessage);
-        var listed = await call.Link.SendAsync<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(new())
-            .WithoutHostPool();
+        var listed = await call.Link.SendAsync(new ListPartitionReassignmentsRequest()).WithoutHostPool();
         RefusedCallException.ThrowIfError(listed.ErrorCode, listed.ErrorMessage);
         ClusterSnapshot snapshot = (await call.GetOverviewAsync().WithoutHostPool()).Snapshot;
         ILookup<int, string> releases = (await ClusterFindings.FindAsync(call.Node, call.Link, snapshot).WithoutHostPool()).Releases;
@@ -73,7 +72,7 @@ internal static class NodeCalls
             Disks = overview.Snapshot.Directories.ToArray(static broker =>
                 DiskReports.Encode(DiskReports.Condense(broker.Key, new() { Results = broker.Value }))),
         };
-        var response = await call.Link.SendAsync<AlterBalanceRequest, AlterBalanceResponse>(request).WithoutHostPool();
+        var response = await call.Link.SendAsync(request).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return new JsonObject { ["partitions"] = response.Partitions.Length, ["bytes"] = response.BytesToCopy };
     }
@@ -87,8 +86,10 @@ internal static class NodeCalls
             PartitionIndex = call.Given.Number<int>("partition"),
             Replicas = replicas.Length > 0 ? replicas : null,
         };
-        var response = await call.Link.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            new() { Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }] }).WithoutHostPool();
+        var response = await call.Link.SendAsync(new AlterPartitionReassignmentsRequest
+        {
+            Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }],
+        }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         RefusedCallException.ThrowIfError(response.Responses[0].Partitions[0].ErrorCode, response.Responses[0].Partitions[0].ErrorMessage);
         return [];
@@ -97,8 +98,7 @@ internal static class NodeCalls
     /// <summary>Elects the preferred leader of every partition that has another.</summary>
     public static async Task<JsonObject> ElectAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<ElectLeadersRequest, ElectLeadersResponse>(new() { TopicPartitions = null })
-            .WithoutHostPool();
+        var response = await call.Link.SendAsync(new ElectLeadersRequest { TopicPartitions = null }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, null);
         ErrorCode[] results =
             [.. response.ReplicaElectionResults.SelectMany(static topic => topic.PartitionResult, static (_, result) => result.ErrorCode)];

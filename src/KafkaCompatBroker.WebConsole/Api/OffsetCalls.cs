@@ -91,8 +91,8 @@ internal static class OffsetCalls
                     CommittedOffset = entry.Offset,
                 }),
         });
-        var response = await link.SendAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
+        var response = await link.SendAsync(
+            new OffsetCommitRequest { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
         return [.. response.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }
 
@@ -108,8 +108,8 @@ internal static class OffsetCalls
                 StartOffset = entry.Offset,
             }),
         });
-        var response = await link.SendAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-            new() { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
+        var response = await link.SendAsync(
+            new AlterShareGroupOffsetsRequest { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
         return response.ErrorCode != ErrorCode.None ? [response.ErrorCode]
             : [.. response.Responses.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }

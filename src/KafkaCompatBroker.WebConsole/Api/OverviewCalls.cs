@@ -105,8 +105,7 @@ internal static class OverviewCalls
     private static async Task<JsonArray?> DescribeVotersAsync(ConsoleCall call)
     {
         DescribeQuorumRequest request = new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
-        var response = await call.Link.TrySendAsync<DescribeQuorumRequest, DescribeQuorumResponse>(request, call.Node.Config.NodeId)
-            .WithoutHostPool();
+        var response = await call.Link.TrySendAsync(request, call.Node.Config.NodeId).WithoutHostPool();
         if (response?.Topics is not [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }]) return null;
         return quorum.CurrentVoters.OrderBy(static voter => voter.ReplicaId).ToJson(voter => new JsonObject
         {

@@ -10,7 +10,7 @@ internal static class QuotaCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(new()).WithoutHostPool();
+        var response = await call.Link.SendAsync(new DescribeClientQuotasRequest()).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         return call.PageOf((response.Entries ?? []).SelectMany(static entry => entry.Values, static (entry, quota) => new JsonObject
         {
@@ -30,8 +30,7 @@ internal static class QuotaCalls
                 new AlterClientQuotasRequest.EntityData { EntityType = part.Text("type"), EntityName = part.TextOrNull("name") }),
             Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
         };
-        var response = await call.Link.SendAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] })
-            .WithoutHostPool();
+        var response = await call.Link.SendAsync(new AlterClientQuotasRequest { Entries = [entry] }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage);
         return [];
     }

@@ -122,8 +122,12 @@ internal static class RecordCalls
             from partition in partitions
             group new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = partition.Index, Offset = HighWatermark }
                 by partition.Leader into led
-            select call.Link.SendAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-                new() { Topics = [new() { Name = topic.Name!, Partitions = [.. led] }], TimeoutMs = ClusterLink.ChangeTimeoutMs }, led.Key))
+            select call.Link.SendAsync(
+                new DeleteRecordsRequest
+                {
+                    Topics = [new() { Name = topic.Name!, Partitions = [.. led] }],
+                    TimeoutMs = ClusterLink.ChangeTimeoutMs,
+                }, led.Key))
             .WithoutHostPool();
         foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
         {

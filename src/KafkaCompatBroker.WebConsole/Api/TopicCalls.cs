@@ -78,15 +78,15 @@ internal static class TopicCalls
             Configs = call.Given.Items("configs").ToArray(static config =>
                 new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
         };
-        var response = await call.Link.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
+        var response = await call.Link.SendAsync(
+            new CreateTopicsRequest { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> GrowAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<CreatePartitionsRequest, CreatePartitionsResponse>(new()
+        var response = await call.Link.SendAsync(new CreatePartitionsRequest
         {
             Topics = [new() { Name = call.Given.Text("topic"), Count = call.Given.Number<int>("partitions"), Assignments = null }],
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
@@ -97,8 +97,11 @@ internal static class TopicCalls
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { Topics = [new() { Name = call.Given.Text("topic") }], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
+        var response = await call.Link.SendAsync(new DeleteTopicsRequest
+        {
+            Topics = [new() { Name = call.Given.Text("topic") }],
+            TimeoutMs = ClusterLink.ChangeTimeoutMs,
+        }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }

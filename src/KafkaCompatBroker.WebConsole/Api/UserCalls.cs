@@ -15,8 +15,7 @@ internal static class UserCalls
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-            new() { Users = null }).WithoutHostPool();
+        var response = await call.Link.SendAsync(new DescribeUserScramCredentialsRequest { Users = null }).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
         IEnumerable<JsonObject> rows =
             from user in response.Results
@@ -53,8 +52,7 @@ internal static class UserCalls
 
     private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
     {
-        var response = await call.Link.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(request)
-            .WithoutHostPool();
+        var response = await call.Link.SendAsync(request).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }

@@ -16,7 +16,7 @@ internal sealed record ClusterFindings(Finding[] Findings, ILookup<int, string> 
         int[] asked =
             [.. snapshot.Directories.Keys.Where(id => mayDescribe && node.Image.Brokers.GetValueOrDefault(id)?.HasFindings() == true)];
         DescribeFindingsResponse?[] responses = await Task.WhenAll(asked.ToArray(id =>
-            link.TrySendAsync<DescribeFindingsRequest, DescribeFindingsResponse>(new() { IncludeCluster = id == asked.Min() }, id)))
+            link.TrySendAsync(new DescribeFindingsRequest { IncludeCluster = id == asked.Min() }, id)))
             .WithoutHostPool();
         DescribeFindingsResponse[] received = [.. responses.OfType<DescribeFindingsResponse>()];
         ILookup<int, string> releases =

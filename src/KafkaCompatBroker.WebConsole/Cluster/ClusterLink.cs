@@ -32,18 +32,16 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     public PartitionClient OptionalBrokers => new(_brokers, PartTimeout);
 
     /// <summary>Sends a request to a broker; to this one when none is named.</summary>
-    public Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? broker = null)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => Brokers.CallAsync<TRequest, TResponse>(broker ?? node.Config.NodeId, request);
+    public Task<TResponse> SendAsync<TResponse>(IRequestFor<TResponse> request, int? broker = null)
+        where TResponse : IMessage<TResponse> => Brokers.CallAsync(broker ?? node.Config.NodeId, request);
 
     /// <summary>Sends a request for one broker's part of a page; null when the broker does not respond.</summary>
-    public async Task<TResponse?> TrySendAsync<TRequest, TResponse>(TRequest request, int broker)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse?> TrySendAsync<TResponse>(IRequestFor<TResponse> request, int broker)
         where TResponse : class, IMessage<TResponse>
     {
         try
         {
-            return await OptionalBrokers.CallAsync<TRequest, TResponse>(broker, request).WithoutHostPool();
+            return await OptionalBrokers.CallAsync(broker, request).WithoutHostPool();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {
@@ -64,12 +62,12 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         }
     }
 
-    public Task<DescribeClusterResponse> DescribeAsync() => SendAsync<DescribeClusterRequest, DescribeClusterResponse>(
-        new() { IncludeClusterAuthorizedOperations = true, IncludeFencedBrokers = true });
+    public Task<DescribeClusterResponse> DescribeAsync() => SendAsync(
+        new DescribeClusterRequest { IncludeClusterAuthorizedOperations = true, IncludeFencedBrokers = true });
 
     /// <summary>Topics by name, with their errors; without names, all that the user may describe.</summary>
     public async Task<Topic[]> FindTopicsAsync(IEnumerable<string>? names = null) =>
-        (await SendAsync<MetadataRequest, MetadataResponse>(new()
+        (await SendAsync(new MetadataRequest
         {
             Topics = names?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
             AllowAutoTopicCreation = false,

@@ -76,7 +76,7 @@ internal sealed class ClusterSnapshot
         ClusterLink link, int[] brokers)
     {
         DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.ToArray(
-            id => link.TrySendAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, id))).WithoutHostPool();
+            id => link.TrySendAsync(new DescribeLogDirsRequest { Topics = null }, id))).WithoutHostPool();
         return brokers.Zip(responses).Where(static pair => pair.Second is { ErrorCode: ErrorCode.None })
             .ToDictionary(static pair => pair.First, static pair => pair.Second!.Results);
     }

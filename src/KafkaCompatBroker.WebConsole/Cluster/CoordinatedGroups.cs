@@ -11,7 +11,7 @@ internal sealed record CoordinatedGroups(
     /// <summary>Null when the broker does not respond.</summary>
     public static async Task<CoordinatedGroups?> SendAsync(ClusterLink link, int broker)
     {
-        if (await link.TrySendAsync<ListGroupsRequest, ListGroupsResponse>(new(), broker).WithoutHostPool() is not { } listed)
+        if (await link.TrySendAsync(new ListGroupsRequest(), broker).WithoutHostPool() is not { } listed)
         {
             return null;
         }
@@ -31,7 +31,7 @@ internal sealed record CoordinatedGroups(
         {
             Groups = names.ToArray(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null }),
         };
-        var response = await link.TrySendAsync<OffsetFetchRequest, OffsetFetchResponse>(request, broker).WithoutHostPool();
+        var response = await link.TrySendAsync(request, broker).WithoutHostPool();
         return from fetched in response?.Groups ?? []
                from topic in fetched.Topics
                from partition in topic.Partitions
@@ -46,8 +46,7 @@ internal sealed record CoordinatedGroups(
             Groups = names.ToArray(static name =>
                 new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
         };
-        var response = await link.TrySendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(request, broker)
-            .WithoutHostPool();
+        var response = await link.TrySendAsync(request, broker).WithoutHostPool();
         return from fetched in response?.Groups ?? []
                from topic in fetched.Topics
                from partition in topic.Partitions

@@ -18,8 +18,8 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
 
     private static async Task<GroupDetails?> OfClassicAsync(ClusterLink link, GroupSummary group)
     {
-        var response = await link.TrySendAsync<DescribeGroupsRequest, DescribeGroupsResponse>(
-            new() { Groups = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
+        var response = await link.TrySendAsync(
+            new DescribeGroupsRequest { Groups = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -31,8 +31,9 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
 
     private static async Task<GroupDetails?> OfConsumersAsync(ClusterLink link, GroupSummary group)
     {
-        var response = await link.TrySendAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
+        var response = await link.TrySendAsync(
+            new ConsumerGroupDescribeRequest { GroupIds = [group.Name], IncludeAuthorizedOperations = true },
+            group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -43,8 +44,9 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
 
     private static async Task<GroupDetails?> OfSharesAsync(ClusterLink link, GroupSummary group)
     {
-        var response = await link.TrySendAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
+        var response = await link.TrySendAsync(
+            new ShareGroupDescribeRequest { GroupIds = [group.Name], IncludeAuthorizedOperations = true },
+            group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members
@@ -55,8 +57,9 @@ internal sealed record GroupDetails(AuthorizedOperations AuthorizedOperations, I
 
     private static async Task<GroupDetails?> OfStreamsAsync(ClusterLink link, GroupSummary group)
     {
-        var response = await link.TrySendAsync<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
-            new() { GroupIds = [group.Name], IncludeAuthorizedOperations = true }, group.Coordinator).WithoutHostPool();
+        var response = await link.TrySendAsync(
+            new StreamsGroupDescribeRequest { GroupIds = [group.Name], IncludeAuthorizedOperations = true },
+            group.Coordinator).WithoutHostPool();
         if (response?.Groups is not [{ ErrorCode: ErrorCode.None } found]) return null;
         IEnumerable<Member> members =
             from member in found.Members

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
@@ -26,8 +25,9 @@ internal static class TransactionStates
         }
 
         data = await link.FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).WithoutHostPool();
-        var response = await link.SendAsync<DescribeProducersRequest, DescribeProducersResponse>(
-            new() { Topics = [new() { Name = partition.Topic, PartitionIndexes = [partition.Index] }] }, partition.Leader)
+        var response = await link.SendAsync(
+            new DescribeProducersRequest { Topics = [new() { Name = partition.Topic, PartitionIndexes = [partition.Index] }] },
+            partition.Leader)
                 .WithoutHostPool();
         Dictionary<long, long> openSince = response.Topics.SelectMany(static topic => topic.Partitions)
             .SelectMany(static described => described.ActiveProducers).Where(static producer => producer.CurrentTxnStartOffset >= 0)

@@ -24,20 +24,18 @@ internal sealed record GroupDescription(string Type, string State, IReadOnlyList
         if (client.CoordinatorPartition(TopicName.GroupMetadata, group) is not { } partition) return null;
         int coordinator = client.LeaderOf(partition);
         // Each type of group has its own API, which does not find groups of the other types.
-        var classic = (await SendAsync<DescribeGroupsRequest, DescribeGroupsResponse>(new() { Groups = [group] })).Groups[0];
+        var classic = (await SendAsync(new DescribeGroupsRequest { Groups = [group] })).Groups[0];
         if (Exists(classic.ErrorCode)) return Of(classic);
-        var consumer =
-            (await SendAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(new() { GroupIds = [group] })).Groups[0];
+        var consumer = (await SendAsync(new ConsumerGroupDescribeRequest { GroupIds = [group] })).Groups[0];
         if (Exists(consumer.ErrorCode)) return Of(consumer);
-        var share = (await SendAsync<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(new() { GroupIds = [group] })).Groups[0];
+        var share = (await SendAsync(new ShareGroupDescribeRequest { GroupIds = [group] })).Groups[0];
         if (Exists(share.ErrorCode)) return Of(share);
-        var streams = (await SendAsync<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(new() { GroupIds = [group] })).Groups[0];
+        var streams = (await SendAsync(new StreamsGroupDescribeRequest { GroupIds = [group] })).Groups[0];
         return Exists(streams.ErrorCode) ? Of(streams) : null;
 
-        NodeTaskAwaiter<TResponse> SendAsync<TRequest, TResponse>(TRequest request)
-            where TRequest : IRequest<TRequest>
+        NodeTaskAwaiter<TResponse> SendAsync<TResponse>(IRequestFor<TResponse> request)
             where TResponse : IMessage<TResponse> =>
-            client.SendAsync<TRequest, TResponse>(request, coordinator).WithoutHostPool();
+            client.SendAsync(request, coordinator).WithoutHostPool();
 
         bool Exists(ErrorCode error)
         {

@@ -73,8 +73,9 @@ internal sealed class GroupWaits(LocalClient client, string group)
     {
         OffsetFetchRequest.OffsetFetchRequestTopics[] topics = partitions.ByTopic(
             static (name, indexes) => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = name, PartitionIndexes = indexes });
-        OffsetFetchResponse response = await client.SendAsync<OffsetFetchRequest, OffsetFetchResponse>(
-            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator(), TopicNamesVersion).WithoutHostPool();
+        OffsetFetchResponse response = await client.SendAsync(
+            new OffsetFetchRequest { Groups = [new() { GroupId = group, Topics = topics }] },
+            Coordinator(), TopicNamesVersion).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
         return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
             .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.CommittedOffset);
@@ -84,8 +85,9 @@ internal sealed class GroupWaits(LocalClient client, string group)
     {
         var topics = partitions.ByTopic(static (name, indexes) =>
             new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic { TopicName = name, Partitions = indexes });
-        var response = await client.SendAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-            new() { Groups = [new() { GroupId = group, Topics = topics }] }, Coordinator()).WithoutHostPool();
+        var response = await client.SendAsync(
+            new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = topics }] },
+            Coordinator()).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
         return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
             .Where(static partition => partition.ErrorCode == ErrorCode.None)

@@ -49,8 +49,8 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
         async Task FindAsync()
         {
             if (client.Image.Topic(topic) is not null) return;
-            FindCoordinatorResponse response = await client.SendAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-                new() { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).WithoutHostPool();
+            FindCoordinatorResponse response = await client.SendAsync(
+                new FindCoordinatorRequest { KeyType = (sbyte)kind, CoordinatorKeys = [key] }).WithoutHostPool();
             LocalClient.Check(response.Coordinators[0].ErrorCode, $"Topic {topic}");
         }
     }
@@ -68,8 +68,7 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
         {
             Topics = [new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Replicas = replicas }] }],
         };
-        var response = await client.SendAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(request)
-            .WithoutHostPool();
+        var response = await client.SendAsync(request).WithoutHostPool();
         LocalClient.Check(response.ErrorCode, $"Partition {partition}", response.ErrorMessage);
         var result = response.Responses[0].Partitions[0];
         LocalClient.Check(result.ErrorCode, $"Partition {partition}", result.ErrorMessage);
@@ -77,8 +76,10 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
 
     private async Task ElectAsync(TopicPartition partition)
     {
-        ElectLeadersResponse response = await client.SendAsync<ElectLeadersRequest, ElectLeadersResponse>(
-            new() { TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }] }).WithoutHostPool();
+        ElectLeadersResponse response = await client.SendAsync(new ElectLeadersRequest
+        {
+            TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }],
+        }).WithoutHostPool();
         LocalClient.Check(response.ErrorCode, $"Partition {partition}");
         var result = response.ReplicaElectionResults[0].PartitionResult[0];
         if (result.ErrorCode == ErrorCode.ElectionNotNeeded) return;

@@ -71,15 +71,14 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
     /// <param name="request">The request.</param>
     /// <param name="nodeId">The node that handles it; null for any.</param>
     /// <param name="highest">The newest version to use.</param>
-    public async Task<TResponse> SendAsync<TRequest, TResponse>(TRequest request, int? nodeId = null, short highest = short.MaxValue)
-        where TRequest : IRequest<TRequest>
+    public async Task<TResponse> SendAsync<TResponse>(IRequestFor<TResponse> request, int? nodeId = null, short highest = short.MaxValue)
         where TResponse : IMessage<TResponse>
     {
         LocalNode node = nodeId is null ? Newest : nodes.FirstOrDefault(node => node.IsRunning && node.Config.NodeId == nodeId)
             ?? throw new RetriableException($"Broker {nodeId} is not running.");
         BrokerServer server = node.Server!;
-        HandlerEntry handler = server.Handlers.Find(TRequest.ApiKey)!;
-        RequestContext context = CreateContext(node, TRequest.ApiKey, Math.Min(highest, handler.Versions.Highest));
+        HandlerEntry handler = server.Handlers.Find(request.ApiKey)!;
+        RequestContext context = CreateContext(node, request.ApiKey, Math.Min(highest, handler.Versions.Highest));
         try
         {
             // On a thread of its own, so that the timeout also ends a handler that blocks.
@@ -89,12 +88,12 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
         }
         catch (Exception cause) when (cause is TimeoutException or CloseConnectionException or IOException || server.IsStopped)
         {
-            throw new RetriableException($"Broker {server.NodeId} did not respond to {TRequest.ApiKey}: {cause.Message}", cause);
+            throw new RetriableException($"Broker {server.NodeId} did not respond to {request.ApiKey}: {cause.Message}", cause);
         }
     }
 
-    Task<TResponse> IBrokerConnections.CallAsync<TRequest, TResponse>(
-        int brokerId, TRequest request, TimeSpan timeout, ReusedFrame? frame) => SendAsync<TRequest, TResponse>(request, brokerId);
+    Task<TResponse> IBrokerConnections.CallAsync<TResponse>(
+        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame) => SendAsync(request, brokerId);
 
     // There is no connection.
     void IBrokerConnections.Drop(int brokerId)

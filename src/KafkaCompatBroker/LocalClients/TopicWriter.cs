@@ -32,8 +32,7 @@ internal sealed class TopicWriter(LocalClient client, string topic)
         async Task PrepareAsync()
         {
             partitions = await CountPartitionsAsync().WithoutHostPool();
-            producer = await client.SendAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null })
-                .WithoutHostPool();
+            producer = await client.SendAsync(new InitProducerIdRequest { TransactionalId = null }).WithoutHostPool();
             LocalClient.Check(producer.ErrorCode, "The producer id");
         }
     }
@@ -84,7 +83,7 @@ internal sealed class TopicWriter(LocalClient client, string topic)
                 TimeoutMs = RequestTimeoutMs,
                 Topics = [new() { Name = topic, NumPartitions = -1, ReplicationFactor = -1 }],
             };
-            var result = (await client.SendAsync<CreateTopicsRequest, CreateTopicsResponse>(request).WithoutHostPool()).Topics[0];
+            var result = (await client.SendAsync(request).WithoutHostPool()).Topics[0];
             ErrorCode error = result.ErrorCode == ErrorCode.TopicAlreadyExists ? ErrorCode.None : result.ErrorCode;
             LocalClient.Check(error, $"Topic {topic}", result.ErrorMessage);
         }

@@ -66,15 +66,14 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
                 Salt = salt,
                 SaltedPassword = hash.Salt(user.Value, salt, ScramIterations),
             };
-        var response = await client.SendAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
-            new() { Upsertions = [.. upsertions] }).WithoutHostPool();
+        var response = await client.SendAsync(new AlterUserScramCredentialsRequest { Upsertions = [.. upsertions] }).WithoutHostPool();
         foreach (var result in response.Results) LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
     }
 
     private async Task StoreAclsAsync()
     {
         CreateAclsRequest request = new() { Creations = [.. options.Acls.SelectMany(Describe)] };
-        CreateAclsResponse response = await client.SendAsync<CreateAclsRequest, CreateAclsResponse>(request).WithoutHostPool();
+        CreateAclsResponse response = await client.SendAsync(request).WithoutHostPool();
         foreach ((var acl, var result) in request.Creations.Zip(response.Results))
         {
             LocalClient.Check(result.ErrorCode, $"The ACL of {acl.Principal} on {acl.ResourceName}", result.ErrorMessage);

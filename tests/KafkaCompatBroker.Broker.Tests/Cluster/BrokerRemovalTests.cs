@@ -15,8 +15,8 @@ public class BrokerRemovalTests
         using TestClient leaving = await cluster.Brokers[1].ConnectAsync();
         using TestClient staying = await cluster.Brokers[0].ConnectAsync();
 
-        IncrementalAlterConfigsResponse cordoned = await leaving.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new()
+        IncrementalAlterConfigsResponse cordoned = await leaving.CallAsync(
+            new IncrementalAlterConfigsRequest
             {
                 Resources = [new() { ResourceType = 4, ResourceName = "2", Configs = [new() { Name = "cordoned.log.dirs", Value = "*" }] }],
             }, 1);
@@ -24,8 +24,8 @@ public class BrokerRemovalTests
         await UntilAsync(async () => await CheckPlacementAsync(staying) == ErrorCode.InvalidReplicationFactor);
 
         AlterPartitionReassignmentsResponse moved =
-            await staying.CallAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-                new()
+            await staying.CallAsync(
+                new AlterPartitionReassignmentsRequest
                 {
                     Topics =
                         [new() { Name = "t", Partitions = [.. Enumerable.Range(0, Partitions).Select(Move)] }],
@@ -36,8 +36,7 @@ public class BrokerRemovalTests
             && all.All(static partition => partition is { LeaderId: 1, ReplicaNodes: [1] }));
 
         await cluster.Brokers[1].Server.StopAsync();
-        UnregisterBrokerResponse removed = await staying.CallAsync<UnregisterBrokerRequest, UnregisterBrokerResponse>(
-            new() { BrokerId = 2 }, 0);
+        UnregisterBrokerResponse removed = await staying.CallAsync(new UnregisterBrokerRequest { BrokerId = 2 }, 0);
         Assert.Equal(ErrorCode.None, removed.ErrorCode);
         await UntilAsync(async () => (await DescribeAsync(staying)).Brokers is [{ NodeId: 1 }]);
         await cluster.Brokers[0].CreateTopicAsync("after", Partitions);
@@ -47,10 +46,11 @@ public class BrokerRemovalTests
         new() { PartitionIndex = index, Replicas = [1] };
 
     private static Task<MetadataResponse> DescribeAsync(TestClient client) =>
-        client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = "t" }] }, 12);
+        client.CallAsync(new MetadataRequest { Topics = [new() { Name = "t" }] }, 12);
 
     private static async Task<ErrorCode> CheckPlacementAsync(TestClient client) =>
-        (await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { ValidateOnly = true, Topics = [new() { Name = "both", NumPartitions = 1, ReplicationFactor = 2 }] }, 7))
+        (await client.CallAsync(
+            new CreateTopicsRequest { ValidateOnly = true, Topics = [new() { Name = "both", NumPartitions = 1, ReplicationFactor = 2 }] },
+            7))
             .Topics[0].ErrorCode;
 }

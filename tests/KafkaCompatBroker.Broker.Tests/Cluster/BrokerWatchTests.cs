@@ -68,8 +68,8 @@ public sealed class BrokerWatchTests
         // The next controller watches only the brokers that it has seen alive.
         foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
-        DescribeQuorumResponse described = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-            new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] }, 0);
+        DescribeQuorumResponse described = await client.CallAsync(
+            new DescribeQuorumRequest { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] }, 0);
         int leader = described.Topics[0].Partitions[0].LeaderId;
 
         await quorum.Nodes[leader - 1].Server.KillAsync();
@@ -88,14 +88,13 @@ public sealed class BrokerWatchTests
         using FakeFollower dead = await FakeFollower.StartAsync(2, node, listens: true);
         await AcceptProbeAsync(dead);
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-            new() { ClientSoftwareName = software, ClientSoftwareVersion = "2.15.1" }, 3);
+        await client.CallAsync(new ApiVersionsRequest { ClientSoftwareName = software, ClientSoftwareVersion = "2.15.1" }, 3);
         dead.Dispose();
         await BrokersWithoutAsync(node, dead.Id);
 
-        MetadataResponse ofTopic = await client.CallAsync<MetadataRequest, MetadataResponse>(
-            new() { Topics = [new() { Name = "t" }], AllowAutoTopicCreation = false }, 13);
-        MetadataResponse ofCluster = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 13);
+        MetadataResponse ofTopic = await client.CallAsync(
+            new MetadataRequest { Topics = [new() { Name = "t" }], AllowAutoTopicCreation = false }, 13);
+        MetadataResponse ofCluster = await client.CallAsync(new MetadataRequest { Topics = [] }, 13);
 
         Assert.Equal(isNamed, ofTopic.Brokers.Any(broker => broker.NodeId == dead.Id));
         Assert.Equal(1, Assert.Single(ofCluster.Brokers).NodeId);
@@ -109,7 +108,7 @@ public sealed class BrokerWatchTests
     private static async Task<int[]> BrokersAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12);
+        MetadataResponse response = await client.CallAsync(new MetadataRequest { Topics = [] }, 12);
         return [.. response.Brokers.Select(static broker => broker.NodeId)];
     }
 }

@@ -112,8 +112,8 @@ public sealed class DirectoryFailureTests
     {
         using TestClient client = await broker.ConnectAsync();
         await ProduceAsync(broker, "t", partition, ErrorCode.KafkaStorageError);
-        FetchResponse fetched = await client.CallAsync<FetchRequest, FetchResponse>(
-            new()
+        FetchResponse fetched = await client.CallAsync(
+            new FetchRequest
             {
                 ReplicaId = -1,
                 MaxBytes = 1000,
@@ -124,23 +124,23 @@ public sealed class DirectoryFailureTests
             }]
             }, 11);
         Assert.Equal(ErrorCode.KafkaStorageError, fetched.Responses[0].Partitions[0].ErrorCode);
-        ListOffsetsResponse listed = await client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new()
+        ListOffsetsResponse listed = await client.CallAsync(
+            new ListOffsetsRequest
             {
                 ReplicaId = -1,
                 Topics =
                     [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
             }, 7);
         Assert.Equal(ErrorCode.KafkaStorageError, listed.Topics[0].Partitions[0].ErrorCode);
-        DeleteRecordsResponse deleted = await client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new()
+        DeleteRecordsResponse deleted = await client.CallAsync(
+            new DeleteRecordsRequest
             {
                 TimeoutMs = 10_000,
                 Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Offset = 0 }] }],
             }, 2);
         Assert.Equal(ErrorCode.KafkaStorageError, deleted.Topics[0].Partitions[0].ErrorCode);
-        OffsetForLeaderEpochResponse ended = await client.CallAsync<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(
-            new()
+        OffsetForLeaderEpochResponse ended = await client.CallAsync(
+            new OffsetForLeaderEpochRequest
             {
                 ReplicaId = -2,
                 Topics = [new() { Topic = "t", Partitions = [new() { Partition = partition, CurrentLeaderEpoch = -1 }] }],
@@ -172,7 +172,7 @@ public sealed class DirectoryFailureTests
     private static async Task WaitAsync(TestClient client, string topic, Func<MetadataResponse.MetadataResponsePartition, bool> isRight)
     {
         await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = topic }] }, 9),
+            () => client.CallAsync(new MetadataRequest { Topics = [new() { Name = topic }] }, 9),
             response => response.Topics[0].Partitions is { Length: Partitions } partitions && partitions.All(isRight),
             static response => string.Join(" | ", response.Topics[0].Partitions.Select(static partition =>
                 $"{partition.PartitionIndex}: leader {partition.LeaderId}, in sync {string.Join(',', partition.IsrNodes)}, offline "
@@ -182,8 +182,8 @@ public sealed class DirectoryFailureTests
     private static async Task CreateAsync(TestBroker broker, string topic, int[][] replicas)
     {
         using TestClient client = await broker.ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        CreateTopicsResponse response = await client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =
@@ -206,8 +206,8 @@ public sealed class DirectoryFailureTests
     private static async Task<long> ProduceAsync(TestBroker broker, string topic, int partition, ErrorCode expected, short acks = 1)
     {
         using TestClient client = await broker.ConnectAsync();
-        ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await client.CallAsync(
+            new ProduceRequest
             {
                 Acks = acks,
                 TimeoutMs = 10_000,

@@ -45,8 +45,8 @@ internal sealed class FakeFollower : IDisposable
 
     public async Task RegisterAsync(string clusterId)
     {
-        BrokerRegistrationResponse response = await _controller.CallAsync<BrokerRegistrationRequest, BrokerRegistrationResponse>(
-            new()
+        BrokerRegistrationResponse response = await _controller.CallAsync(
+            new BrokerRegistrationRequest
             {
                 BrokerId = Id,
                 Rack = $"rack-{Id}",
@@ -69,8 +69,8 @@ internal sealed class FakeFollower : IDisposable
     /// <summary>Sends a heartbeat that unfences the broker, or requests fencing or shutdown.</summary>
     public async Task HeartbeatAsync(bool wantsFence = false, bool wantsShutDown = false)
     {
-        BrokerHeartbeatResponse response = await _controller.CallAsync<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(
-            new()
+        BrokerHeartbeatResponse response = await _controller.CallAsync(
+            new BrokerHeartbeatRequest
             {
                 BrokerId = Id,
                 BrokerEpoch = Epoch,
@@ -85,8 +85,8 @@ internal sealed class FakeFollower : IDisposable
         Uuid topic, long offset, int waitMs = 0, int leaderEpoch = 0, int lastEpoch = -1, long? brokerEpoch = null, long logStart = 0,
         int? replicaId = null)
     {
-        FetchResponse response = await _leader.CallAsync<FetchRequest, FetchResponse>(
-            new()
+        FetchResponse response = await _leader.CallAsync(
+            new FetchRequest
             {
                 ReplicaState = new() { ReplicaId = replicaId ?? Id, ReplicaEpoch = brokerEpoch ?? Epoch },
                 MaxWaitMs = waitMs,

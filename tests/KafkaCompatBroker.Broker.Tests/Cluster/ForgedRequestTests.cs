@@ -41,8 +41,8 @@ public class ForgedRequestTests
     {
         foreach (bool isPreVote in (bool[])[false, true])
         {
-            VoteResponse response = await client.CallAsync<VoteRequest, VoteResponse>(
-                new()
+            VoteResponse response = await client.CallAsync(
+                new VoteRequest
                 {
                     ClusterId = clusterId,
                     Topics =
@@ -75,11 +75,11 @@ public class ForgedRequestTests
                 .Select(static i => new VoteRequest.TopicData { TopicName = Log, Partitions = [new() { PartitionIndex = i }] })];
         Assert.Equal(
             ErrorCode.InvalidRequest,
-            (await client.CallAsync<VoteRequest, VoteResponse>(new() { ClusterId = clusterId, Topics = many }, 2)).ErrorCode);
+            (await client.CallAsync(new VoteRequest { ClusterId = clusterId, Topics = many }, 2)).ErrorCode);
         foreach (int leader in quorum.CurrentVoters.Select(static voter => voter.ReplicaId).Where(id => id != quorum.LeaderId))
         {
-            BeginQuorumEpochResponse begun = await client.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
-                new()
+            BeginQuorumEpochResponse begun = await client.CallAsync(
+                new BeginQuorumEpochRequest
                 {
                     ClusterId = clusterId,
                     Topics = [new() { TopicName = Log, Partitions = [new() { LeaderId = leader, LeaderEpoch = quorum.LeaderEpoch }] }],
@@ -97,15 +97,14 @@ public class ForgedRequestTests
         {
             Assert.Equal(
                 ErrorCode.InvalidRequest,
-                (await client.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
-                    new() { ClusterId = clusterId, Topics = topics }, 1)).ErrorCode);
+                (await client.CallAsync(new FetchSnapshotRequest { ClusterId = clusterId, Topics = topics }, 1)).ErrorCode);
         }
 
         foreach ((long offset, long position, int bytesMax) in ((long, long, int)[])[(-1, 0, 1), (long.MaxValue, 0, int.MaxValue),
             (0, -1, int.MinValue), (0, long.MaxValue, 0)])
         {
-            FetchSnapshotResponse response = await client.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(
-                new()
+            FetchSnapshotResponse response = await client.CallAsync(
+                new FetchSnapshotRequest
                 {
                     ClusterId = clusterId,
                     ReplicaId = Stranger,
@@ -126,8 +125,8 @@ public class ForgedRequestTests
         foreach ((int ofLeader, long offset, int lastEpoch) in ((int, long, int)[])[(int.MaxValue, 0, 0), (-1, 0, 0), (epoch, -1, 0),
             (epoch, long.MinValue, epoch), (epoch, 5, int.MaxValue)])
         {
-            FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
-                new()
+            FetchResponse response = await client.CallAsync(
+                new FetchRequest
                 {
                     ClusterId = clusterId,
                     MaxWaitMs = 0,
@@ -143,11 +142,10 @@ public class ForgedRequestTests
             Assert.NotEqual(ErrorCode.None, response.Responses[0].Partitions[0].ErrorCode);
         }
 
-        Assert.Equal(
-            ErrorCode.InvalidRequest, (await client.CallAsync<FetchRequest, FetchResponse>(new() { ClusterId = clusterId }, 17)).ErrorCode);
+        Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync(new FetchRequest { ClusterId = clusterId }, 17)).ErrorCode);
         Assert.Equal(
             ErrorCode.InconsistentClusterId,
-            (await client.CallAsync<FetchRequest, FetchResponse>(new() { ClusterId = "another" }, 17)).ErrorCode);
+            (await client.CallAsync(new FetchRequest { ClusterId = "another" }, 17)).ErrorCode);
     }
 
     private static async Task SendVoterChangesAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)
@@ -161,11 +159,11 @@ public class ForgedRequestTests
             Listeners = [new() { Name = "CONTROLLER", Host = "stranger", Port = 1 }],
             KRaftVersionFeature = new() { MinSupportedVersion = 0, MaxSupportedVersion = 1 },
         };
-        Assert.NotEqual(ErrorCode.None, (await client.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(update, 0)).ErrorCode);
+        Assert.NotEqual(ErrorCode.None, (await client.CallAsync(update, 0)).ErrorCode);
         update.VoterId = quorum.LeaderId;
-        Assert.NotEqual(ErrorCode.None, (await client.CallAsync<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(update, 0)).ErrorCode);
+        Assert.NotEqual(ErrorCode.None, (await client.CallAsync(update, 0)).ErrorCode);
         RemoveRaftVoterRequest remove = new() { ClusterId = clusterId, VoterId = quorum.LeaderId, VoterDirectoryId = OtherDirectory };
-        Assert.NotEqual(ErrorCode.None, (await client.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
+        Assert.NotEqual(ErrorCode.None, (await client.CallAsync(remove, 0)).ErrorCode);
     }
 
     /// <summary>A client listener does not serve quorum requests: it closes the connection.</summary>
@@ -177,8 +175,7 @@ public class ForgedRequestTests
         await RefusedAsync(new FetchSnapshotRequest { ClusterId = clusterId }, 1);
         await RefusedAsync(new BrokerRegistrationRequest { ClusterId = clusterId, BrokerId = Stranger }, 4);
 
-        async Task RefusedAsync<TRequest>(TRequest request, short version)
-            where TRequest : IRequest<TRequest>
+        async Task RefusedAsync<TResponse>(IRequestFor<TResponse> request, short version)
         {
             using TestClient client = await node.ConnectAsync();
             await client.SendAsync(request, version);
@@ -189,8 +186,8 @@ public class ForgedRequestTests
     private static async Task<DescribeQuorumResponse.PartitionData> DescribeAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        DescribeQuorumResponse response = await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-            new() { Topics = [new() { TopicName = Log, Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
+        DescribeQuorumResponse response = await client.CallAsync(
+            new DescribeQuorumRequest { Topics = [new() { TopicName = Log, Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
         return response.Topics[0].Partitions[0];
     }
 }

@@ -24,8 +24,8 @@ public sealed class LargeSessionTests
 
         await ProduceToEachAsync(client);
         await ProduceToEachAsync(client);
-        DeleteRecordsResponse deleted = await client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = TimeoutMs, Topics = [new() { Name = "t", Partitions = [new() { Offset = 1 }] }] }, 2);
+        DeleteRecordsResponse deleted = await client.CallAsync(
+            new DeleteRecordsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = "t", Partitions = [new() { Offset = 1 }] }] }, 2);
 
         Assert.Equal((ErrorCode.None, 1), (deleted.Topics[0].Partitions[0].ErrorCode, deleted.Topics[0].Partitions[0].LowWatermark));
     }
@@ -41,7 +41,7 @@ public sealed class LargeSessionTests
                 TopicData = [new() { Name = "t", PartitionData = [new() { Index = index, Records = Batches.Of("a") }] }],
             };
             Assert.Equal(ErrorCode.None, await UntilAsync(
-                async () => (await client.CallAsync<ProduceRequest, ProduceResponse>(request, 9))
+                async () => (await client.CallAsync(request, 9))
                     .Responses[0].PartitionResponses[0].ErrorCode,
                 static error => error is ErrorCode.None or ErrorCode.RequestTimedOut));
         }

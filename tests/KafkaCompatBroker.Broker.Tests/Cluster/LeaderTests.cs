@@ -161,8 +161,8 @@ public sealed class LeaderTests : IAsyncLifetime
 
     private async Task ConfigureAsync(sbyte resourceType, string name, string property, string? value)
     {
-        IncrementalAlterConfigsResponse response = await _client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new()
+        IncrementalAlterConfigsResponse response = await _client.CallAsync(
+            new IncrementalAlterConfigsRequest
             {
                 Resources =
                 [
@@ -201,8 +201,8 @@ public sealed class LeaderTests : IAsyncLifetime
 
     private async Task<FetchResponse.PartitionData> ReadAsync(string rack, long offset)
     {
-        FetchResponse response = await _client.CallAsync<FetchRequest, FetchResponse>(
-            new()
+        FetchResponse response = await _client.CallAsync(
+            new FetchRequest
             {
                 MaxBytes = 1 << 20,
                 RackId = rack,
@@ -226,8 +226,8 @@ public sealed class LeaderTests : IAsyncLifetime
         }, _log);
         _client = await _node.ConnectAsync();
         _follower = await FakeFollower.StartAsync(FollowerId, _node);
-        CreateTopicsResponse created = await _client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        CreateTopicsResponse created = await _client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =
@@ -257,8 +257,8 @@ public sealed class LeaderTests : IAsyncLifetime
     private async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(short acks, int timeoutMs, params string[] values)
     {
         using TestClient producer = await _node.ConnectAsync();
-        ProduceResponse response = await producer.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await producer.CallAsync(
+            new ProduceRequest
             {
                 Acks = acks,
                 TimeoutMs = timeoutMs,
@@ -270,15 +270,16 @@ public sealed class LeaderTests : IAsyncLifetime
     private async Task<DeleteRecordsResponse.DeleteRecordsPartitionResult> DeleteAsync(long offset, int timeoutMs)
     {
         using TestClient client = await _node.ConnectAsync();
-        DeleteRecordsResponse response = await client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = timeoutMs, Topics = [new() { Name = Topic, Partitions = [new() { Offset = offset }] }] }, 2);
+        DeleteRecordsResponse response = await client.CallAsync(
+            new DeleteRecordsRequest { TimeoutMs = timeoutMs, Topics = [new() { Name = Topic, Partitions = [new() { Offset = offset }] }] },
+            2);
         return response.Topics[0].Partitions[0];
     }
 
     private async Task<long> EndAsync()
     {
-        ListOffsetsResponse response = await _client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new()
+        ListOffsetsResponse response = await _client.CallAsync(
+            new ListOffsetsRequest
             {
                 ReplicaId = -1,
                 Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
@@ -288,8 +289,7 @@ public sealed class LeaderTests : IAsyncLifetime
 
     private async Task<string> IsrAsync()
     {
-        MetadataResponse response = await _client.CallAsync<MetadataRequest, MetadataResponse>(
-            new() { Topics = [new() { Name = Topic }] }, 12);
+        MetadataResponse response = await _client.CallAsync(new MetadataRequest { Topics = [new() { Name = Topic }] }, 12);
         return string.Join(',', response.Topics[0].Partitions[0].IsrNodes.Order());
     }
 

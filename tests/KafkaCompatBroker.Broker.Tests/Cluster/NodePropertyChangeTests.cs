@@ -45,7 +45,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         {
             Resources = [new() { ResourceType = BrokerResource, ResourceName = node, Configs = [new() { Name = name, Value = value }] }],
         };
-        return (await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(request, 1)).Responses[0].ErrorCode;
+        return (await client.CallAsync(request, 1)).Responses[0].ErrorCode;
     }
 
     /// <summary>Returns the property as the broker describes it once it has applied the change.</summary>
@@ -54,8 +54,11 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, await AlterAsync(BrokerPort, node, name, value));
         using TestClient client = await TestClient.ConnectAsync(BrokerPort);
         DescribeConfigsResponse described = await UntilAsync(
-            () => client.CallAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
-                new() { Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }] }, 4),
+            () => client.CallAsync(
+                new DescribeConfigsRequest
+                {
+                    Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }],
+                }, 4),
             response => response.Results[0].Configs.Any(result => result.Value == value));
         return described.Results[0].Configs[0];
     }

@@ -20,7 +20,7 @@ public class QuorumTests
 
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
         MetadataResponse metadata = await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12), static seen => seen.Topics.Length == 9);
+            () => client.CallAsync(new MetadataRequest { Topics = null }, 12), static seen => seen.Topics.Length == 9);
         Assert.All(
             metadata.Topics,
             static topic => Assert.Equal([1, 2, 3], topic.Partitions.Select(static partition => partition.ReplicaNodes[0]).Order()));
@@ -42,12 +42,11 @@ public class QuorumTests
             VoterDirectoryId = joining.ReplicaDirectoryId,
             Listeners = [new() { Name = "CONTROLLER", Host = "127.0.0.1", Port = (ushort)second.Server.Endpoints["CONTROLLER"].Port }],
         };
-        Assert.Equal(ErrorCode.None, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await client.CallAsync(add, 1)).ErrorCode);
         Assert.Equal([1, 2], (await DescribeAsync(second)).CurrentVoters.Select(static voter => voter.ReplicaId));
-        Assert.Equal(ErrorCode.DuplicateVoter, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.DuplicateVoter, (await client.CallAsync(add, 1)).ErrorCode);
         add.ClusterId = "another";
-        Assert.Equal(
-            ErrorCode.InconsistentClusterId, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.InconsistentClusterId, (await client.CallAsync(add, 1)).ErrorCode);
         await second.CreateTopicAsync("of-two");
         Assert.Equal(ErrorCode.InvalidRequest, await UnregisterAsync(client, 2));
 
@@ -55,7 +54,7 @@ public class QuorumTests
         RemoveRaftVoterRequest remove = new() { ClusterId = quorum.ClusterId, VoterId = 1, VoterDirectoryId = first.ReplicaDirectoryId };
         // Not through the other node: it would retry if it learned of the leader's resignation before the response.
         using TestClient leaving = await quorum.Nodes[0].ConnectAsync();
-        Assert.Equal(ErrorCode.None, (await leaving.CallAsync<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(remove, 0)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await leaving.CallAsync(remove, 0)).ErrorCode);
         await second.CreateTopicAsync("of-one");
         DescribeQuorumResponse.PartitionData alone = await DescribeAsync(second);
         Assert.Equal((2, 2), (alone.LeaderId, Assert.Single(alone.CurrentVoters).ReplicaId));
@@ -83,7 +82,7 @@ public class QuorumTests
             Listeners = [new() { Name = "CONTROLLER", Host = "localhost", Port = port }],
         };
         using TestClient client = await quorum.Nodes[0].ConnectAsync();
-        Assert.Equal(ErrorCode.None, (await client.CallAsync<AddRaftVoterRequest, AddRaftVoterResponse>(add, 1)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await client.CallAsync(add, 1)).ErrorCode);
 
         if (!isReachable) await log.FindAsync($"controller 2 at {closed}");
         await UntilAsync(
@@ -120,7 +119,7 @@ public class QuorumTests
         TestBroker late = quorum.Prepare(trimmed);
         await late.RunAsync();
         using TestClient client = await late.ConnectAsync();
-        MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
+        MetadataResponse metadata = await client.CallAsync(new MetadataRequest { Topics = null }, 12);
         Assert.Equal(60, metadata.Topics.Length);
         string copy = Path.Combine(late.Directory, "data", "__cluster_metadata-0");
         Assert.Empty(Directory.GetFiles(copy, "00000000000000000000.log"));
@@ -138,15 +137,15 @@ public class QuorumTests
             using TestClient client = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
             foreach (int epoch in (int[])[int.MinValue, -1, 0, before.LeaderEpoch, before.LeaderEpoch + 1, int.MaxValue])
             {
-                BeginQuorumEpochResponse begun = await client.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
-                    new()
+                BeginQuorumEpochResponse begun = await client.CallAsync(
+                    new BeginQuorumEpochRequest
                     {
                         ClusterId = quorum.ClusterId,
                         Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { LeaderId = 77, LeaderEpoch = epoch }] }],
                     }, 1);
                 Assert.NotEqual(ErrorCode.None, begun.Topics[0].Partitions[0].ErrorCode);
-                EndQuorumEpochResponse ended = await client.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(
-                    new()
+                EndQuorumEpochResponse ended = await client.CallAsync(
+                    new EndQuorumEpochRequest
                     {
                         ClusterId = quorum.ClusterId,
                         Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { LeaderId = 77, LeaderEpoch = epoch }] }],
@@ -154,18 +153,15 @@ public class QuorumTests
                 Assert.NotEqual(ErrorCode.None, ended.Topics[0].Partitions[0].ErrorCode);
             }
 
-            Assert.Equal(
-                ErrorCode.InvalidRequest, (await client.CallAsync<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(new(), 1)).ErrorCode);
-            Assert.Equal(
-                ErrorCode.InvalidRequest, (await client.CallAsync<EndQuorumEpochRequest, EndQuorumEpochResponse>(new(), 1)).ErrorCode);
-            Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync<VoteRequest, VoteResponse>(new(), 2)).ErrorCode);
-            Assert.Equal(
-                ErrorCode.InvalidRequest, (await client.CallAsync<FetchSnapshotRequest, FetchSnapshotResponse>(new(), 1)).ErrorCode);
+            Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync(new BeginQuorumEpochRequest(), 1)).ErrorCode);
+            Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync(new EndQuorumEpochRequest(), 1)).ErrorCode);
+            Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync(new VoteRequest(), 2)).ErrorCode);
+            Assert.Equal(ErrorCode.InvalidRequest, (await client.CallAsync(new FetchSnapshotRequest(), 1)).ErrorCode);
             Assert.Equal(
                 ErrorCode.InconsistentClusterId,
-                (await client.CallAsync<VoteRequest, VoteResponse>(new() { ClusterId = "another" }, 2)).ErrorCode);
-            VoteResponse vote = await client.CallAsync<VoteRequest, VoteResponse>(
-                new()
+                (await client.CallAsync(new VoteRequest { ClusterId = "another" }, 2)).ErrorCode);
+            VoteResponse vote = await client.CallAsync(
+                new VoteRequest
                 {
                     ClusterId = quorum.ClusterId,
                     Topics =
@@ -185,7 +181,7 @@ public class QuorumTests
     }
 
     private static async Task<ErrorCode> UnregisterAsync(TestClient client, int id) =>
-        (await client.CallAsync<UnregisterControllerRequest, UnregisterControllerResponse>(new() { ControllerId = id }, 0)).ErrorCode;
+        (await client.CallAsync(new UnregisterControllerRequest { ControllerId = id }, 0)).ErrorCode;
 
     private static async Task<DescribeQuorumResponse.ReplicaState> ObserverAsync(TestBroker node, int id) => (await UntilAsync(
         async () => (await DescribeAsync(node)).Observers.FirstOrDefault(observer => observer.ReplicaId == id),
@@ -197,7 +193,9 @@ public class QuorumTests
     private static async Task<DescribeQuorumResponse> DescribeWithNodesAsync(TestBroker node)
     {
         using TestClient client = await node.ConnectAsync();
-        return await client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-            new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
+        return await client.CallAsync(new DescribeQuorumRequest
+        {
+            Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }],
+        }, 2);
     }
 }

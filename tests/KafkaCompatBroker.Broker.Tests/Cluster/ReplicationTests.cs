@@ -41,8 +41,7 @@ public sealed class ReplicationTests
             using TestClient client = await broker.ConnectAsync();
             await UntilAsync(async () =>
             {
-                DescribeProducersResponse response = await client.CallAsync<DescribeProducersRequest, DescribeProducersResponse>(
-                    request, 0);
+                DescribeProducersResponse response = await client.CallAsync(request, 0);
                 return response.Topics[0].Partitions[0] is
                 {
                     ErrorCode: ErrorCode.None,
@@ -101,8 +100,7 @@ public sealed class ReplicationTests
         if (!isClean) File.Delete(Path.Combine(cluster.Brokers[1].Directory, "data", ".kafka_cleanshutdown"));
         using (TestClient client = await cluster.Brokers[0].ConnectAsync())
         {
-            DeleteTopicsResponse deleted = await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-                new() { TopicNames = ["t"], TimeoutMs = 10_000 }, 5);
+            DeleteTopicsResponse deleted = await client.CallAsync(new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 10_000 }, 5);
             Assert.Equal(ErrorCode.None, deleted.Responses[0].ErrorCode);
         }
 
@@ -167,7 +165,7 @@ public sealed class ReplicationTests
         await EqualAsync(cluster, "t-0", records: 1);
 
         using TestClient client = await cluster.Brokers[1].ConnectAsync();
-        await client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["t"], TimeoutMs = 10_000 }, 5);
+        await client.CallAsync(new DeleteTopicsRequest { TopicNames = ["t"], TimeoutMs = 10_000 }, 5);
 
         await UntilAsync(() => cluster.Brokers.All(static broker => !Directory.Exists(Path.Combine(broker.Directory, "data", "t-0"))));
     }
@@ -182,8 +180,8 @@ public sealed class ReplicationTests
 
         using TestClient client = await cluster.Brokers[2].ConnectAsync();
         AlterPartitionReassignmentsResponse response =
-            await client.CallAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            new()
+            await client.CallAsync(
+            new AlterPartitionReassignmentsRequest
             {
                 TimeoutMs = 10_000,
                 Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Replicas = [2, 3] }] }],
@@ -209,8 +207,7 @@ public sealed class ReplicationTests
         await UntilAsync(async () =>
         {
             using TestClient client = await cluster.Brokers[0].ConnectAsync();
-            return (await client.CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-                commit, 8)).Topics[0].Partitions[0].ErrorCode == ErrorCode.None;
+            return (await client.CallAsync(commit, 8)).Topics[0].Partitions[0].ErrorCode == ErrorCode.None;
         });
 
         await cluster.Brokers[0].Server.StopAsync();
@@ -219,7 +216,7 @@ public sealed class ReplicationTests
         await UntilAsync(async () =>
         {
             using TestClient client = await cluster.Brokers[1].ConnectAsync();
-            OffsetFetchResponse found = await client.CallAsync<OffsetFetchRequest, OffsetFetchResponse>(fetch, 7);
+            OffsetFetchResponse found = await client.CallAsync(fetch, 7);
             return found.ErrorCode == ErrorCode.None && found.Topics[0].Partitions[0].CommittedOffset == 7;
         });
         await cluster.Brokers[0].RunAsync();
@@ -271,8 +268,8 @@ public sealed class ReplicationTests
     private static async Task SetFetchersAsync(TestBroker broker, int count)
     {
         using TestClient client = await broker.ConnectAsync();
-        IncrementalAlterConfigsResponse response = await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new()
+        IncrementalAlterConfigsResponse response = await client.CallAsync(
+            new IncrementalAlterConfigsRequest
             {
                 Resources = [new()
             {
@@ -285,16 +282,17 @@ public sealed class ReplicationTests
     private static async Task ElectUncleanAsync(TestBroker broker, string topic)
     {
         using TestClient client = await broker.ConnectAsync();
-        ElectLeadersResponse response = await client.CallAsync<ElectLeadersRequest, ElectLeadersResponse>(
-            new() { ElectionType = 1, TimeoutMs = 10_000, TopicPartitions = [new() { Topic = topic, Partitions = [0] }] }, 2);
+        ElectLeadersResponse response = await client.CallAsync(
+            new ElectLeadersRequest { ElectionType = 1, TimeoutMs = 10_000, TopicPartitions = [new() { Topic = topic, Partitions = [0] }] },
+            2);
         Assert.Equal(ErrorCode.None, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
     }
 
     private static async Task CreateAsync(TestCluster cluster, string topic, params int[][] replicas)
     {
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        CreateTopicsResponse response = await client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =
@@ -314,7 +312,7 @@ public sealed class ReplicationTests
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
         // Until then the broker may still serve a deleted topic of that name.
         await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            () => client.CallAsync(new MetadataRequest { Topics = null }, 12),
             answer => answer.Topics.Any(responseTopic => responseTopic.TopicId == response.Topics[0].TopicId));
     }
 
@@ -324,8 +322,8 @@ public sealed class ReplicationTests
         ErrorCode error = ErrorCode.None;
         await UntilAsync(async () =>
         {
-            ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
-                new()
+            ProduceResponse response = await client.CallAsync(
+                new ProduceRequest
                 {
                     Acks = acks,
                     TimeoutMs = 15_000,
@@ -346,8 +344,7 @@ public sealed class ReplicationTests
         using TestClient client = await broker.ConnectAsync();
         await UntilAsync(async () =>
         {
-            MetadataResponse response = await client.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = topic }] }, 12);
+            MetadataResponse response = await client.CallAsync(new MetadataRequest { Topics = [new() { Name = topic }] }, 12);
             return response.Topics[0].Partitions.Single(responsePartition => responsePartition.PartitionIndex == partition)
                 .IsrNodes.Length == count;
         });

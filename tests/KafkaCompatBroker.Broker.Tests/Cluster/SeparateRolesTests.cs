@@ -27,8 +27,8 @@ public class SeparateRolesTests
         foreach (MetadataResponse.MetadataResponsePartition partition in await LedAsync(cluster.Brokers[0]))
         {
             using TestClient client = await cluster.Brokers[partition.LeaderId - 1].ConnectAsync();
-            FetchResponse fetched = await client.CallAsync<FetchRequest, FetchResponse>(
-                new()
+            FetchResponse fetched = await client.CallAsync(
+                new FetchRequest
                 {
                     MaxBytes = 1 << 20,
                     Topics = [new()
@@ -53,16 +53,18 @@ public class SeparateRolesTests
         foreach (TestBroker broker in cluster.Brokers)
         {
             using TestClient client = await broker.ConnectAsync();
-            InitProducerIdResponse response = await client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
-                new() { TransactionalId = null, TransactionTimeoutMs = 1000 }, 4);
+            InitProducerIdResponse response = await client.CallAsync(
+                new InitProducerIdRequest { TransactionalId = null, TransactionTimeoutMs = 1000 }, 4);
             Assert.Equal(ErrorCode.None, response.ErrorCode);
             producerIds.Add(response.ProducerId);
         }
 
         Assert.Equal(2, producerIds.Distinct().Count());
         using TestClient asker = await cluster.Brokers[0].ConnectAsync();
-        DescribeQuorumResponse quorum = await asker.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-            new() { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }] }, 2);
+        DescribeQuorumResponse quorum = await asker.CallAsync(new DescribeQuorumRequest
+        {
+            Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new() { PartitionIndex = 0 }] }],
+        }, 2);
         DescribeQuorumResponse.PartitionData log = quorum.Topics[0].Partitions[0];
         Assert.Equal(100, log.LeaderId);
         Assert.Equal([1, 2], log.Observers.Select(static observer => observer.ReplicaId));
@@ -85,10 +87,10 @@ public class SeparateRolesTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(0);
         using TestClient client = await TestClient.ConnectAsync(cluster.ControllerPort);
-        FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
-            new() { ClusterId = "another", Topics = [new() { TopicId = Uuid.One, Partitions = [new()] }] }, 17);
+        FetchResponse response = await client.CallAsync(
+            new FetchRequest { ClusterId = "another", Topics = [new() { TopicId = Uuid.One, Partitions = [new()] }] }, 17);
         Assert.Equal(ErrorCode.InconsistentClusterId, response.ErrorCode);
-        response = await client.CallAsync<FetchRequest, FetchResponse>(new(), 17);
+        response = await client.CallAsync(new FetchRequest(), 17);
         Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
     }
 
@@ -97,17 +99,17 @@ public class SeparateRolesTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(0);
         using TestClient client = await TestClient.ConnectAsync(cluster.ControllerPort);
-        EnvelopeResponse response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-            new() { RequestData = new byte[] { 0, 19, 0 }, RequestPrincipal = null }, 0);
+        EnvelopeResponse response = await client.CallAsync(
+            new EnvelopeRequest { RequestData = new byte[] { 0, 19, 0 }, RequestPrincipal = null }, 0);
         Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
-        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-            new() { RequestData = new byte[] { 0, 19, 0, 99, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
+        response = await client.CallAsync(
+            new EnvelopeRequest { RequestData = new byte[] { 0, 19, 0, 99, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
         Assert.Equal(ErrorCode.UnsupportedVersion, response.ErrorCode);
-        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-            new() { RequestData = new byte[] { 0, 3, 0, 12, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
+        response = await client.CallAsync(
+            new EnvelopeRequest { RequestData = new byte[] { 0, 3, 0, 12, 0, 0, 0, 1 }, RequestPrincipal = null }, 0);
         Assert.Equal(ErrorCode.InvalidRequest, response.ErrorCode);
-        response = await client.CallAsync<EnvelopeRequest, EnvelopeResponse>(
-            new() { RequestData = new byte[] { 0, 19, 0, 7, 0, 0, 0, 1 }, RequestPrincipal = new byte[] { 0, 9 } }, 0);
+        response = await client.CallAsync(
+            new EnvelopeRequest { RequestData = new byte[] { 0, 19, 0, 7, 0, 0, 0, 1 }, RequestPrincipal = new byte[] { 0, 9 } }, 0);
         Assert.Equal(ErrorCode.PrincipalDeserializationFailure, response.ErrorCode);
     }
 
@@ -116,7 +118,7 @@ public class SeparateRolesTests
     {
         using TestClient client = await broker.ConnectAsync();
         MetadataResponse response = await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = Topic }] }, MetadataVersion),
+            () => client.CallAsync(new MetadataRequest { Topics = [new() { Name = Topic }] }, MetadataVersion),
             static response => response.Topics[0].Partitions is { Length: Partitions } all
                 && all.All(static partition => partition.LeaderId > 0));
         return response.Topics[0].Partitions;
@@ -127,8 +129,8 @@ public class SeparateRolesTests
         using TestClient client = await cluster.Brokers[partition.LeaderId - 1].ConnectAsync();
         await UntilAsync(async () =>
         {
-            ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
-                new()
+            ProduceResponse response = await client.CallAsync(
+                new ProduceRequest
                 {
                     Acks = -1,
                     TimeoutMs = 5_000,

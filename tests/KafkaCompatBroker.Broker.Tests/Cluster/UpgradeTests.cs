@@ -23,15 +23,17 @@ public class UpgradeTests
         Assert.True(Directory.GetFiles(log, "*.checkpoint").Length > 1, "Nothing but the snapshot that formatting left.");
 
         using TestClient client = await node.ConnectAsync();
-        UpdateFeaturesResponse raised = await client.CallAsync<UpdateFeaturesRequest, UpdateFeaturesResponse>(
-            new() { FeatureUpdates = [new() { Feature = "metadata.version", MaxVersionLevel = 33, UpgradeType = Upgrade }] }, 1);
+        UpdateFeaturesResponse raised = await client.CallAsync(new UpdateFeaturesRequest
+        {
+            FeatureUpdates = [new() { Feature = "metadata.version", MaxVersionLevel = 33, UpgradeType = Upgrade }],
+        }, 1);
         Assert.Equal(ErrorCode.None, raised.ErrorCode);
         await node.CreateTopicAsync("after", 2);
 
         // The broker registers its directory, and then assigns all four replicas to it.
         Uuid directory = MetaProperties.Read(new LocalFileStore(Path.Combine(node.Directory, "data")))!.DirectoryId!.Value;
         await UntilAsync(() => Mentions(log, directory) >= 5);
-        MetadataResponse metadata = await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
+        MetadataResponse metadata = await client.CallAsync(new MetadataRequest { Topics = null }, 12);
         Assert.Equal(2, metadata.Topics.Length);
         Assert.All(metadata.Topics.SelectMany(static topic => topic.Partitions), static partition => Assert.Equal(1, partition.LeaderId));
     }
@@ -46,12 +48,11 @@ public class UpgradeTests
         using TestClient admin = await node.ConnectAsync();
         Assert.False(await IsCordonedAsync());
 
-        await admin.CallAsync<UpdateFeaturesRequest, UpdateFeaturesResponse>(
-            new() { FeatureUpdates = [new() { Feature = "metadata.version", MaxVersionLevel = 30 }] }, 1);
+        await admin.CallAsync(
+            new UpdateFeaturesRequest { FeatureUpdates = [new() { Feature = "metadata.version", MaxVersionLevel = 30 }] }, 1);
         await UntilAsync(IsCordonedAsync);
 
-        async Task<bool> IsCordonedAsync() =>
-            (await admin.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new(), 5)).Results[0].IsCordoned;
+        async Task<bool> IsCordonedAsync() => (await admin.CallAsync(new DescribeLogDirsRequest(), 5)).Results[0].IsCordoned;
     }
 
     [Theory]
@@ -64,7 +65,7 @@ public class UpgradeTests
         await node.RunAsync();
         using TestClient admin = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
 
-        var response = await admin.CallAsync<DescribeClusterRequest, DescribeClusterResponse>(new() { EndpointType = 2 }, 1);
+        var response = await admin.CallAsync(new DescribeClusterRequest { EndpointType = 2 }, 1);
 
         Assert.Equal(expected, response.ErrorCode);
     }

@@ -49,46 +49,42 @@ public sealed class GroupApisTests : IAsyncLifetime
     public async Task Unknown_key_types_are_refused_since_version_1()
     {
         await FindAsync(6, "g");
-        Assert.Equal(ErrorCode.None, (await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g" }, 0)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await CallAsync(new FindCoordinatorRequest { Key = "g" }, 0)).ErrorCode);
         Assert.Equal(
             ErrorCode.InvalidRequest,
-            (await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "g", KeyType = 2 }, 1)).ErrorCode);
-        FindCoordinatorResponse share = await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-            new() { CoordinatorKeys = ["no share partition"], KeyType = 2 }, 6);
+            (await CallAsync(new FindCoordinatorRequest { Key = "g", KeyType = 2 }, 1)).ErrorCode);
+        FindCoordinatorResponse share = await CallAsync(
+            new FindCoordinatorRequest { CoordinatorKeys = ["no share partition"], KeyType = 2 }, 6);
         Assert.Equal(ErrorCode.InvalidRequest, share.Coordinators[0].ErrorCode);
     }
 
     [Fact]
     public async Task Broker_without_the_topic_is_no_coordinator()
     {
-        Assert.Equal(
-            ErrorCode.NotCoordinator, (await CallAsync<HeartbeatRequest, HeartbeatResponse>(new() { GroupId = "g" }, 4)).ErrorCode);
-        Assert.Equal(
-            ErrorCode.NotCoordinator, (await CallAsync<OffsetFetchRequest, OffsetFetchResponse>(new() { GroupId = "g" }, 2)).ErrorCode);
-        Assert.Empty((await CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 5)).Groups);
+        Assert.Equal(ErrorCode.NotCoordinator, (await CallAsync(new HeartbeatRequest { GroupId = "g" }, 4)).ErrorCode);
+        Assert.Equal(ErrorCode.NotCoordinator, (await CallAsync(new OffsetFetchRequest { GroupId = "g" }, 2)).ErrorCode);
+        Assert.Empty((await CallAsync(new ListGroupsRequest(), 5)).Groups);
     }
 
     [Fact]
     public async Task Responses_serialize_in_every_version()
     {
         await FindAsync(6, "g");
-        await CheckAsync<JoinGroupRequest, JoinGroupResponse>(version =>
-            new() { GroupId = version % 2 == 0 ? "" : "g", SessionTimeoutMs = 1, Protocols = [new() { Name = "range" }] });
-        await CheckAsync<SyncGroupRequest, SyncGroupResponse>(_ => new() { GroupId = "g", MemberId = "m" });
-        await CheckAsync<HeartbeatRequest, HeartbeatResponse>(_ => new() { GroupId = "g", MemberId = "m" });
-        await CheckAsync<LeaveGroupRequest, LeaveGroupResponse>(version =>
-            version < 3 ? new() { GroupId = "g", MemberId = "m" } : new() { GroupId = "g", Members = [new() { MemberId = "m" }] });
-        await CheckAsync<DescribeGroupsRequest, DescribeGroupsResponse>(version =>
-            new() { Groups = ["g", "h"], IncludeAuthorizedOperations = version >= 3 });
-        await CheckAsync<ListGroupsRequest, ListGroupsResponse>(_ => new());
-        await CheckAsync<DeleteGroupsRequest, DeleteGroupsResponse>(_ => new() { GroupsNames = ["g", "g", "h"] });
-        await CheckAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(_ =>
-            new() { GroupId = "g", MemberId = "m", MemberEpoch = 7 });
-        await CheckAsync<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(_ =>
-            new() { GroupIds = ["g", ""], IncludeAuthorizedOperations = true });
-        await CheckAsync<OffsetDeleteRequest, OffsetDeleteResponse>(_ =>
-            new() { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new(), new() { PartitionIndex = 5 }] }] });
-        await CheckAsync<OffsetCommitRequest, OffsetCommitResponse>(version => new()
+        await CheckAsync(version =>
+            new JoinGroupRequest { GroupId = version % 2 == 0 ? "" : "g", SessionTimeoutMs = 1, Protocols = [new() { Name = "range" }] });
+        await CheckAsync(_ => new SyncGroupRequest { GroupId = "g", MemberId = "m" });
+        await CheckAsync(_ => new HeartbeatRequest { GroupId = "g", MemberId = "m" });
+        await CheckAsync(version =>
+            version < 3 ? new LeaveGroupRequest { GroupId = "g", MemberId = "m" }
+                : new() { GroupId = "g", Members = [new() { MemberId = "m" }] });
+        await CheckAsync(version => new DescribeGroupsRequest { Groups = ["g", "h"], IncludeAuthorizedOperations = version >= 3 });
+        await CheckAsync(_ => new ListGroupsRequest());
+        await CheckAsync(_ => new DeleteGroupsRequest { GroupsNames = ["g", "g", "h"] });
+        await CheckAsync(_ => new ConsumerGroupHeartbeatRequest { GroupId = "g", MemberId = "m", MemberEpoch = 7 });
+        await CheckAsync(_ => new ConsumerGroupDescribeRequest { GroupIds = ["g", ""], IncludeAuthorizedOperations = true });
+        await CheckAsync(_ =>
+            new OffsetDeleteRequest { GroupId = "g", Topics = [new() { Name = "t", Partitions = [new(), new() { PartitionIndex = 5 }] }] });
+        await CheckAsync(version => new OffsetCommitRequest
         {
             GroupId = "g",
             Topics =
@@ -98,15 +94,15 @@ public sealed class GroupApisTests : IAsyncLifetime
                 version >= 10 ? new() { TopicId = new(9, 9), Partitions = [new()] } : new() { Name = "none", Partitions = [new()] },
             ],
         });
-        await CheckAsync<OffsetFetchRequest, OffsetFetchResponse>(Fetch);
+        await CheckAsync(Fetch);
     }
 
     [Fact]
     public async Task Commits_to_unknown_partitions_fail_without_affecting_the_others()
     {
         await FindAsync(6, "g");
-        OffsetCommitResponse byName = await CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            new()
+        OffsetCommitResponse byName = await CallAsync(
+            new OffsetCommitRequest
             {
                 GroupId = "g",
                 Topics =
@@ -117,8 +113,8 @@ public sealed class GroupApisTests : IAsyncLifetime
         Assert.Equal([("none", 2), ("t", 7)], byName.Topics.Select(topic => (topic.Name, topic.Partitions[0].PartitionIndex)));
         Assert.All(byName.Topics, topic => Assert.Equal(ErrorCode.UnknownTopicOrPartition, topic.Partitions[0].ErrorCode));
 
-        OffsetCommitResponse byId = await CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            new() { GroupId = "g", Topics = [new() { TopicId = new(9, 9), Partitions = [new()] }] }, 10);
+        OffsetCommitResponse byId = await CallAsync(
+            new OffsetCommitRequest { GroupId = "g", Topics = [new() { TopicId = new(9, 9), Partitions = [new()] }] }, 10);
         Assert.Equal(ErrorCode.UnknownTopicId, byId.Topics[0].Partitions[0].ErrorCode);
         Assert.Equal(new Uuid(9, 9), byId.Topics[0].TopicId);
     }
@@ -144,23 +140,21 @@ public sealed class GroupApisTests : IAsyncLifetime
     private async Task<FindCoordinatorResponse> FindAsync(short version, params string[] keys)
     {
         FindCoordinatorRequest request = version < 4 ? new() { Key = keys[0] } : new() { CoordinatorKeys = keys };
-        FindCoordinatorResponse response = await CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(request, version);
+        FindCoordinatorResponse response = await CallAsync(request, version);
         await _client.LoadGroupsAsync();
         return response;
     }
 
-    private async Task CheckAsync<TRequest, TResponse>(Func<short, TRequest> request)
-        where TRequest : IRequest<TRequest>
+    private async Task CheckAsync<TResponse>(Func<short, IRequestFor<TResponse>> request)
         where TResponse : IMessage<TResponse>
     {
-        ApiInfo api = ApiTable.Find(TRequest.ApiKey)!;
+        ApiInfo api = ApiTable.Find(request(0).ApiKey)!;
         for (short version = api.LowestVersion; version <= api.HighestStableVersion; version++)
         {
-            Assert.NotNull(await CallAsync<TRequest, TResponse>(request(version), version));
+            Assert.NotNull(await CallAsync(request(version), version));
         }
     }
 
-    private Task<TResponse> CallAsync<TRequest, TResponse>(TRequest request, short version)
-        where TRequest : IRequest<TRequest>
-        where TResponse : IMessage<TResponse> => _client.CallAsync<TRequest, TResponse>(request, version);
+    private Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, short version)
+        where TResponse : IMessage<TResponse> => _client.CallAsync(request, version);
 }

@@ -20,7 +20,7 @@ public sealed class ShareGroupTests
         });
         Uuid topic = await broker.CreateTopicAsync("t", 2);
         using TestClient client = await broker.ConnectAsync();
-        await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
+        await client.CallAsync(new FindCoordinatorRequest { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
         ShareGroupHeartbeatResponse response = await BeatAsync(0, "t");
         // The state of one partition may be initialized before that of the other.
@@ -37,8 +37,13 @@ public sealed class ShareGroupTests
         Assert.Equal(-1, (await BeatAsync(-1)).MemberEpoch);
 
         Task<ShareGroupHeartbeatResponse> BeatAsync(int epoch, params string[] topics) =>
-            client.CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-                new() { GroupId = "g", MemberId = "m", MemberEpoch = epoch, SubscribedTopicNames = topics.Length > 0 ? topics : null }, 1);
+            client.CallAsync(new ShareGroupHeartbeatRequest
+            {
+                GroupId = "g",
+                MemberId = "m",
+                MemberEpoch = epoch,
+                SubscribedTopicNames = topics.Length > 0 ? topics : null,
+            }, 1);
     }
 
     [Fact]
@@ -54,7 +59,7 @@ public sealed class ShareGroupTests
         });
         await broker.CreateTopicAsync("t", 2);
         using TestClient client = await broker.ConnectAsync();
-        await client.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
+        await client.CallAsync(new FindCoordinatorRequest { CoordinatorKeys = ["g"], KeyType = 0 }, 5);
 
         AlterShareGroupOffsetsResponse altered = await UntilAsync(
             () => AlterAsync(7), static response => response is { Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }, _] }] },
@@ -70,7 +75,7 @@ public sealed class ShareGroupTests
         Assert.Equal([ErrorCode.UnknownTopicOrPartition, ErrorCode.UnknownTopicOrPartition], await DeleteAsync());
 
         InitializeShareGroupStateResponse nameless = await client
-            .CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(new()
+            .CallAsync(new InitializeShareGroupStateRequest
             {
                 GroupId = "",
                 Topics = [new() { TopicId = altered.Responses[0].TopicId, Partitions = [new() { Partition = 0 }] }],
@@ -78,8 +83,8 @@ public sealed class ShareGroupTests
         Assert.Empty(nameless.Results);
 
         Task<AlterShareGroupOffsetsResponse> AlterAsync(long offset) =>
-            client.CallAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-                new()
+            client.CallAsync(
+                new AlterShareGroupOffsetsRequest
                 {
                     GroupId = "g",
                     Topics =
@@ -94,12 +99,13 @@ public sealed class ShareGroupTests
                 }, 0);
 
         async Task<DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseTopic[]> DescribeAsync() =>
-            (await client.CallAsync<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-                new() { Groups = [new() { GroupId = "g", Topics = null }] }, 1)).Groups.Single().Topics;
+            (await client.CallAsync(
+                new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = "g", Topics = null }] }, 1)).Groups.Single().Topics;
 
         async Task<IEnumerable<ErrorCode>> DeleteAsync() =>
-            (await client.CallAsync<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
-                new() { GroupId = "g", Topics = [new() { TopicName = "t" }, new() { TopicName = "none" }] }, 0))
+            (await client.CallAsync(
+                new DeleteShareGroupOffsetsRequest { GroupId = "g", Topics = [new() { TopicName = "t" }, new() { TopicName = "none" }] },
+                0))
                     .Responses.Select(static topic => topic.ErrorCode);
     }
 }

@@ -49,8 +49,7 @@ public sealed class CopiedTopicTests
         Assert.InRange(first, 1L << 48, 1L << 53);
         Assert.Equal(first + 1, await NewIdAsync());
 
-        async Task<long> NewIdAsync() =>
-            (await client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }, 4)).ProducerId;
+        async Task<long> NewIdAsync() => (await client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4)).ProducerId;
     }
 
     [Fact]
@@ -67,8 +66,8 @@ public sealed class CopiedTopicTests
         ProduceResponse.PartitionProduceResponse refused = await ProduceAsync(again);
         Assert.Equal(ErrorCode.PolicyViolation, refused.ErrorCode);
         Assert.StartsWith("Topic copy is being copied from topic orders of cluster old", refused.ErrorMessage, StringComparison.Ordinal);
-        var deleted = await again.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { Topics = [new() { Name = Topic, Partitions = [new() { Offset = 1 }] }] }, 2);
+        var deleted = await again.CallAsync(
+            new DeleteRecordsRequest { Topics = [new() { Name = Topic, Partitions = [new() { Offset = 1 }] }] }, 2);
         Assert.Equal(ErrorCode.PolicyViolation, deleted.Topics[0].Partitions[0].ErrorCode);
         Assert.Equal(ErrorCode.PolicyViolation, await AbortAsync(again, Foreign));
         Assert.Equal(ErrorCode.None, await AbortAsync(again, producerId: 0));
@@ -155,13 +154,14 @@ public sealed class CopiedTopicTests
     }
 
     private static async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(TestClient client) =>
-        (await client.CallAsync<ProduceRequest, ProduceResponse>(
-            new() { Acks = 1, TopicData = [new() { Name = Topic, PartitionData = [new() { Records = Batches.Of("own") }] }] }, 9))
+        (await client.CallAsync(
+            new ProduceRequest { Acks = 1, TopicData = [new() { Name = Topic, PartitionData = [new() { Records = Batches.Of("own") }] }] },
+            9))
         .Responses[0].PartitionResponses[0];
 
     private static async Task<ErrorCode> AbortAsync(TestClient client, long producerId) =>
-        (await client.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-            new()
+        (await client.CallAsync(
+            new WriteTxnMarkersRequest
             {
                 Markers = [new() { ProducerId = producerId, ProducerEpoch = 3, Topics = [new() { Name = Topic, PartitionIndexes = [0] }] }],
             },
@@ -169,8 +169,10 @@ public sealed class CopiedTopicTests
 
     private static async Task<List<long>> BaseOffsetsAsync(TestClient client, long from)
     {
-        FetchResponse response = await client.CallAsync<FetchRequest, FetchResponse>(
-            new() { Topics = [new() { Topic = Topic, Partitions = [new() { FetchOffset = from, PartitionMaxBytes = 100_000 }] }] }, 12);
+        FetchResponse response = await client.CallAsync(new FetchRequest
+        {
+            Topics = [new() { Topic = Topic, Partitions = [new() { FetchOffset = from, PartitionMaxBytes = 100_000 }] }],
+        }, 12);
         List<long> offsets = [];
         ReadOnlySpan<byte> bytes = response.Responses[0].Partitions[0].Records.GetValueOrDefault().Span;
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])

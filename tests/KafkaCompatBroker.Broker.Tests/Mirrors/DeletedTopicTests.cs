@@ -68,12 +68,13 @@ public sealed class DeletedTopicTests
     }
 
     private static Task<DeleteTopicsResponse> DeleteAsync(TestClient client, string topic) =>
-        client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = [topic] }, 5);
+        client.CallAsync(new DeleteTopicsRequest { TopicNames = [topic] }, 5);
 
     private static Task<DescribeDeletedResponse> DescribeAsync(TestClient client, DescribeDeletedRequest? request = null) =>
-        client.CallAsync<DescribeDeletedRequest, DescribeDeletedResponse>(request ?? new() { IncludeOffsets = true }, 0);
+        client.CallAsync(request ?? new DescribeDeletedRequest { IncludeOffsets = true }, 0);
 
     private static async Task<FetchDeletedResponse.PartitionResult> FetchAsync(TestClient client, Uuid id, int partition) =>
-        (await client.CallAsync<FetchDeletedRequest, FetchDeletedResponse>(
-            new() { Topics = [new() { TopicId = id, Partitions = [new() { PartitionIndex = partition }] }] }, 0)).Topics[0].Partitions[0];
+        (await client.CallAsync(
+            new FetchDeletedRequest { Topics = [new() { TopicId = id, Partitions = [new() { PartitionIndex = partition }] }] },
+            0)).Topics[0].Partitions[0];
 }

@@ -18,7 +18,7 @@ public sealed class StrayLogTests
         await bob.AuthenticateAsync(new PlainClient("bob", "secret"));
         const ErrorCode OnCluster = ErrorCode.ClusterAuthorizationFailed, OnTopic = ErrorCode.TopicAuthorizationFailed;
         await ExpectAsync(OnCluster, OnCluster);
-        Assert.Equal(OnCluster, (await bob.CallAsync<FlushReplicasRequest, FlushReplicasResponse>(new(), 0)).ErrorCode);
+        Assert.Equal(OnCluster, (await bob.CallAsync(new FlushReplicasRequest(), 0)).ErrorCode);
 
         await broker.AllowAsync("User:bob", AclOperation.Alter, AclResourceType.Cluster, AclNames.Cluster);
         await ExpectAsync(OnTopic, OnTopic);
@@ -37,11 +37,12 @@ public sealed class StrayLogTests
 
         async Task<ErrorCode> DescribeAsync(DescribeStraysRequest request)
         {
-            DescribeStraysResponse response = await bob.CallAsync<DescribeStraysRequest, DescribeStraysResponse>(request, 0);
+            DescribeStraysResponse response = await bob.CallAsync(request, 0);
             return response.Logs.SingleOrDefault()?.ErrorCode ?? response.ErrorCode;
         }
 
-        async Task<ErrorCode> FetchAsync(string stray) => (await bob.CallAsync<FetchDeletedRequest, FetchDeletedResponse>(
-            new() { Topics = [new() { Partitions = [new() { StrayPath = stray }] }] }, 1)).Topics[0].Partitions[0].ErrorCode;
+        async Task<ErrorCode> FetchAsync(string stray) => (await bob.CallAsync(
+            new FetchDeletedRequest { Topics = [new() { Partitions = [new() { StrayPath = stray }] }] },
+            1)).Topics[0].Partitions[0].ErrorCode;
     }
 }

@@ -40,9 +40,9 @@ public sealed class EventLogTests : IAsyncLifetime
     public async Task Topics_and_their_configs_are_logged()
     {
         await _broker.CreateTopicAsync("orders", 2, ("retention.ms", "1000"));
-        await _client.CallAsync<CreatePartitionsRequest, CreatePartitionsResponse>(
-            new() { TimeoutMs = 10_000, Topics = [new() { Name = "orders", Count = 3, Assignments = null }] }, 3);
-        await _client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["orders"], TimeoutMs = 10_000 }, 5);
+        await _client.CallAsync(
+            new CreatePartitionsRequest { TimeoutMs = 10_000, Topics = [new() { Name = "orders", Count = 3, Assignments = null }] }, 3);
+        await _client.CallAsync(new DeleteTopicsRequest { TopicNames = ["orders"], TimeoutMs = 10_000 }, 5);
 
         await _log.FindAsync("Information Created topic orders with topic ID ");
         await _log.FindAsync("Set configuration retention.ms of Topic 'orders' to 1000");
@@ -80,7 +80,7 @@ public sealed class EventLogTests : IAsyncLifetime
         };
         await _broker.CreateTopicAsync("orders");
         await _broker.CommitAsync("other", 0);
-        JoinGroupResponse joined = await _client.CallAsync<JoinGroupRequest, JoinGroupResponse>(join, 9);
+        JoinGroupResponse joined = await _client.CallAsync(join, 9);
 
         Assert.Equal(ErrorCode.None, joined.ErrorCode);
         string began = await _log.FindAsync("Preparing to rebalance group g with old generation 0");

@@ -225,8 +225,7 @@ public sealed class FetchTests : OneBrokerTests
         await waiting.SendAsync(request, ByName);
         await ParkedAsync(1);
 
-        await Client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { TimeoutMs = 10_000, Topics = [new() { Name = "t" }] }, 6);
+        await Client.CallAsync(new DeleteTopicsRequest { TimeoutMs = 10_000, Topics = [new() { Name = "t" }] }, 6);
 
         Assert.NotEqual(ErrorCode.None, Only(await waiting.ReceiveAsync<FetchResponse>(ApiKey.Fetch, ByName)).ErrorCode);
     }
@@ -342,13 +341,13 @@ public sealed class FetchTests : OneBrokerTests
     private async Task<FetchResponse> FetchAsync(FetchRequest request, short version = ByName, int? maxWaitMs = null)
     {
         request.MaxWaitMs = maxWaitMs ?? request.MaxWaitMs;
-        return await Client.CallAsync<FetchRequest, FetchResponse>(request, version);
+        return await Client.CallAsync(request, version);
     }
 
     private async Task ProduceAsync(string topic, int partition, byte[] batch)
     {
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await Client.CallAsync(
+            new ProduceRequest
             {
                 Acks = -1,
                 TimeoutMs = 5000,

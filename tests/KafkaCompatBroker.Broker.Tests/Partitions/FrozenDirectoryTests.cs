@@ -29,8 +29,7 @@ public sealed class FrozenDirectoryTests
 
             await ProduceAsync(other, "t", 1 - stuck);
             Assert.Equal(writers.Length, await EndOffsetAsync(other, stuck));
-            DeleteTopicsResponse deleted = await other.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-                new() { TopicNames = ["old"], TimeoutMs = 60_000 }, 5);
+            DeleteTopicsResponse deleted = await other.CallAsync(new DeleteTopicsRequest { TopicNames = ["old"], TimeoutMs = 60_000 }, 5);
             Assert.Equal(ErrorCode.None, deleted.Responses[0].ErrorCode);
             await broker.CreateTopicAsync("new", partitions: 2);
             await ProduceAsync(other, "new", 0);
@@ -57,15 +56,19 @@ public sealed class FrozenDirectoryTests
     };
 
     private static async Task ProduceAsync(TestClient client, string topic, int partition) =>
-        AssertAccepted(await client.CallAsync<ProduceRequest, ProduceResponse>(Produce(topic, partition), ProduceVersion));
+        AssertAccepted(await client.CallAsync(Produce(topic, partition), ProduceVersion));
 
     private static void AssertAccepted(ProduceResponse response) =>
         Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
 
     private static async Task<long> EndOffsetAsync(TestClient client, int partition)
     {
-        ListOffsetsResponse response = await client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new() { ReplicaId = -1, Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Timestamp = -1 }] }] },
+        ListOffsetsResponse response = await client.CallAsync(
+            new ListOffsetsRequest
+            {
+                ReplicaId = -1,
+                Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Timestamp = -1 }] }],
+            },
             7);
         return response.Topics[0].Partitions[0].Offset;
     }

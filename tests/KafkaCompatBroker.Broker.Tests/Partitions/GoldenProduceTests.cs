@@ -118,8 +118,8 @@ public sealed class GoldenProduceTests : OneBrokerTests
 
     private async Task<bool> IsStoredAsync(JsonElement line, string topic, int partition, ProduceResponse.PartitionProduceResponse answer)
     {
-        FetchResponse response = await Client.CallAsync<FetchRequest, FetchResponse>(
-            new()
+        FetchResponse response = await Client.CallAsync(
+            new FetchRequest
             {
                 MaxBytes = int.MaxValue,
                 Topics = [new() { Topic = topic, Partitions = [new() { Partition = partition, PartitionMaxBytes = int.MaxValue }] }],
@@ -160,7 +160,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
             return await ServesAsync(client) == mustClose ? "connection" : null;
         }
 
-        ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(request, version);
+        ProduceResponse response = await client.CallAsync(request, version);
         return Difference(line, response.Responses[0].PartitionResponses[0]);
     }
 
@@ -168,8 +168,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
     {
         try
         {
-            await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(
-                new() { ClientSoftwareName = "test", ClientSoftwareVersion = "1" }, 3);
+            await client.CallAsync(new ApiVersionsRequest { ClientSoftwareName = "test", ClientSoftwareVersion = "1" }, 3);
             return true;
         }
         catch (IOException)
@@ -192,7 +191,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
 
     private async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(short version, string topic, int partition, byte[] records)
     {
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(Request(topic, partition, records), version);
+        ProduceResponse response = await Client.CallAsync(Request(topic, partition, records), version);
         return response.Responses[0].PartitionResponses[0];
     }
 }

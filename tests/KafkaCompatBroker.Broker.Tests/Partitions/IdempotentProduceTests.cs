@@ -78,7 +78,7 @@ public sealed class IdempotentProduceTests : OneBrokerTests
             TimeoutMs = 60_000,
             TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(7, 0, sequence, "a") }] }],
         };
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(request, 9);
+        ProduceResponse response = await Client.CallAsync(request, 9);
         ProduceResponse.PartitionProduceResponse partition = response.Responses[0].PartitionResponses[0];
         return (partition.ErrorCode, partition.BaseOffset);
     }

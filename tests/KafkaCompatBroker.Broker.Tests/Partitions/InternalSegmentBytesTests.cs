@@ -18,7 +18,7 @@ public sealed class InternalSegmentBytesTests
                 TimeoutMs = 30_000,
                 TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of("x") }] }],
             };
-            await client.CallAsync<ProduceRequest, ProduceResponse>(request, 9);
+            await client.CallAsync(request, 9);
         }
 
         Assert.Equal(3, Directory.GetFiles(Path.Combine(broker.Directory, "data", "t-0"), "*.log").Length);

@@ -71,7 +71,7 @@ public sealed class OffsetTests : IAsyncLifetime
         ListOffsetsRequest request = Request(Latest);
         request.Topics[0].Partitions = [.. request.Topics[0].Partitions, .. Request(Earliest).Topics[0].Partitions];
 
-        ListOffsetsResponse response = await _client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(request, 7);
+        ListOffsetsResponse response = await _client.CallAsync(request, 7);
 
         Assert.Equal(ErrorCode.InvalidRequest, Assert.Single(response.Topics[0].Partitions).ErrorCode);
     }
@@ -133,8 +133,8 @@ public sealed class OffsetTests : IAsyncLifetime
         byte[] batch = Batches.Build(new RecordBatchOptions { ProducerId = 77, ProducerEpoch = 1, BaseSequence = 0 }, "a", "b");
         await ProduceAsync(batch);
 
-        DescribeProducersResponse response = await _client.CallAsync<DescribeProducersRequest, DescribeProducersResponse>(
-            new() { Topics = [new() { Name = "t", PartitionIndexes = [0, 9] }] }, 0);
+        DescribeProducersResponse response = await _client.CallAsync(
+            new DescribeProducersRequest { Topics = [new() { Name = "t", PartitionIndexes = [0, 9] }] }, 0);
 
         DescribeProducersResponse.ProducerState producer = Assert.Single(response.Topics[0].Partitions[0].ActiveProducers);
         Assert.Equal((77, 1, 1), (producer.ProducerId, producer.ProducerEpoch, producer.LastSequence));
@@ -146,8 +146,7 @@ public sealed class OffsetTests : IAsyncLifetime
     {
         await ProduceAsync("a");
 
-        DescribeLogDirsResponse response = await _client.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(
-            new() { Topics = null }, 4);
+        DescribeLogDirsResponse response = await _client.CallAsync(new DescribeLogDirsRequest { Topics = null }, 4);
 
         DescribeLogDirsResponse.DescribeLogDirsResult directory = Assert.Single(response.Results);
         Assert.Equal(Path.Combine(_broker.Directory, "data"), directory.LogDir);
@@ -168,21 +167,24 @@ public sealed class OffsetTests : IAsyncLifetime
 
     private async Task<(ErrorCode Error, long Offset)> FindAsync(long timestamp, short version)
     {
-        ListOffsetsResponse response = await _client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(Request(timestamp), version);
+        ListOffsetsResponse response = await _client.CallAsync(Request(timestamp), version);
         return (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].Offset);
     }
 
     private async Task<(ErrorCode Error, long LowWatermark)> DeleteAsync(string topic, long offset)
     {
-        DeleteRecordsResponse response = await _client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = 5000, Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = 0, Offset = offset }] }] }, 2);
+        DeleteRecordsResponse response = await _client.CallAsync(new DeleteRecordsRequest
+        {
+            TimeoutMs = 5000,
+            Topics = [new() { Name = topic, Partitions = [new() { PartitionIndex = 0, Offset = offset }] }],
+        }, 2);
         return (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].LowWatermark);
     }
 
     private async Task<OffsetForLeaderEpochResponse.EpochEndOffset> EpochAsync(int epoch)
     {
-        OffsetForLeaderEpochResponse response = await _client.CallAsync<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(
-            new()
+        OffsetForLeaderEpochResponse response = await _client.CallAsync(
+            new OffsetForLeaderEpochRequest
             {
                 ReplicaId = -1,
                 Topics = [new() { Topic = "t", Partitions = [new() { Partition = 0, CurrentLeaderEpoch = -1, LeaderEpoch = epoch }] }],
@@ -192,8 +194,8 @@ public sealed class OffsetTests : IAsyncLifetime
 
     private async Task<ErrorCode> MoveAsync(string path, string topic)
     {
-        AlterReplicaLogDirsResponse response = await _client.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-            new() { Dirs = [new() { Path = path, Topics = [new() { Name = topic, Partitions = [0] }] }] }, 2);
+        AlterReplicaLogDirsResponse response = await _client.CallAsync(
+            new AlterReplicaLogDirsRequest { Dirs = [new() { Path = path, Topics = [new() { Name = topic, Partitions = [0] }] }] }, 2);
         return response.Results[0].Partitions[0].ErrorCode;
     }
 
@@ -201,8 +203,8 @@ public sealed class OffsetTests : IAsyncLifetime
 
     private async Task ProduceAsync(byte[] batch)
     {
-        ProduceResponse response = await _client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await _client.CallAsync(
+            new ProduceRequest
             {
                 Acks = -1,
                 TimeoutMs = 5000,

@@ -66,7 +66,7 @@ public sealed class ProduceTests : OneBrokerTests
         ProduceRequest request = Request(new() { Name = "t" }, Batches.Of("a"), acks: 1);
         request.TopicData = [new() { Name = "t" }, .. request.TopicData];
 
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(request, 9);
+        ProduceResponse response = await Client.CallAsync(request, 9);
 
         Assert.Single(Assert.Single(response.Responses).PartitionResponses);
     }
@@ -121,7 +121,7 @@ public sealed class ProduceTests : OneBrokerTests
             new() { Index = 0, Records = Batches.Of("a") },
         ];
 
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(request, 9);
+        ProduceResponse response = await Client.CallAsync(request, 9);
 
         Assert.Equal(
             [(1, ErrorCode.None), (7, ErrorCode.UnknownTopicOrPartition), (0, ErrorCode.None)],
@@ -141,8 +141,7 @@ public sealed class ProduceTests : OneBrokerTests
     public async Task Duplicate_of_an_idempotent_producer_gets_its_original_offset()
     {
         await Broker.CreateTopicAsync("t");
-        InitProducerIdResponse producer = await Client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
-            new() { TransactionalId = null }, 4);
+        InitProducerIdResponse producer = await Client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4);
         Assert.Equal(ErrorCode.None, producer.ErrorCode);
         byte[] first = Batches.Idempotent(producer.ProducerId, 0, 0, "a", "b");
 
@@ -160,9 +159,7 @@ public sealed class ProduceTests : OneBrokerTests
         HashSet<long> ids = [];
         for (int i = 0; i < 5; i++)
         {
-            Assert.True(
-                ids.Add((await Client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
-                    new() { TransactionalId = null }, 4)).ProducerId));
+            Assert.True(ids.Add((await Client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4)).ProducerId));
         }
     }
 
@@ -201,8 +198,7 @@ public sealed class ProduceTests : OneBrokerTests
     private async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(
         short version, ProduceRequest.TopicProduceData topic, byte[]? records, int partition = 0, short acks = -1)
     {
-        ProduceResponse response = await Client.CallAsync<ProduceRequest, ProduceResponse>(
-            Request(topic, records, partition, acks), version);
+        ProduceResponse response = await Client.CallAsync(Request(topic, records, partition, acks), version);
         return response.Responses[0].PartitionResponses[0];
     }
 }

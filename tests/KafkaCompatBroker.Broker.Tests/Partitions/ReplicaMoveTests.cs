@@ -132,7 +132,7 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     private async Task<DescribeLogDirsResult[]> DescribeAsync() =>
-        (await _client.CallAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>(new() { Topics = null }, 4)).Results;
+        (await _client.CallAsync(new DescribeLogDirsRequest { Topics = null }, 4)).Results;
 
     private async Task<(DescribeLogDirsResult From, DescribeLogDirsResult To)> PlacesAsync()
     {
@@ -153,16 +153,16 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
                 directory.Topics.Where(topic => topic.Name == "t").Select(topic => (directory.LogDir, topic.Partitions[0])));
 
     private async Task<ErrorCode> MoveAsync(string directory, string topic = "t") =>
-        (await _client.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-            new() { Dirs = [new() { Path = directory, Topics = [new() { Name = topic, Partitions = [0] }] }] },
+        (await _client.CallAsync(
+            new AlterReplicaLogDirsRequest { Dirs = [new() { Path = directory, Topics = [new() { Name = topic, Partitions = [0] }] }] },
             2)).Results[0].Partitions[0].ErrorCode;
 
     private Task ThrottleAsync(string bytesPerSecond) => AlterAsync("replica.alter.log.dirs.io.max.bytes.per.second", bytesPerSecond);
 
     private async Task AlterAsync(string name, string value)
     {
-        IncrementalAlterConfigsResponse response = await _client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new()
+        IncrementalAlterConfigsResponse response = await _client.CallAsync(
+            new IncrementalAlterConfigsRequest
             {
                 Resources =
                 [
@@ -179,8 +179,8 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
 
     private async Task ProduceAsync(int valueBytes)
     {
-        ProduceResponse response = await _client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await _client.CallAsync(
+            new ProduceRequest
             {
                 Acks = -1,
                 TimeoutMs = 5000,
@@ -193,8 +193,8 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     }
 
     private async Task<long> EndOffsetAsync() =>
-        (await _client.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new() { ReplicaId = -1, Topics = [new() { Name = "t", Partitions = [new() { Timestamp = -1 }] }] },
+        (await _client.CallAsync(
+            new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = "t", Partitions = [new() { Timestamp = -1 }] }] },
             5)).Topics[0].Partitions[0].Offset;
 
     private async Task<int> CountAsync()
@@ -204,8 +204,8 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
         while (count < _produced)
         {
             timeout.Token.ThrowIfCancellationRequested();
-            FetchResponse response = await _client.CallAsync<FetchRequest, FetchResponse>(
-                new()
+            FetchResponse response = await _client.CallAsync(
+                new FetchRequest
                 {
                     MaxBytes = 1 << 20,
                     MinBytes = 1,

@@ -20,15 +20,14 @@ public sealed class AuditLogTests
         await using TestBroker broker = await StartAsync();
         using TestClient root = await ConnectAsync(broker, "root", "secret");
         root.ClientId = ClientId;
-        await root.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { Topics = [new() { Name = "orders", NumPartitions = 3, ReplicationFactor = 1 }] }, 7);
+        await root.CallAsync(new CreateTopicsRequest { Topics = [new() { Name = "orders", NumPartitions = 3, ReplicationFactor = 1 }] }, 7);
         await root.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "1000");
         await root.SetAsync(ConfigResourceType.Topic, "orders", "retention.ms", "2000");
         await root.SetAsync(ConfigResourceType.Broker, "1", "listener.name.clients.plain.sasl.jaas.config", SecuredBroker.Users);
         await root.SetAsync(ConfigResourceType.BrokerLogger, "1", "kafka", "WARN");
-        await root.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { Topics = [new() { Name = "orders", Partitions = [new()] }], TimeoutMs = 10_000 }, 2);
-        await root.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["orders"] }, 5);
+        await root.CallAsync(
+            new DeleteRecordsRequest { Topics = [new() { Name = "orders", Partitions = [new()] }], TimeoutMs = 10_000 }, 2);
+        await root.CallAsync(new DeleteTopicsRequest { TopicNames = ["orders"] }, 5);
         await broker.AddUserAsync(ScramHash.Sha256, "carl", "secret");
 
         JsonElement[] all = await StopAndReadAsync(broker);
@@ -51,8 +50,7 @@ public sealed class AuditLogTests
         using TestClient bob = await ConnectAsync(broker, "bob", "secret");
         for (int request = 0; request < 200; request++)
         {
-            await bob.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = $"t{request}" }], AllowAutoTopicCreation = false }, 12);
+            await bob.CallAsync(new MetadataRequest { Topics = [new() { Name = $"t{request}" }], AllowAutoTopicCreation = false }, 12);
         }
 
         await Assert.ThrowsAsync<InvalidOperationException>(() => broker.CreateTopicAsync("Orders"));
@@ -74,8 +72,8 @@ public sealed class AuditLogTests
         using TestClient root = await ConnectAsync(broker, "root", "secret"), bob = await ConnectAsync(broker, "bob", "secret");
         foreach (TestClient client in (TestClient[])[root, bob, root])
         {
-            await client.CallAsync<FetchRequest, FetchResponse>(
-                new() { Topics = [new() { Topic = "orders", Partitions = [new() { PartitionMaxBytes = 1000 }] }] }, 12);
+            await client.CallAsync(
+                new FetchRequest { Topics = [new() { Topic = "orders", Partitions = [new() { PartitionMaxBytes = 1000 }] }] }, 12);
         }
 
         JsonElement line = Assert.Single(await StopAndReadAsync(broker));
@@ -91,16 +89,22 @@ public sealed class AuditLogTests
             ("share.coordinator.state.topic.min.isr", "1"));
         await broker.CreateTopicAsync("orders");
         using TestClient root = await ConnectAsync(broker, "root", "secret");
-        await root.CallAsync<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-            new() { Dirs = [new() { Path = Path.Combine(broker.Directory, "b"), Topics = [new() { Name = "orders", Partitions = [0] }] }] },
+        await root.CallAsync(
+            new AlterReplicaLogDirsRequest
+            {
+                Dirs = [new() { Path = Path.Combine(broker.Directory, "b"), Topics = [new() { Name = "orders", Partitions = [0] }] }],
+            },
             2);
-        await root.CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(new() { Key = "queue" }, 3);
+        await root.CallAsync(new FindCoordinatorRequest { Key = "queue" }, 3);
         await UntilAsync(
-            () => root.CallAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-                new() { GroupId = "queue", Topics = [new() { TopicName = "orders", Partitions = [new() { StartOffset = 0 }] }] }, 0),
+            () => root.CallAsync(
+                new AlterShareGroupOffsetsRequest
+                {
+                    GroupId = "queue",
+                    Topics = [new() { TopicName = "orders", Partitions = [new() { StartOffset = 0 }] }],
+                }, 0),
             static response => response is { ErrorCode: ErrorCode.None, Responses: [{ Partitions: [{ ErrorCode: ErrorCode.None }] }] });
-        await root.CallAsync<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
-            new() { GroupId = "queue", Topics = [new() { TopicName = "orders" }] }, 0);
+        await root.CallAsync(new DeleteShareGroupOffsetsRequest { GroupId = "queue", Topics = [new() { TopicName = "orders" }] }, 0);
 
         Assert.Equal(
             ["move-replica topic:orders", "set-offset group:queue", "delete-offsets group:queue"],

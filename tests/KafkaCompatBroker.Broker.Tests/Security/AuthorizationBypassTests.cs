@@ -14,8 +14,8 @@ public sealed class AuthorizationBypassTests
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient ann = await AnnAsync(broker);
-        var created = await ann.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new() { Topics = [new() { Name = "orders" }] }, 7);
-        var deleted = await ann.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(new() { TopicNames = ["orders"] }, 5);
+        var created = await ann.CallAsync(new CreateTopicsRequest { Topics = [new() { Name = "orders" }] }, 7);
+        var deleted = await ann.CallAsync(new DeleteTopicsRequest { TopicNames = ["orders"] }, 5);
         Assert.Equal("Authorization failed.", created.Topics[0].ErrorMessage);
         Assert.Equal("Topic authorization failed.", deleted.Responses[0].ErrorMessage);
     }
@@ -31,8 +31,7 @@ public sealed class AuthorizationBypassTests
             ResourceName = "1",
             Configs = [new() { Name = "root", Value = "FATAL" }],
         };
-        var response = await ann.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [loggers, loggers] }, 1);
+        var response = await ann.CallAsync(new IncrementalAlterConfigsRequest { Resources = [loggers, loggers] }, 1);
         Assert.Equal(
             [ErrorCode.InvalidRequest, ErrorCode.InvalidRequest], response.Responses.Select(static resource => resource.ErrorCode));
     }
@@ -42,8 +41,7 @@ public sealed class AuthorizationBypassTests
     {
         await using TestBroker broker = await SecuredBroker.StartAsync();
         using TestClient ann = await AnnAsync(broker);
-        var response = await ann.CallAsync<ElectLeadersRequest, ElectLeadersResponse>(
-            new() { TopicPartitions = [new() { Topic = "orders", Partitions = [0] }] }, 0);
+        var response = await ann.CallAsync(new ElectLeadersRequest { TopicPartitions = [new() { Topic = "orders", Partitions = [0] }] }, 0);
         Assert.Equal(ErrorCode.ClusterAuthorizationFailed, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
     }
 
@@ -59,8 +57,8 @@ public sealed class AuthorizationBypassTests
         Assert.Equal(ErrorCode.None, await FetchAsync(replicaId: -2));
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, await FetchAsync(replicaId: -1));
 
-        async Task<ErrorCode> FetchAsync(int replicaId) => (await ann.CallAsync<FetchRequest, FetchResponse>(
-            new() { ReplicaId = replicaId, Topics = [new() { Topic = "orders", Partitions = [new()] }] }, 12))
+        async Task<ErrorCode> FetchAsync(int replicaId) => (await ann.CallAsync(
+            new FetchRequest { ReplicaId = replicaId, Topics = [new() { Topic = "orders", Partitions = [new()] }] }, 12))
             .Responses[0].Partitions[0].ErrorCode;
     }
 
@@ -79,7 +77,7 @@ public sealed class AuthorizationBypassTests
         };
         for (; request.ShareSessionEpoch < 2; request.ShareSessionEpoch++, request.Topics = [])
         {
-            var response = await ann.CallAsync<ShareFetchRequest, ShareFetchResponse>(request, 1);
+            var response = await ann.CallAsync(request, 1);
             Assert.Equal(ErrorCode.TopicAuthorizationFailed, Assert.Single(Assert.Single(response.Responses).Partitions).ErrorCode);
         }
     }
@@ -105,7 +103,7 @@ public sealed class AuthorizationBypassTests
         await using TestBroker broker = await SecuredBroker.StartAsync();
         await broker.AddUserAsync(ScramHash.Sha256, "ann", "secret");
         using TestClient client = await broker.ConnectAsync();
-        var response = await client.CallAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(new()
+        var response = await client.CallAsync(new AlterUserScramCredentialsRequest
         {
             Deletions = [new() { Name = "ann", Mechanism = 1 }, new() { Name = "bob", Mechanism = 9 }],
             Upsertions = [new() { Name = "ann", Mechanism = 9 }, new() { Name = "bob", Mechanism = 1 }],

@@ -17,7 +17,7 @@ public sealed class BalanceAuthorizationTests
         await bob.AuthenticateAsync(new PlainClient("bob", "secret"));
         Assert.Equal((Denied, Denied), (await PauseAsync(), (await DescribeAsync()).ErrorCode));
 
-        Assert.Equal(Denied, (await bob.CallAsync<DescribeFindingsRequest, DescribeFindingsResponse>(new(), 0)).ErrorCode);
+        Assert.Equal(Denied, (await bob.CallAsync(new DescribeFindingsRequest(), 0)).ErrorCode);
         await broker.AllowAsync("User:bob", AclOperation.Describe, AclResourceType.Cluster, "kafka-cluster");
         await UntilAsync(DescribeAsync, static status => status.ErrorCode == ErrorCode.None);
         Assert.Equal((Denied, false), (await PauseAsync(), (await DescribeAsync()).IsPaused));
@@ -26,9 +26,9 @@ public sealed class BalanceAuthorizationTests
         await UntilAsync(PauseAsync, static error => error == ErrorCode.None);
         Assert.True((await DescribeAsync()).IsPaused);
 
-        Task<DescribeBalanceResponse> DescribeAsync() => bob.CallAsync<DescribeBalanceRequest, DescribeBalanceResponse>(new(), 0);
+        Task<DescribeBalanceResponse> DescribeAsync() => bob.CallAsync(new DescribeBalanceRequest(), 0);
 
-        async Task<ErrorCode> PauseAsync() => (await bob.CallAsync<AlterBalanceRequest, AlterBalanceResponse>(
-            new() { Operation = (sbyte)BalanceOperation.Pause }, 0)).ErrorCode;
+        async Task<ErrorCode> PauseAsync() => (await bob.CallAsync(
+            new AlterBalanceRequest { Operation = (sbyte)BalanceOperation.Pause }, 0)).ErrorCode;
     }
 }

@@ -24,7 +24,7 @@ public sealed class DynamicSecurityTests
         await UntilAsync(async () =>
         {
             using TestClient client = await broker.ConnectAsync("CLIENTS");
-            var response = await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "PLAIN" }, 1);
+            var response = await client.CallAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1);
             return response is { ErrorCode: ErrorCode.UnsupportedSaslMechanism, Mechanisms: ["SCRAM-SHA-512"] };
         });
     }
@@ -68,7 +68,7 @@ public sealed class DynamicSecurityTests
                 ResourceName = "1",
                 Configs = [new() { Name = name, Value = value }],
             };
-            var response = await admin.CallAsync<AlterConfigsRequest, AlterConfigsResponse>(new() { Resources = [resource] }, 2);
+            var response = await admin.CallAsync(new AlterConfigsRequest { Resources = [resource] }, 2);
             return Assert.Single(response.Responses).ErrorCode;
         }
     }

@@ -31,7 +31,6 @@ public sealed class EarlyListenerTests
     private static async Task<ErrorCode> DescribeAsync(TestClient client)
     {
         await client.AuthenticateAsync(new PlainClient("ann", "secret"));
-        return (await client.CallAsync<DescribeAclsRequest, DescribeAclsResponse>(
-            new() { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
+        return (await client.CallAsync(new DescribeAclsRequest { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
     }
 }

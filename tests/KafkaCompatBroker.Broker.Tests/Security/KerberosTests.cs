@@ -37,8 +37,8 @@ public sealed class KerberosTests : IDisposable
         foreach (byte[] bytes in (byte[][])[[], [0x60, 0x84, 0xFF, 0xFF, 0xFF, 0xFF], once.First()[..^9], new byte[100_000]])
         {
             using TestClient client = await broker.ConnectAsync("CLIENTS");
-            await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "GSSAPI" }, 1);
-            var response = await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(new() { AuthBytes = bytes }, 2);
+            await client.CallAsync(new SaslHandshakeRequest { Mechanism = "GSSAPI" }, 1);
+            var response = await client.CallAsync(new SaslAuthenticateRequest { AuthBytes = bytes }, 2);
             Assert.Equal(ErrorCode.SaslAuthenticationFailed, response.ErrorCode);
         }
     }

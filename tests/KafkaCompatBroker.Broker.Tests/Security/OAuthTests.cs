@@ -79,9 +79,9 @@ public sealed class OAuthTests : IDisposable
         await using TestBroker broker = await StartAsync();
         using (TestClient client = await broker.ConnectAsync("CLIENTS"))
         {
-            await client.CallAsync<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "OAUTHBEARER" }, 1);
-            await client.CallAsync<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                new() { AuthBytes = new OAuthClient(_issuer.Token("ann", audience: "mail"), []).First() }, 2);
+            await client.CallAsync(new SaslHandshakeRequest { Mechanism = "OAUTHBEARER" }, 1);
+            await client.CallAsync(
+                new SaslAuthenticateRequest { AuthBytes = new OAuthClient(_issuer.Token("ann", audience: "mail"), []).First() }, 2);
         }
 
         Assert.Contains(OtherAudience, await _log.FindAsync("Failed authentication with"), StringComparison.Ordinal);

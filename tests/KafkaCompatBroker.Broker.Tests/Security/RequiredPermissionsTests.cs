@@ -31,90 +31,91 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
     [Fact]
     public async Task Topics_and_their_records()
     {
-        await NeedsAsync<MetadataRequest, MetadataResponse>("Topic.Describe", 12, new() { Topics = [new() { Name = Name }] });
-        await NeedsAsync<ProduceRequest, ProduceResponse>(
+        await NeedsAsync("Topic.Describe", 12, new MetadataRequest { Topics = [new() { Name = Name }] });
+        await NeedsAsync(
             "Topic.Write", 9,
-            new() { Acks = 1, TopicData = [new() { Name = Name, PartitionData = [new() { Records = Batches.Of("x") }] }] });
-        await NeedsAsync<FetchRequest, FetchResponse>("Topic.Read", 12, new() { Topics = [new() { Topic = Name, Partitions = [new()] }] });
-        await NeedsAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            "Topic.Describe", 7, new() { Topics = [new() { Name = Name, Partitions = [new()] }] });
-        await NeedsAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            "Topic.Delete", 2, new() { Topics = [new() { Name = Name, Partitions = [new()] }] });
-        await NeedsAsync<DescribeProducersRequest, DescribeProducersResponse>(
-            "Topic.Read", 0, new() { Topics = [new() { Name = Name, PartitionIndexes = [0] }] });
-        await NeedsAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
-            "Topic.DescribeConfigs", 4, new() { Resources = [new() { ResourceType = 2, ResourceName = Name }] });
-        await NeedsAsync<AlterConfigsRequest, AlterConfigsResponse>(
-            "Topic.AlterConfigs", 2, new() { Resources = [new() { ResourceType = 2, ResourceName = Name }] });
-        await NeedsAsync<CreateTopicsRequest, CreateTopicsResponse>("Topic.Create", 7, new() { Topics = [new() { Name = Name }] });
-        await NeedsAsync<CreatePartitionsRequest, CreatePartitionsResponse>("Topic.Alter", 3, new() { Topics = [new() { Name = Name }] });
-        await NeedsAsync<DeleteTopicsRequest, DeleteTopicsResponse>("Topic.Delete", 5, new() { TopicNames = [Name] });
+            new ProduceRequest { Acks = 1, TopicData = [new() { Name = Name, PartitionData = [new() { Records = Batches.Of("x") }] }] });
+        await NeedsAsync("Topic.Read", 12, new FetchRequest { Topics = [new() { Topic = Name, Partitions = [new()] }] });
+        await NeedsAsync("Topic.Describe", 7, new ListOffsetsRequest { Topics = [new() { Name = Name, Partitions = [new()] }] });
+        await NeedsAsync("Topic.Delete", 2, new DeleteRecordsRequest { Topics = [new() { Name = Name, Partitions = [new()] }] });
+        await NeedsAsync("Topic.Read", 0, new DescribeProducersRequest { Topics = [new() { Name = Name, PartitionIndexes = [0] }] });
+        await NeedsAsync(
+            "Topic.DescribeConfigs", 4, new DescribeConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = Name }] });
+        await NeedsAsync(
+            "Topic.AlterConfigs", 2, new AlterConfigsRequest { Resources = [new() { ResourceType = 2, ResourceName = Name }] });
+        await NeedsAsync("Topic.Create", 7, new CreateTopicsRequest { Topics = [new() { Name = Name }] });
+        await NeedsAsync("Topic.Alter", 3, new CreatePartitionsRequest { Topics = [new() { Name = Name }] });
+        await NeedsAsync("Topic.Delete", 5, new DeleteTopicsRequest { TopicNames = [Name] });
     }
 
     [Fact]
     public async Task Groups_and_transactions()
     {
-        await NeedsAsync<FindCoordinatorRequest, FindCoordinatorResponse>("Group.Describe", 3, new() { Key = Name });
-        await NeedsAsync<JoinGroupRequest, JoinGroupResponse>("Group.Read", 5, new() { GroupId = Name });
-        await NeedsAsync<SyncGroupRequest, SyncGroupResponse>("Group.Read", 3, new() { GroupId = Name });
-        await NeedsAsync<HeartbeatRequest, HeartbeatResponse>("Group.Read", 4, new() { GroupId = Name });
-        await NeedsAsync<LeaveGroupRequest, LeaveGroupResponse>("Group.Read", 2, new() { GroupId = Name });
-        await NeedsAsync<DescribeGroupsRequest, DescribeGroupsResponse>("Group.Describe", 5, new() { Groups = [Name] });
-        await NeedsAsync<DeleteGroupsRequest, DeleteGroupsResponse>("Group.Delete", 2, new() { GroupsNames = [Name] });
-        await NeedsAsync<OffsetFetchRequest, OffsetFetchResponse>("Group.Describe", 7, new() { GroupId = Name });
-        await NeedsAsync<OffsetDeleteRequest, OffsetDeleteResponse>("Group.Delete", 0, new() { GroupId = Name });
-        await NeedsAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            "Group.Read Topic.Read", 9, new() { GroupId = Name, Topics = [new() { Name = Name, Partitions = [new()] }] });
-        await NeedsAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-            "Group.Read Topic.Describe", 1, new() { GroupId = Name, SubscribedTopicNames = [Name] });
-        await NeedsAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-            "Group.Read Topic.Describe", 1, new() { GroupId = Name, MemberId = "m", MemberEpoch = 1, SubscribedTopicNames = [Name] });
-        await NeedsAsync<ShareAcknowledgeRequest, ShareAcknowledgeResponse>("Group.Read", 1, new() { GroupId = Name });
-        await NeedsAsync<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(
+        await NeedsAsync("Group.Describe", 3, new FindCoordinatorRequest { Key = Name });
+        await NeedsAsync("Group.Read", 5, new JoinGroupRequest { GroupId = Name });
+        await NeedsAsync("Group.Read", 3, new SyncGroupRequest { GroupId = Name });
+        await NeedsAsync("Group.Read", 4, new HeartbeatRequest { GroupId = Name });
+        await NeedsAsync("Group.Read", 2, new LeaveGroupRequest { GroupId = Name });
+        await NeedsAsync("Group.Describe", 5, new DescribeGroupsRequest { Groups = [Name] });
+        await NeedsAsync("Group.Delete", 2, new DeleteGroupsRequest { GroupsNames = [Name] });
+        await NeedsAsync("Group.Describe", 7, new OffsetFetchRequest { GroupId = Name });
+        await NeedsAsync("Group.Delete", 0, new OffsetDeleteRequest { GroupId = Name });
+        await NeedsAsync(
+            "Group.Read Topic.Read", 9, new OffsetCommitRequest { GroupId = Name, Topics = [new() { Name = Name, Partitions = [new()] }] });
+        await NeedsAsync(
+            "Group.Read Topic.Describe", 1, new ConsumerGroupHeartbeatRequest { GroupId = Name, SubscribedTopicNames = [Name] });
+        await NeedsAsync("Group.Read Topic.Describe", 1, new ShareGroupHeartbeatRequest
+        {
+            GroupId = Name,
+            MemberId = "m",
+            MemberEpoch = 1,
+            SubscribedTopicNames = [Name],
+        });
+        await NeedsAsync("Group.Read", 1, new ShareAcknowledgeRequest { GroupId = Name });
+        await NeedsAsync(
             "Group.Read Topic.Describe", 0,
-            new() { GroupId = Name, Topology = new() { Subtopologies = [new() { SourceTopics = [Name] }] } });
-        await NeedsAsync<InitProducerIdRequest, InitProducerIdResponse>("TransactionalId.Write", 4, new() { TransactionalId = Name });
-        await NeedsAsync<EndTxnRequest, EndTxnResponse>("TransactionalId.Write", 3, new() { TransactionalId = Name });
-        await NeedsAsync<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(
-            "TransactionalId.Write Group.Read", 3, new() { TransactionalId = Name, GroupId = Name });
-        await NeedsAsync<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
+            new StreamsGroupHeartbeatRequest { GroupId = Name, Topology = new() { Subtopologies = [new() { SourceTopics = [Name] }] } });
+        await NeedsAsync("TransactionalId.Write", 4, new InitProducerIdRequest { TransactionalId = Name });
+        await NeedsAsync("TransactionalId.Write", 3, new EndTxnRequest { TransactionalId = Name });
+        await NeedsAsync("TransactionalId.Write Group.Read", 3, new AddOffsetsToTxnRequest { TransactionalId = Name, GroupId = Name });
+        await NeedsAsync(
             "TransactionalId.Write Group.Read Topic.Read", 3,
-            new() { TransactionalId = Name, GroupId = Name, Topics = [new() { Name = Name, Partitions = [new()] }] });
+            new TxnOffsetCommitRequest { TransactionalId = Name, GroupId = Name, Topics = [new() { Name = Name, Partitions = [new()] }] });
     }
 
     [Fact]
     public async Task The_cluster()
     {
-        await NeedsAsync<InitProducerIdRequest, InitProducerIdResponse>("Cluster.IdempotentWrite", 4, new() { TransactionalId = null });
-        await NeedsAsync<DescribeLogDirsRequest, DescribeLogDirsResponse>("Cluster.Describe", 4, new());
-        await NeedsAsync<DescribeClientQuotasRequest, DescribeClientQuotasResponse>("Cluster.DescribeConfigs", 1, new());
-        await NeedsAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>("Cluster.AlterConfigs", 1, new() { Entries = [new()] });
-        await NeedsAsync<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
-            "Cluster.Alter", 0, new() { Deletions = [new()] });
-        await NeedsAsync<CreateAclsRequest, CreateAclsResponse>(
-            "Cluster.Alter", 3, new() { Creations = [new() { ResourceType = 2, Operation = 2, PermissionType = 3 }] });
-        await NeedsAsync<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>("Cluster.Alter", 0, new());
-        await NeedsAsync<UpdateFeaturesRequest, UpdateFeaturesResponse>("Cluster.Alter", 1, new());
-        await NeedsAsync<UnregisterBrokerRequest, UnregisterBrokerResponse>("Cluster.Alter", 0, new() { BrokerId = 99 });
-        await NeedsAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>("Cluster.ClusterAction", 4, new());
-        await NeedsAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(
-            "Cluster.ClusterAction", 0, new() { GroupId = Name, Topics = [new() { Partitions = [new()] }] });
+        await NeedsAsync("Cluster.IdempotentWrite", 4, new InitProducerIdRequest { TransactionalId = null });
+        await NeedsAsync("Cluster.Describe", 4, new DescribeLogDirsRequest());
+        await NeedsAsync("Cluster.DescribeConfigs", 1, new DescribeClientQuotasRequest());
+        await NeedsAsync("Cluster.AlterConfigs", 1, new AlterClientQuotasRequest { Entries = [new()] });
+        await NeedsAsync("Cluster.Alter", 0, new AlterUserScramCredentialsRequest { Deletions = [new()] });
+        await NeedsAsync(
+            "Cluster.Alter", 3, new CreateAclsRequest { Creations = [new() { ResourceType = 2, Operation = 2, PermissionType = 3 }] });
+        await NeedsAsync("Cluster.Alter", 0, new AlterPartitionReassignmentsRequest());
+        await NeedsAsync("Cluster.Alter", 1, new UpdateFeaturesRequest());
+        await NeedsAsync("Cluster.Alter", 0, new UnregisterBrokerRequest { BrokerId = 99 });
+        await NeedsAsync("Cluster.ClusterAction", 4, new AddPartitionsToTxnRequest());
+        await NeedsAsync(
+            "Cluster.ClusterAction", 0, new WriteShareGroupStateRequest { GroupId = Name, Topics = [new() { Partitions = [new()] }] });
     }
 
     [Fact]
     public async Task Mirrors()
     {
-        await NeedsAsync<DescribeMirrorsRequest, DescribeMirrorsResponse>("Cluster.Describe", 0, new());
-        await NeedsAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
-            "Cluster.Alter Topic.Create", 0, new() { Topics = [new() { Name = Name }] });
-        await NeedsAsync<AlterMirrorsRequest, AlterMirrorsResponse>(
-            "Cluster.Alter Topic.Alter", 0, new() { Operation = (sbyte)MirrorOperation.AddPartitions, Topics = [new() { Name = Name }] });
-        await NeedsAsync<AppendMirroredRequest, AppendMirroredResponse>(
-            "Cluster.Alter Topic.Write", 0, new() { Topics = [new() { TopicId = _topicId, Partitions = [new()] }] });
+        await NeedsAsync("Cluster.Describe", 0, new DescribeMirrorsRequest());
+        await NeedsAsync("Cluster.Alter Topic.Create", 0, new AlterMirrorsRequest { Topics = [new() { Name = Name }] });
+        await NeedsAsync("Cluster.Alter Topic.Alter", 0, new AlterMirrorsRequest
+        {
+            Operation = (sbyte)MirrorOperation.AddPartitions,
+            Topics = [new() { Name = Name }],
+        });
+        await NeedsAsync(
+            "Cluster.Alter Topic.Write", 0, new AppendMirroredRequest { Topics = [new() { TopicId = _topicId, Partitions = [new()] }] });
     }
 
-    private async Task NeedsAsync<TRequest, TResponse>(string rights, short version, TRequest request)
-        where TRequest : IRequest<TRequest>
+    private async Task NeedsAsync<TResponse>(string rights, short version, IRequestFor<TResponse> request)
         where TResponse : IMessage<TResponse>
     {
         string[] all = rights.Split(' ');
@@ -130,8 +131,8 @@ public sealed class RequiredPermissionsTests : IAsyncLifetime
         async Task ExpectAsync(string? refusal, string[] given)
         {
             using TestClient client = await UserAsync(given);
-            TResponse response = await client.CallAsync<TRequest, TResponse>(request, version);
-            Assert.Equal((TRequest.ApiKey, refusal), (TRequest.ApiKey, Refusals(response).FirstOrDefault()));
+            TResponse response = await client.CallAsync(request, version);
+            Assert.Equal((request.ApiKey, refusal), (request.ApiKey, Refusals(response).FirstOrDefault()));
         }
     }
 

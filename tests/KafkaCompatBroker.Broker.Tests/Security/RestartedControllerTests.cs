@@ -40,7 +40,6 @@ public sealed class RestartedControllerTests
     {
         using TestClient client = await controller.ConnectAsync("USERS");
         await client.AuthenticateAsync(new PlainClient(user, "secret"));
-        return (await client.CallAsync<DescribeAclsRequest, DescribeAclsResponse>(
-            new() { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
+        return (await client.CallAsync(new DescribeAclsRequest { ResourceTypeFilter = 1, Operation = 1, PermissionType = 1 }, 3)).ErrorCode;
     }
 }

@@ -36,7 +36,7 @@ internal static class SecuredNodes
         await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0");
         if (ScramHash.Of(mechanism) is { } hash) await cluster.Brokers[0].AddUserAsync(hash, "node", "secret");
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse created = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(new CreateTopicsRequest
+        CreateTopicsResponse created = await client.CallAsync(new CreateTopicsRequest
         {
             Topics =
             [
@@ -63,7 +63,7 @@ internal static class SecuredNodes
 
     private static async Task<ErrorCode> ProduceAsync(TestClient client)
     {
-        ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(new ProduceRequest
+        ProduceResponse response = await client.CallAsync(new ProduceRequest
         {
             Acks = -1,
             TimeoutMs = 15_000,

@@ -24,7 +24,7 @@ public sealed class SharedPortTests
         }
 
         using TestClient client = await broker.ConnectAsync();
-        Assert.Single((await client.CallAsync<MetadataRequest, MetadataResponse>(new(), 12)).Brokers);
+        Assert.Single((await client.CallAsync(new MetadataRequest(), 12)).Brokers);
         Array.ForEach(browsers, static browser => browser.Dispose());
     }
 }

@@ -31,7 +31,7 @@ public sealed class TlsTests
         foreach (int count in (int[])[1, 2, 7, 300, 1])
         {
             string[] names = [.. Enumerable.Range(0, count).Select(static at => at + new string((char)('a' + (at % 26)), 16_350))];
-            var response = await client.CallAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new() { GroupsNames = names }, 2);
+            var response = await client.CallAsync(new DeleteGroupsRequest { GroupsNames = names }, 2);
             Assert.Equal(names, response.Results.Select(static result => result.GroupId));
         }
     }

@@ -84,12 +84,10 @@ public sealed class TokenTests
         new(ScramHash.Sha256, token.TokenId, Convert.ToBase64String(token.Hmac.Span), "nonce", isToken: true);
 
     private static Task<CreateDelegationTokenResponse> CreateAsync(TestClient client) =>
-        client.CallAsync<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(
-            new CreateDelegationTokenRequest { OwnerPrincipalName = null, OwnerPrincipalType = null, MaxLifetimeMs = -1 }, 3);
+        client.CallAsync(new CreateDelegationTokenRequest { OwnerPrincipalName = null, OwnerPrincipalType = null, MaxLifetimeMs = -1 }, 3);
 
     private static async Task<ErrorCode> EndAsync(TestClient client, CreateDelegationTokenResponse token) =>
-        (await client.CallAsync<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
-            new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, 2)).ErrorCode;
+        (await client.CallAsync(new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, 2)).ErrorCode;
 
     private static string Token(RSA key)
     {

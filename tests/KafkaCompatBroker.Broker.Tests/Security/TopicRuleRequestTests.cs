@@ -23,12 +23,12 @@ public sealed class TopicRuleRequestTests
         await UntilAsync(async () => await DeleteRecordsAsync(ann) == ErrorCode.None);
 
         static async Task<ErrorCode> UseAsync(TestClient client, string topic) =>
-            (await client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [new() { Name = topic }] }, 12))
+            (await client.CallAsync(new MetadataRequest { Topics = [new() { Name = topic }] }, 12))
             .Topics[0].ErrorCode;
 
         static async Task<ErrorCode> DeleteRecordsAsync(TestClient client) =>
-            (await client.CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-                new() { Topics = [new() { Name = "Anns", Partitions = [new()] }], TimeoutMs = 10_000 }, 2))
+            (await client.CallAsync(
+                new DeleteRecordsRequest { Topics = [new() { Name = "Anns", Partitions = [new()] }], TimeoutMs = 10_000 }, 2))
             .Topics[0].Partitions[0].ErrorCode;
     }
 

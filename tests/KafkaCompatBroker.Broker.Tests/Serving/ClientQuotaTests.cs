@@ -35,7 +35,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
         await AlterAsync("client-id", Client.ClientId, "producer_byte_rate", 100);
         ProduceResponse response = await ProduceAsync(acks: -1);
         Assert.InRange(response.ThrottleTimeMs, 1, 5000);
-        Assert.Equal(ErrorCode.None, (await Client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0)).ErrorCode);
+        Assert.Equal(ErrorCode.None, (await Client.CallAsync(new ApiVersionsRequest(), 0)).ErrorCode);
     }
 
     [Fact]
@@ -92,11 +92,11 @@ public sealed class ClientQuotaTests : OneBrokerTests
     public async Task Request_time_over_the_quota_throttles_any_request_for_a_window_at_most()
     {
         await AlterAsync("user", null, "request_percentage", 1e-9);
-        Assert.Equal(WindowMs, (await Client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 9)).ThrottleTimeMs);
+        Assert.Equal(WindowMs, (await Client.CallAsync(new MetadataRequest { Topics = [] }, 9)).ThrottleTimeMs);
         using TestClient admin = await Broker.ConnectAsync();
-        Assert.Equal(WindowMs, (await admin.CallAsync<ListGroupsRequest, ListGroupsResponse>(new(), 4)).ThrottleTimeMs);
+        Assert.Equal(WindowMs, (await admin.CallAsync(new ListGroupsRequest(), 4)).ThrottleTimeMs);
         using TestClient old = await Broker.ConnectAsync();
-        Assert.Single((await old.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 0)).Brokers);
+        Assert.Single((await old.CallAsync(new MetadataRequest { Topics = [] }, 0)).Brokers);
     }
 
     [Fact]
@@ -113,14 +113,14 @@ public sealed class ClientQuotaTests : OneBrokerTests
         Assert.InRange(accepted.ThrottleTimeMs, 10_000, 42_000);
 
         using TestClient deleter = await Broker.ConnectAsync();
-        DeleteTopicsResponse deleted = await deleter.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { Topics = [new() { Name = "a" }], TimeoutMs = 1000 }, 6);
+        DeleteTopicsResponse deleted = await deleter.CallAsync(
+            new DeleteTopicsRequest { Topics = [new() { Name = "a" }], TimeoutMs = 1000 }, 6);
         Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, deleted.Responses[0].ErrorCode);
         Assert.InRange(deleted.ThrottleTimeMs, 10_000, 42_000);
 
         using TestClient grower = await Broker.ConnectAsync();
-        CreatePartitionsResponse grown = await grower.CallAsync<CreatePartitionsRequest, CreatePartitionsResponse>(
-            new() { Topics = [new() { Name = "a", Count = 13, Assignments = null }], TimeoutMs = 1000 }, 3);
+        CreatePartitionsResponse grown = await grower.CallAsync(
+            new CreatePartitionsRequest { Topics = [new() { Name = "a", Count = 13, Assignments = null }], TimeoutMs = 1000 }, 3);
         Assert.Equal(ErrorCode.ThrottlingQuotaExceeded, grown.Results[0].ErrorCode);
     }
 
@@ -178,13 +178,13 @@ public sealed class ClientQuotaTests : OneBrokerTests
         Task<ApiVersionsResponse> response = Client.ReceiveAsync<ApiVersionsResponse>(ApiKey.ApiVersions, 0);
         using TestClient other = await Broker.ConnectAsync();
         other.ClientId = "other";
-        for (int i = 0; i < 20; i++) await other.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
+        for (int i = 0; i < 20; i++) await other.CallAsync(new ApiVersionsRequest(), 0);
         Assert.False(response.IsCompleted);
     }
 
     private static async Task<ErrorCode> UseAsync(TestClient client, string topic, bool mayCreate = true) =>
-        (await client.CallAsync<MetadataRequest, MetadataResponse>(
-        new() { Topics = [new() { Name = topic }], AllowAutoTopicCreation = mayCreate }, 9)).Topics[0].ErrorCode;
+        (await client.CallAsync(
+        new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = mayCreate }, 9)).Topics[0].ErrorCode;
 
     private async Task AlterAsync(string entityType, string? entityName, string key, double? value)
     {
@@ -194,8 +194,8 @@ public sealed class ClientQuotaTests : OneBrokerTests
 
     private static async Task AlterAsync(TestClient admin, string entityType, string? entityName, string key, double? value)
     {
-        AlterClientQuotasResponse altered = await admin.CallAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            new()
+        AlterClientQuotasResponse altered = await admin.CallAsync(
+            new AlterClientQuotasRequest
             {
                 Entries =
                 [
@@ -212,8 +212,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
 
     private Task SendProduceAsync(short acks) => Client.SendAsync(Produce(acks), ProduceVersion);
 
-    private Task<ProduceResponse> ProduceAsync(short acks) =>
-        Client.CallAsync<ProduceRequest, ProduceResponse>(Produce(acks), ProduceVersion);
+    private Task<ProduceResponse> ProduceAsync(short acks) => Client.CallAsync(Produce(acks), ProduceVersion);
 
     private static ProduceRequest Produce(short acks) => new()
     {
@@ -223,8 +222,8 @@ public sealed class ClientQuotaTests : OneBrokerTests
     };
 
     private static Task<FetchResponse> FetchAsync(TestClient client, int sessionId, int epoch, long? offset = null) =>
-        client.CallAsync<FetchRequest, FetchResponse>(
-        new()
+        client.CallAsync(
+        new FetchRequest
         {
             MaxBytes = 1 << 20,
             SessionId = sessionId,
@@ -236,8 +235,8 @@ public sealed class ClientQuotaTests : OneBrokerTests
 
     private static Task<CreateTopicsResponse> CreateAsync(
         TestClient client, short version, params (string Name, int Partitions)[] topics) =>
-        client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =
@@ -252,8 +251,8 @@ public sealed class ClientQuotaTests : OneBrokerTests
     {
         using TestClient other = await Broker.ConnectAsync();
         other.ClientId = "other";
-        ListOffsetsResponse response = await other.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new()
+        ListOffsetsResponse response = await other.CallAsync(
+            new ListOffsetsRequest
             {
                 ReplicaId = -1,
                 Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Timestamp = -1, CurrentLeaderEpoch = -1 }] }],

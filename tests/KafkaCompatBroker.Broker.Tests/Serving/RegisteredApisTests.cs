@@ -14,7 +14,7 @@ public sealed class RegisteredApisTests
         await using TestBroker broker = await TestBroker.StartAsync();
         using TestClient client = await TestClient.ConnectAsync(broker.Server.Endpoints[listener].Port);
 
-        ApiVersionsResponse response = await client.CallAsync<ApiVersionsRequest, ApiVersionsResponse>(new(), 0);
+        ApiVersionsResponse response = await client.CallAsync(new ApiVersionsRequest(), 0);
 
         Assert.Equal(
             ApiTable.All.Where(api => (api.Listeners & kind) != 0 && api.HighestVersion >= 0).Select(api => api.Key).Except(absent).Order(),

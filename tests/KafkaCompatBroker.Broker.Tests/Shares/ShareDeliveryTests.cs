@@ -27,8 +27,8 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await CreateAsync(TopicName.ShareGroupState, broker: 2);
         _topic = await CreateAsync("t", broker: 1);
         await UntilAsync(
-            () => CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
-                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
+            () => CallAsync(
+                2, new InitializeShareGroupStateRequest { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
             static response => response.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
     }
 
@@ -61,8 +61,9 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         using ShareMember first = await MemberAsync("first");
         Assert.Equal("0-0x1", await first.FetchAsync());
         await ProduceAsync(Batches.Transactional("aborted"), "tx");
-        await CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-            1, new() { Markers = [new() { ProducerId = 1, Topics = [new() { Name = "t", PartitionIndexes = [0] }] }] }, 1);
+        await CallAsync(
+            1, new WriteTxnMarkersRequest { Markers = [new() { ProducerId = 1, Topics = [new() { Name = "t", PartitionIndexes = [0] }] }] },
+            1);
         Assert.Equal("2-2x1", await first.FetchAsync());
         Assert.Equal(ErrorCode.None, await first.AcknowledgeAsync((0, 0, Release), (2, 2, Accept)));
 
@@ -79,13 +80,13 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await ProduceAsync("a");
         Assert.Equal("0-0x1", await member.FetchAsync());
         await ProduceAsync("b", "c");
-        await CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            1, new() { TimeoutMs = 20_000, Topics = [new() { Name = "t", Partitions = [new() { Offset = 3 }] }] }, 2);
+        await CallAsync(
+            1, new DeleteRecordsRequest { TimeoutMs = 20_000, Topics = [new() { Name = "t", Partitions = [new() { Offset = 3 }] }] }, 2);
 
         Assert.Equal("", await member.FetchAsync(waitMs: 0));
         await UntilAsync(
-            () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
+            () => CallAsync(
+                2, new ReadShareGroupStateSummaryRequest { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
             static response => response.Results[0].Partitions[0].StartOffset == 3);
     }
 
@@ -162,8 +163,8 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         await member.AcknowledgeAsync((0, 0, Reject));
 
         await UntilAsync(
-            () => CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                2, new() { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 1),
+            () => CallAsync(
+                2, new ReadShareGroupStateSummaryRequest { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 1),
             static response => response.Results[0].Partitions[0].StartOffset == 1);
         Assert.Equal(0, (await FetchAsync(1, name)).HighWatermark);
     }
@@ -191,7 +192,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         ("share.delivery.count.limit", "2"));
 
     private Task<IncrementalAlterConfigsResponse> SetAsync(params (string Name, string Value)[] configs) =>
-        CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(1, new()
+        CallAsync(1, new IncrementalAlterConfigsRequest
         {
             Resources =
             [
@@ -220,30 +221,29 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             Configs =
                 [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
         };
-        CreateTopicsResponse created = await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(1, new() { Topics = [topic] }, 7);
+        CreateTopicsResponse created = await CallAsync(1, new CreateTopicsRequest { Topics = [topic] }, 7);
         await UntilAsync(() => FetchAsync(1, name), read => read.ErrorCode == (broker == 1 ? 0 : ErrorCode.NotLeaderOrFollower));
         return created.Topics[0].TopicId;
     }
 
     private Task<ProduceResponse> ProduceAsync(params string[] values) => ProduceAsync(Batches.Of(values), transactionalId: null);
 
-    private Task<ProduceResponse> ProduceAsync(byte[] batch, string? transactionalId) => CallAsync<ProduceRequest, ProduceResponse>(
-        1, new()
+    private Task<ProduceResponse> ProduceAsync(byte[] batch, string? transactionalId) => CallAsync(
+        1, new ProduceRequest
         {
             TransactionalId = transactionalId,
             Acks = 1,
             TopicData = [new() { Name = "t", PartitionData = [new() { Records = batch }] }],
         }, 9);
 
-    private async Task<FetchResponse.PartitionData> FetchAsync(int broker, string topic) => (await CallAsync<FetchRequest, FetchResponse>(
-        broker, new() { Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 100_000 }] }] }, 12))
+    private async Task<FetchResponse.PartitionData> FetchAsync(int broker, string topic) => (await CallAsync(
+        broker, new FetchRequest { Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 100_000 }] }] }, 12))
         .Responses[0].Partitions[0];
 
-    private async Task<TResponse> CallAsync<TRequest, TResponse>(int broker, TRequest request, short version)
-        where TRequest : IRequest<TRequest>
+    private async Task<TResponse> CallAsync<TResponse>(int broker, IRequestFor<TResponse> request, short version)
         where TResponse : IMessage<TResponse>
     {
         using TestClient client = await _cluster.Brokers[broker - 1].ConnectAsync();
-        return await client.CallAsync<TRequest, TResponse>(request, version);
+        return await client.CallAsync(request, version);
     }
 }

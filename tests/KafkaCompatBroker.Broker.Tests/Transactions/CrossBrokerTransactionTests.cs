@@ -38,8 +38,8 @@ public sealed class CrossBrokerTransactionTests
 
     private static async Task CreateAsync(TestClient client, string topic, int broker)
     {
-        CreateTopicsResponse response = await client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new()
+        CreateTopicsResponse response = await client.CallAsync(
+            new CreateTopicsRequest
             {
                 TimeoutMs = 10_000,
                 Topics =
@@ -53,7 +53,7 @@ public sealed class CrossBrokerTransactionTests
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
         // The controller responds before the forwarding broker knows of the topic.
         await UntilAsync(
-            () => client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12),
+            () => client.CallAsync(new MetadataRequest { Topics = null }, 12),
             answer => answer.Topics.Any(responseTopic => responseTopic.Name == topic));
     }
 }

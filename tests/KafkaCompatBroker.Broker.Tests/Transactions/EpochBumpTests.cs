@@ -116,8 +116,8 @@ public sealed class EpochBumpTests : IAsyncLifetime
         };
         ReadOnlyMemory<byte> records = Batches.Build(options, [.. Enumerable.Repeat("r", count)]);
         ProduceResponse.PartitionProduceResponse response = await UntilSettledAsync(
-            async () => (await _client.CallAsync<ProduceRequest, ProduceResponse>(
-                new()
+            async () => (await _client.CallAsync(
+                new ProduceRequest
                 {
                     TransactionalId = id,
                     Acks = -1,

@@ -84,8 +84,8 @@ public sealed class TransactionApisTests : IAsyncLifetime
         InitProducerIdResponse producer = await _client.InitAsync("x");
         if (version < 5)
         {
-            AddOffsetsToTxnResponse added = await _client.CallAsync<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(
-                new()
+            AddOffsetsToTxnResponse added = await _client.CallAsync(
+                new AddOffsetsToTxnRequest
                 {
                     TransactionalId = "x",
                     ProducerId = producer.ProducerId,
@@ -122,8 +122,8 @@ public sealed class TransactionApisTests : IAsyncLifetime
         InitProducerIdResponse producer = await _client.InitAsync("listed");
         await _client.AddAsync("listed", producer, "t", 3);
 
-        ListTransactionsResponse listed = await _client.CallAsync<ListTransactionsRequest, ListTransactionsResponse>(
-            new() { StateFilters = ["Ongoing", "what"] }, version);
+        ListTransactionsResponse listed = await _client.CallAsync(
+            new ListTransactionsRequest { StateFilters = ["Ongoing", "what"] }, version);
 
         Assert.Equal(["what"], listed.UnknownStateFilters);
         Assert.Equal(
@@ -148,8 +148,8 @@ public sealed class TransactionApisTests : IAsyncLifetime
 
     private async Task<ErrorCode> CommitOffsetAsync(InitProducerIdResponse producer, short version, long offset)
     {
-        TxnOffsetCommitResponse response = await _client.CallAsync<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
-            new()
+        TxnOffsetCommitResponse response = await _client.CallAsync(
+            new TxnOffsetCommitRequest
             {
                 TransactionalId = "x",
                 GroupId = "g",
@@ -164,8 +164,8 @@ public sealed class TransactionApisTests : IAsyncLifetime
 
     private async Task<long> CommittedAsync()
     {
-        OffsetFetchResponse response = await _client.CallAsync<OffsetFetchRequest, OffsetFetchResponse>(
-            new() { Groups = [new() { GroupId = "g", Topics = [new() { Name = "t", PartitionIndexes = [0] }] }] }, 8);
+        OffsetFetchResponse response = await _client.CallAsync(
+            new OffsetFetchRequest { Groups = [new() { GroupId = "g", Topics = [new() { Name = "t", PartitionIndexes = [0] }] }] }, 8);
         return response.Groups[0].Topics[0].Partitions[0].CommittedOffset;
     }
 }

@@ -7,8 +7,7 @@ namespace KafkaCompatBroker.Broker.Tests.Transactions;
 internal static class TransactionRequests
 {
     public static Task<InitProducerIdResponse> InitAsync(this TestClient client, string id, short version = 5, int timeoutMs = 60_000) =>
-        client.CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
-            new() { TransactionalId = id, TransactionTimeoutMs = timeoutMs }, version);
+        client.CallAsync(new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = timeoutMs }, version);
 
     public static async Task<ErrorCode> AddAsync(
         this TestClient client, string id, InitProducerIdResponse producer, string topic, short version)
@@ -29,8 +28,7 @@ internal static class TransactionRequests
                 TransactionalId = id, ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Topics = topics,
             }]
             };
-        AddPartitionsToTxnResponse response = await client.CallAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-            request, version);
+        AddPartitionsToTxnResponse response = await client.CallAsync(request, version);
         return (version < 4 ? response.ResultsByTopicV3AndBelow
             : response.ResultsByTransaction[0].TopicResults)[0].ResultsByPartition[0].PartitionErrorCode;
     }
@@ -47,8 +45,8 @@ internal static class TransactionRequests
                 BaseSequence = sequence,
                 IsTransactional = true,
             };
-        ProduceResponse response = await client.CallAsync<ProduceRequest, ProduceResponse>(
-            new()
+        ProduceResponse response = await client.CallAsync(
+            new ProduceRequest
             {
                 TransactionalId = id,
                 Acks = -1,
@@ -61,14 +59,20 @@ internal static class TransactionRequests
 
     public static Task<EndTxnResponse> EndAsync(
         this TestClient client, string id, InitProducerIdResponse producer, bool isCommit, short version) =>
-        client.CallAsync<EndTxnRequest, EndTxnResponse>(
-            new() { TransactionalId = id, ProducerId = producer.ProducerId, ProducerEpoch = producer.ProducerEpoch, Committed = isCommit },
+        client.CallAsync(
+            new EndTxnRequest
+            {
+                TransactionalId = id,
+                ProducerId = producer.ProducerId,
+                ProducerEpoch = producer.ProducerEpoch,
+                Committed = isCommit,
+            },
             version);
 
     /// <summary>Waits until no markers are in flight: the EndTxn response is sent before they are written.</summary>
     public static Task UntilMarkedAsync(this TestClient coordinator, string id) => UntilAsync(
-        async () => (await coordinator.CallAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-            new() { TransactionalIds = [id] }, 0)).TransactionStates[0].TransactionState,
+        async () => (await coordinator.CallAsync(
+            new DescribeTransactionsRequest { TransactionalIds = [id] }, 0)).TransactionStates[0].TransactionState,
         static state => state is not ("PrepareCommit" or "PrepareAbort"));
 
     /// <summary>Waits until the last stable offset reaches the given offset, and returns the aborted transactions.</summary>
@@ -83,7 +87,7 @@ internal static class TransactionRequests
             Topics = [new() { Topic = topic, Partitions = [new() { Partition = 0, FetchOffset = 0, PartitionMaxBytes = 1_000_000 }] }],
         };
         FetchResponse.PartitionData stable = await UntilAsync(
-            async () => (await client.CallAsync<FetchRequest, FetchResponse>(request, 12)).Responses[0].Partitions[0],
+            async () => (await client.CallAsync(request, 12)).Responses[0].Partitions[0],
             partition => partition.LastStableOffset == offset,
             partition => $"the last stable offset is {partition.LastStableOffset}, not {offset}");
         return stable.AbortedTransactions ?? [];

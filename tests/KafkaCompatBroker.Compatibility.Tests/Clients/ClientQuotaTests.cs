@@ -86,7 +86,7 @@ public sealed class ClientQuotaTests(RunningBroker broker) : IClassFixture<Runni
             Ops = [new() { Key = "producer_byte_rate", Value = BytesPerSecond },
                 new() { Key = "consumer_byte_rate", Value = BytesPerSecond }],
         };
-        var altered = await admin.CallAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(new() { Entries = [entry] }, 1);
+        var altered = await admin.CallAsync(new AlterClientQuotasRequest { Entries = [entry] }, 1);
         Assert.Equal(Protocol.Messages.ErrorCode.None, altered.Entries[0].ErrorCode);
     }
 

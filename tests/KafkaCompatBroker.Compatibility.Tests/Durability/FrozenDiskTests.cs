@@ -120,7 +120,7 @@ public sealed partial class FrozenDiskTests
                 TopicData = [new() { Name = "new", PartitionData = [new() { Records = Batches.Of("record") }] }],
             };
             await UntilAsync(
-                () => client.CallAsync<ProduceRequest, ProduceResponse>(request, 9),
+                () => client.CallAsync(request, 9),
                 static response => response.Responses[0].PartitionResponses[0].ErrorCode == Protocol.Messages.ErrorCode.None);
         }
 

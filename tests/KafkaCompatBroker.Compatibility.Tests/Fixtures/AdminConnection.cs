@@ -38,8 +38,8 @@ internal sealed class AdminConnection : IDisposable
     }
 
     public Task<ErrorCode?> CreateAsync(string topic, TopicState state) =>
-        TryAsync(async () => (await _client.CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-        new()
+        TryAsync(async () => (await _client.CallAsync(
+        new CreateTopicsRequest
         {
             Topics =
             [
@@ -56,17 +56,17 @@ internal sealed class AdminConnection : IDisposable
         7)).Topics.Single().ErrorCode);
 
     public Task<ErrorCode?> DeleteAsync(string topic) =>
-        TryAsync(async () => (await _client.CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-        new() { Topics = [new() { Name = topic }], TimeoutMs = RequestTimeoutMs }, 6)).Responses.Single().ErrorCode);
+        TryAsync(async () => (await _client.CallAsync(
+        new DeleteTopicsRequest { Topics = [new() { Name = topic }], TimeoutMs = RequestTimeoutMs }, 6)).Responses.Single().ErrorCode);
 
     public Task<ErrorCode?> SetPartitionsAsync(string topic, int count) =>
-        TryAsync(async () => (await _client.CallAsync<CreatePartitionsRequest, CreatePartitionsResponse>(
-        new() { Topics = [new() { Name = topic, Count = count, Assignments = null }], TimeoutMs = RequestTimeoutMs },
+        TryAsync(async () => (await _client.CallAsync(
+        new CreatePartitionsRequest { Topics = [new() { Name = topic, Count = count, Assignments = null }], TimeoutMs = RequestTimeoutMs },
         3)).Results.Single().ErrorCode);
 
     public Task<ErrorCode?> SetRetentionAsync(string topic, string value) =>
-        TryAsync(async () => (await _client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-        new()
+        TryAsync(async () => (await _client.CallAsync(
+        new IncrementalAlterConfigsRequest
         {
             Resources = [new()
         {
@@ -80,8 +80,8 @@ internal sealed class AdminConnection : IDisposable
         (int, int) leader = (-1, -1);
         await TryAsync(async () =>
         {
-            var response = await _client.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-                new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] }, 2);
+            var response = await _client.CallAsync(
+                new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] }, 2);
             if (response.ErrorCode != ErrorCode.None) return response.ErrorCode;
             var partition = response.Topics.Single().Partitions.Single();
             if (partition.ErrorCode == ErrorCode.None) leader = (partition.LeaderId, partition.LeaderEpoch);
@@ -97,7 +97,7 @@ internal sealed class AdminConnection : IDisposable
         await TryAsync(async () =>
         {
             brokers =
-                [.. (await _client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = [] }, 12)).Brokers.Select(static broker =>
+                [.. (await _client.CallAsync(new MetadataRequest { Topics = [] }, 12)).Brokers.Select(static broker =>
                     broker.NodeId).Order()];
             return ErrorCode.None;
         });
@@ -110,8 +110,8 @@ internal sealed class AdminConnection : IDisposable
         MetadataResponse.MetadataResponsePartition[] partitions = [];
         await TryAsync(async () =>
         {
-            partitions = (await _client.CallAsync<MetadataRequest, MetadataResponse>(
-                new() { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, 12)).Topics.Single().Partitions;
+            partitions = (await _client.CallAsync(
+                new MetadataRequest { Topics = [new() { Name = topic }], AllowAutoTopicCreation = false }, 12)).Topics.Single().Partitions;
             return ErrorCode.None;
         });
         return partitions;
@@ -123,9 +123,9 @@ internal sealed class AdminConnection : IDisposable
         Dictionary<string, TopicState>? topics = null;
         await TryAsync(async () =>
         {
-            var metadata = await _client.CallAsync<MetadataRequest, MetadataResponse>(new() { Topics = null }, 12);
-            var configs = await _client.CallAsync<DescribeConfigsRequest, DescribeConfigsResponse>(
-                new()
+            var metadata = await _client.CallAsync(new MetadataRequest { Topics = null }, 12);
+            var configs = await _client.CallAsync(
+                new DescribeConfigsRequest
                 {
                     Resources =
                         [.. metadata.Topics.Select(static topic =>

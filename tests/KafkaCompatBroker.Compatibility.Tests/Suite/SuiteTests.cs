@@ -106,7 +106,7 @@ public sealed class SuiteTests(RunningBroker broker) : IClassFixture<RunningBrok
         Assert.Equal(Outcome.Failed, Play(session => Send(session)));
         Assert.Equal(Outcome.Failed, Play(session => session.True(session.Brokers().Length == 1)));
 
-        static DescribeClusterResponse Send(Session session) => session.Call<DescribeClusterRequest, DescribeClusterResponse>(new());
+        static DescribeClusterResponse Send(Session session) => session.Call(new DescribeClusterRequest());
 
         Outcome Play(Action<Session> scenario) =>
             CheckRunner.Run(target, Check.Versions("feature", scenario, ApiKey.DescribeCluster).First(), CancellationToken.None).Outcome;

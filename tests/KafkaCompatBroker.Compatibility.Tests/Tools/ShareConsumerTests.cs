@@ -75,8 +75,8 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
     private async Task StartAtEarliestAsync(string group)
     {
         using var client = await TestClient.ConnectAsync(broker.Port, "localhost");
-        var response = await client.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new()
+        var response = await client.CallAsync(
+            new IncrementalAlterConfigsRequest
             {
                 Resources =
                 [

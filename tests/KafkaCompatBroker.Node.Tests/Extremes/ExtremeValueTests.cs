@@ -103,7 +103,7 @@ public sealed class ExtremeValueTests : IDisposable
         Assert.Equal("key=", await workload.FetchAsync("table"));
         await workload.CheckKeptAsync();
         using TestClient client = await node.ConnectAsync();
-        ListGroupsResponse empty = await client.CallAsync<ListGroupsRequest, ListGroupsResponse>(new() { StatesFilter = ["Empty"] }, 5);
+        ListGroupsResponse empty = await client.CallAsync(new ListGroupsRequest { StatesFilter = ["Empty"] }, 5);
         if (extreme == "largest") Assert.Equal("offsets", Assert.Single(empty.Groups).GroupId);
     }
 

@@ -38,20 +38,29 @@ internal sealed class Workload(TestBroker node)
         await ProduceAsync(Topic, "key", "value");
         await TransactAsync();
         await JoinGroupsAsync();
-        await CallAsync<OffsetCommitRequest, OffsetCommitResponse>(
-            new() { GroupId = "offsets", Topics = [new() { Name = Topic, Partitions = [new() { CommittedOffset = 1 }] }] },
+        await CallAsync(
+            new OffsetCommitRequest
+            {
+                GroupId = "offsets",
+                Topics = [new() { Name = Topic, Partitions = [new() { CommittedOffset = 1 }] }],
+            },
             4, static response => response.Topics[0].Partitions[0].ErrorCode);
-        await CallAsync<ListOffsetsRequest, ListOffsetsResponse>(
-            new() { ReplicaId = -1, Topics = [new() { Name = Topic, Partitions = [new()] }] },
+        await CallAsync(
+            new ListOffsetsRequest { ReplicaId = -1, Topics = [new() { Name = Topic, Partitions = [new()] }] },
             10, static response => response.Topics[0].Partitions[0].ErrorCode);
-        await CallAsync<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = TimeoutMs, Topics = [new() { Name = Topic, Partitions = [new()] }] },
+        await CallAsync(
+            new DeleteRecordsRequest { TimeoutMs = TimeoutMs, Topics = [new() { Name = Topic, Partitions = [new()] }] },
             2, static response => response.Topics[0].Partitions[0].ErrorCode);
-        await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { TimeoutMs = TimeoutMs, Topics = [new() { Name = "deleted", NumPartitions = -1, ReplicationFactor = -1 }] },
+        await CallAsync(
+            new CreateTopicsRequest
+            {
+                TimeoutMs = TimeoutMs,
+                Topics = [new() { Name = "deleted", NumPartitions = -1, ReplicationFactor = -1 }],
+            },
             7, static response => response.Topics[0].ErrorCode);
-        await CallAsync<DeleteTopicsRequest, DeleteTopicsResponse>(
-            new() { TimeoutMs = TimeoutMs, TopicNames = ["deleted"] }, 5, static response => response.Responses[0].ErrorCode);
+        await CallAsync(
+            new DeleteTopicsRequest { TimeoutMs = TimeoutMs, TopicNames = ["deleted"] },
+            5, static response => response.Responses[0].ErrorCode);
         await FetchAsync(Topic);
     }
 
@@ -60,8 +69,9 @@ internal sealed class Workload(TestBroker node)
         _token = token;
         CreateTopicsRequest.CreatableTopic topic =
             new() { Name = "copied", NumPartitions = -1, ReplicationFactor = -1, Assignments = [new() { BrokerIds = [1, 2] }] };
-        await CallAsync<CreateTopicsRequest, CreateTopicsResponse>(
-            new() { TimeoutMs = TimeoutMs, Topics = [topic] }, 7, static response => response.Topics[0].ErrorCode, follower);
+        await CallAsync(
+            new CreateTopicsRequest { TimeoutMs = TimeoutMs, Topics = [topic] },
+            7, static response => response.Topics[0].ErrorCode, follower);
         await ProduceAsync(topic.Name, "key", "value");
     }
 
@@ -70,11 +80,11 @@ internal sealed class Workload(TestBroker node)
     {
         _token = default;
         Assert.Equal("key=value", await FetchAsync(Topic));
-        OffsetFetchResponse offsets = await CallAsync<OffsetFetchRequest, OffsetFetchResponse>(
-            new() { GroupId = "offsets", Topics = null }, 7, static response => response.ErrorCode);
+        OffsetFetchResponse offsets = await CallAsync(
+            new OffsetFetchRequest { GroupId = "offsets", Topics = null }, 7, static response => response.ErrorCode);
         Assert.Equal(1, Assert.Single(offsets.Topics).Partitions[0].CommittedOffset);
-        await CallAsync<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-            new() { TransactionalIds = ["id"] }, 0, static response => response.TransactionStates[0].ErrorCode);
+        await CallAsync(
+            new DescribeTransactionsRequest { TransactionalIds = ["id"] }, 0, static response => response.TransactionStates[0].ErrorCode);
     }
 
     public Task ProduceAsync(string topic, string key, string? value, RecordBatchOptions? transaction = null)
@@ -82,16 +92,27 @@ internal sealed class Workload(TestBroker node)
         RecordBatchBuilder batch = new(transaction ?? new());
         batch.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), UTF8.GetBytes(key), value is null ? null : UTF8.GetBytes(value));
         ProduceRequest.TopicProduceData data = new() { Name = topic, PartitionData = [new() { Records = batch.Build() }] };
-        return CallAsync<ProduceRequest, ProduceResponse>(
-            new() { TransactionalId = transaction is null ? null : "id", Acks = -1, TimeoutMs = TimeoutMs, TopicData = [data] },
+        return CallAsync(
+            new ProduceRequest
+            {
+                TransactionalId = transaction is null ? null : "id",
+                Acks = -1,
+                TimeoutMs = TimeoutMs,
+                TopicData = [data],
+            },
             12, static response => response.Responses[0].PartitionResponses[0].ErrorCode);
     }
 
     /// <summary>The first record, as KEY=VALUE.</summary>
     public async Task<string?> FetchAsync(string topic)
     {
-        FetchResponse fetched = await CallAsync<FetchRequest, FetchResponse>(
-            new() { SessionEpoch = 0, MinBytes = 1, Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 1 }] }] },
+        FetchResponse fetched = await CallAsync(
+            new FetchRequest
+            {
+                SessionEpoch = 0,
+                MinBytes = 1,
+                Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 1 }] }],
+            },
             12, static response => response.Responses is [var first] ? first.Partitions[0].ErrorCode : ErrorCode.RequestTimedOut);
         RecordBatchView.TryRead(fetched.Responses[0].Partitions[0].Records.GetValueOrDefault().Span, out RecordBatchView batch);
         if (batch.Bytes.IsEmpty) return null;
@@ -102,13 +123,14 @@ internal sealed class Workload(TestBroker node)
     private async Task TransactAsync()
     {
         await FindCoordinatorAsync(keyType: 1);
-        InitProducerIdResponse producer = await CallAsync<InitProducerIdRequest, InitProducerIdResponse>(
-            new() { TransactionalId = "id", TransactionTimeoutMs = TimeoutMs }, 5, static response => response.ErrorCode);
+        InitProducerIdResponse producer = await CallAsync(
+            new InitProducerIdRequest { TransactionalId = "id", TransactionTimeoutMs = TimeoutMs },
+            5, static response => response.ErrorCode);
         (long id, short epoch) = (producer.ProducerId, producer.ProducerEpoch);
         if (id < 0) return;
         await ProduceAsync(Topic, "in", "it", new() { ProducerId = id, ProducerEpoch = epoch, BaseSequence = 0, IsTransactional = true });
-        await CallAsync<EndTxnRequest, EndTxnResponse>(
-            new() { TransactionalId = "id", ProducerId = id, ProducerEpoch = epoch }, 5, static response => response.ErrorCode);
+        await CallAsync(
+            new EndTxnRequest { TransactionalId = "id", ProducerId = id, ProducerEpoch = epoch }, 5, static response => response.ErrorCode);
     }
 
     private async Task JoinGroupsAsync()
@@ -116,34 +138,41 @@ internal sealed class Workload(TestBroker node)
         await FindCoordinatorAsync(keyType: 0);
         JoinGroupRequest classic = new() { GroupId = "classic", ProtocolType = "test", Protocols = [new() { Name = "test" }] };
         classic.SessionTimeoutMs = classic.RebalanceTimeoutMs = TimeoutMs;
-        await CallAsync<JoinGroupRequest, JoinGroupResponse>(classic, 3, static response => response.ErrorCode);
-        await CallAsync<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-            new() { GroupId = "consumer", RebalanceTimeoutMs = TimeoutMs, SubscribedTopicNames = [Topic], TopicPartitions = [] },
+        await CallAsync(classic, 3, static response => response.ErrorCode);
+        await CallAsync(
+            new ConsumerGroupHeartbeatRequest
+            {
+                GroupId = "consumer",
+                RebalanceTimeoutMs = TimeoutMs,
+                SubscribedTopicNames = [Topic],
+                TopicPartitions = [],
+            },
             0, static response => response.ErrorCode);
         StreamsGroupHeartbeatRequest streams = new() { GroupId = "streams", MemberId = "m", ProcessId = "p" };
         streams.RebalanceTimeoutMs = TimeoutMs;
         streams.ActiveTasks = streams.StandbyTasks = streams.WarmupTasks = [];
         streams.Topology = new() { Subtopologies = [new() { SubtopologyId = "0", SourceTopics = [Topic] }] };
-        await CallAsync<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(streams, 0, static response => response.ErrorCode);
-        await CallAsync<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-            new() { GroupId = "share", Topics = [new() { TopicName = Topic, Partitions = [new()] }] },
+        await CallAsync(streams, 0, static response => response.ErrorCode);
+        await CallAsync(
+            new AlterShareGroupOffsetsRequest { GroupId = "share", Topics = [new() { TopicName = Topic, Partitions = [new()] }] },
             0, static response => response.ErrorCode);
-        await CallAsync<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-            new() { GroupId = "share", MemberId = "m", SubscribedTopicNames = [Topic] }, 1, static response => response.ErrorCode);
+        await CallAsync(
+            new ShareGroupHeartbeatRequest { GroupId = "share", MemberId = "m", SubscribedTopicNames = [Topic] },
+            1, static response => response.ErrorCode);
         ShareFetchRequest fetch = new() { GroupId = "share", MemberId = "m", MaxWaitMs = TimeoutMs, MaxRecords = 1, BatchSize = 1 };
         fetch.Topics = [new() { TopicId = _topicId, Partitions = [new()] }];
-        await CallAsync<ShareFetchRequest, ShareFetchResponse>(fetch, 2, static response => response.ErrorCode);
+        await CallAsync(fetch, 2, static response => response.ErrorCode);
     }
 
-    private Task FindCoordinatorAsync(sbyte keyType) => CallAsync<FindCoordinatorRequest, FindCoordinatorResponse>(
-        new() { Key = "any", KeyType = keyType }, 3, static response => response.ErrorCode);
+    private Task FindCoordinatorAsync(sbyte keyType) => CallAsync(
+        new FindCoordinatorRequest { Key = "any", KeyType = keyType }, 3, static response => response.ErrorCode);
 
     private Task SetQuotaAsync(string name, double value)
     {
         AlterClientQuotasRequest.EntityData all =
             new() { EntityType = name.Contains("connection") ? "ip" : "client-id", EntityName = null };
-        return CallAsync<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            new() { Entries = [new() { Entity = [all], Ops = [new() { Key = name, Value = value }] }] },
+        return CallAsync(
+            new AlterClientQuotasRequest { Entries = [new() { Entity = [all], Ops = [new() { Key = name, Value = value }] }] },
             1, static response => response.Entries[0].ErrorCode);
     }
 
@@ -153,27 +182,27 @@ internal sealed class Workload(TestBroker node)
         IncrementalAlterConfigsRequest.AlterableConfig config = new() { Name = setting.Name, Value = setting.Value };
         IncrementalAlterConfigsRequest.AlterConfigsResource ResourceOf(string name) =>
             new() { ResourceType = (sbyte)setting.Scope, ResourceName = name, Configs = [config] };
-        return CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [.. names.Select(ResourceOf)] }, 1, static response => response.Responses[0].ErrorCode is var error
+        return CallAsync(
+            new IncrementalAlterConfigsRequest { Resources = [.. names.Select(ResourceOf)] },
+            1, static response => response.Responses[0].ErrorCode is var error
                 && error is ErrorCode.InvalidConfig or ErrorCode.InvalidRequest ? ErrorCode.None : error);
     }
 
-    private async Task<TResponse> CallAsync<TRequest, TResponse>(
-        TRequest request, short version, Func<TResponse, ErrorCode> errorOf, TestBroker? through = null)
-        where TRequest : IRequest<TRequest>
+    private async Task<TResponse> CallAsync<TResponse>(
+        IRequestFor<TResponse> request, short version, Func<TResponse, ErrorCode> errorOf, TestBroker? through = null)
         where TResponse : IMessage<TResponse>
     {
-        foreach (var time in typeof(TRequest).GetProperties().Where(static field => field.Name.EndsWith("Ms", StringComparison.Ordinal)))
+        foreach (var time in request.GetType().GetProperties().Where(static field => field.Name.EndsWith("Ms", StringComparison.Ordinal)))
         {
             if (RequestTimeMs is { } ms) time.SetValue(request, time.PropertyType == typeof(int) ? (object)int.CreateSaturating(ms) : ms);
         }
 
         using TestClient client = await (through ?? node).ConnectAsync().WaitAsync(_token);
         TResponse last = await UntilAsync(
-            () => client.CallAsync<TRequest, TResponse>(request, version).WaitAsync(_token),
+            () => client.CallAsync(request, version).WaitAsync(_token),
             response => !IsRetried(errorOf(response)) || _token.IsCancellationRequested,
-            response => $"{TRequest.ApiKey}: {errorOf(response)}");
-        Assert.True(RequestTimeMs is not null || errorOf(last) == ErrorCode.None, $"{TRequest.ApiKey}: {errorOf(last)}");
+            response => $"{request.ApiKey}: {errorOf(response)}");
+        Assert.True(RequestTimeMs is not null || errorOf(last) == ErrorCode.None, $"{request.ApiKey}: {errorOf(last)}");
         return last;
     }
 

@@ -17,8 +17,8 @@ internal static class ClusterRequests
         };
         // The errors of other people's topics do not concern the suite.
         return topics is null or []
-            ? session.Send<MetadataRequest, MetadataResponse>(request, route)
-            : session.Call<MetadataRequest, MetadataResponse>(request, route);
+            ? session.Send(request, route)
+            : session.Call(request, route);
     }
 
     public static MetadataResponse.MetadataResponseBroker[] Brokers(this Session session) => session.Metadata([]).Brokers;
@@ -35,13 +35,13 @@ internal static class ClusterRequests
     public static FindCoordinatorResponse.Coordinator FindCoordinator(this Session session, string key, sbyte type)
     {
         bool isBatched = session.Version(ApiKey.FindCoordinator) >= 4;
-        var response = session.Call<FindCoordinatorRequest, FindCoordinatorResponse>(
-            isBatched ? new() { KeyType = type, CoordinatorKeys = [key] } : new() { KeyType = type, Key = key });
+        var response = session.Call(
+            isBatched ? new FindCoordinatorRequest { KeyType = type, CoordinatorKeys = [key] } : new() { KeyType = type, Key = key });
         return isBatched
             ? response.Coordinators.Single()
             : new() { Key = key, NodeId = response.NodeId, Host = response.Host, Port = response.Port };
     }
 
     public static List<ListGroupsResponse.ListedGroup> Groups(this Session session, ListGroupsRequest request) =>
-        [.. session.EveryBroker().SelectMany(broker => session.Call<ListGroupsRequest, ListGroupsResponse>(request, broker).Groups)];
+        [.. session.EveryBroker().SelectMany(broker => session.Call(request, broker).Groups)];
 }

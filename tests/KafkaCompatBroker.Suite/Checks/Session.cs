@@ -97,28 +97,26 @@ internal sealed class Session(Target target, ApiVersion? subject, CancellationTo
         Connection((host, port), () => ServerConnection.Open(new DnsEndPoint(host, port), target.Settings(target.Client)));
 
     /// <summary>Sends a request whose response must have no error code.</summary>
-    public TResponse Call<TRequest, TResponse>(TRequest request, Route? route = null)
-        where TRequest : IRequest<TRequest>
+    public TResponse Call<TResponse>(IRequestFor<TResponse> request, Route? route = null)
         where TResponse : IMessage<TResponse>
     {
-        TResponse response = Send<TRequest, TResponse>(request, route);
+        TResponse response = Send(request, route);
         return Errors.Of(response) is { Count: > 0 } errors ? throw new ErrorResponseException(LastRequest, errors) : response;
     }
 
     /// <summary>Sends a request, and retries it while leaders or coordinators are not ready, as every client does.</summary>
-    public TResponse Send<TRequest, TResponse>(TRequest request, Route? route = null)
-        where TRequest : IRequest<TRequest>
+    public TResponse Send<TResponse>(IRequestFor<TResponse> request, Route? route = null)
         where TResponse : IMessage<TResponse>
     {
-        RequireAllowed(target, TRequest.ApiKey);
-        ApiVersion sent = new(TRequest.ApiKey, Version(TRequest.ApiKey));
+        RequireAllowed(target, request.ApiKey);
+        ApiVersion sent = new(request.ApiKey, Version(request.ApiKey));
         for (long started = Stopwatch.GetTimestamp(); ; Thread.Sleep(PauseMs))
         {
             token.ThrowIfCancellationRequested();
             ServerConnection connection = (route ?? To(target.Client))();
             LastRequest = sent;
             connection.Send(request, sent.Version);
-            TResponse response = connection.Receive<TRequest, TResponse>(sent.Version);
+            TResponse response = connection.Receive(request, sent.Version);
             Errors errors = Errors.Of(response);
             if (errors.Overlaps(Retriable) && Stopwatch.GetElapsedTime(started) < target.Timeout) continue;
             if (target.Own is null && errors.Overlaps(Unauthorized))

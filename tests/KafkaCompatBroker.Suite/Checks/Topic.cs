@@ -36,7 +36,7 @@ internal sealed class Topic(Session session, string name)
     public static Topic Create(Session session, int partitions = 1, params (string Name, string Value)[] configs)
     {
         Topic topic = new(session, session.Target.NewName());
-        session.Call<CreateTopicsRequest, CreateTopicsResponse>(topic.Creation(partitions, configs));
+        session.Call(topic.Creation(partitions, configs));
         topic.Await(partitions);
         return topic;
     }
@@ -50,8 +50,8 @@ internal sealed class Topic(Session session, string name)
     }
 
     public static DeleteTopicsResponse Delete(Session session, params string[] names) =>
-        session.Call<DeleteTopicsRequest, DeleteTopicsResponse>(session.Version(ApiKey.DeleteTopics) < 6
-            ? new() { TimeoutMs = TimeoutMs, TopicNames = names }
+        session.Call(session.Version(ApiKey.DeleteTopics) < 6
+            ? new DeleteTopicsRequest { TimeoutMs = TimeoutMs, TopicNames = names }
             : new()
             {
                 TimeoutMs = TimeoutMs,
@@ -107,7 +107,7 @@ internal sealed class Topic(Session session, string name)
     {
         ProduceRequest request = Production(batch);
         request.TransactionalId = transactionalId;
-        var response = session.Call<ProduceRequest, ProduceResponse>(request, route ?? Leader).Responses.Single();
+        var response = session.Call(request, route ?? Leader).Responses.Single();
         session.True(session.Version(ApiKey.Produce) < 13 ? response.Name == name : response.TopicId == Id);
         return response.PartitionResponses.Single();
     }
@@ -133,7 +133,7 @@ internal sealed class Topic(Session session, string name)
 
     public FetchResponse.PartitionData Fetch(FetchRequest request, Route? route = null)
     {
-        var response = session.Call<FetchRequest, FetchResponse>(request, route ?? Leader).Responses.Single();
+        var response = session.Call(request, route ?? Leader).Responses.Single();
         session.True(session.Version(ApiKey.Fetch) < 13 ? response.Topic == name : response.TopicId == Id);
         return response.Partitions.Single();
     }
@@ -141,13 +141,18 @@ internal sealed class Topic(Session session, string name)
     /// <summary>The records from an offset on, each as "offset:value".</summary>
     public IEnumerable<string> Read(long offset = 0) => FetchedRecord.Texts(Fetch(offset).Records);
 
-    public ListOffsetsResponse.ListOffsetsPartitionResponse Offset(long timestamp) => session.Call<ListOffsetsRequest, ListOffsetsResponse>(
-        new() { ReplicaId = -1, TimeoutMs = TimeoutMs, Topics = [new() { Name = name, Partitions = [new() { Timestamp = timestamp }] }] },
+    public ListOffsetsResponse.ListOffsetsPartitionResponse Offset(long timestamp) => session.Call(
+        new ListOffsetsRequest
+        {
+            ReplicaId = -1,
+            TimeoutMs = TimeoutMs,
+            Topics = [new() { Name = name, Partitions = [new() { Timestamp = timestamp }] }],
+        },
         Leader).Topics.Single().Partitions.Single();
 
     public Dictionary<string, DescribeConfigsResponse.DescribeConfigsResourceResult> Configs() =>
-        session.Call<DescribeConfigsRequest, DescribeConfigsResponse>(
-            new()
+        session.Call(
+            new DescribeConfigsRequest
             {
                 IncludeSynonyms = true,
                 Resources = [new() { ResourceType = ResourceType, ResourceName = name, ConfigurationKeys = null }],

@@ -39,7 +39,7 @@ internal static class AccessScenarios
             Operation = Any,
             PermissionType = Any,
         };
-        var deleted = session.Call<DeleteAclsRequest, DeleteAclsResponse>(new() { Filters = [filter] }).FilterResults.Single();
+        var deleted = session.Call(new DeleteAclsRequest { Filters = [filter] }).FilterResults.Single();
         session.Same([$"User:{user}"], deleted.MatchingAcls.Select(acl => acl.Principal));
         session.Until(() => session.Refused(ErrorCode.TopicAuthorizationFailed, Produce));
         session.Same([], Described());
@@ -47,7 +47,7 @@ internal static class AccessScenarios
         void Produce() => topic.Produce(topic.Batch(new(), "a"), route: asUser);
 
         IEnumerable<(string, string, sbyte, sbyte)> Described() =>
-            from resource in session.Call<DescribeAclsRequest, DescribeAclsResponse>(new()
+            from resource in session.Call(new DescribeAclsRequest
             {
                 ResourceTypeFilter = Any,
                 ResourceNameFilter = topic.Name,
@@ -69,8 +69,8 @@ internal static class AccessScenarios
         AlterQuota(session, user, new() { Key = ProducerRate, Remove = true });
         session.Until(() => session.Same([], Described()));
 
-        IEnumerable<(string, double)> Described() => session.Call<DescribeClientQuotasRequest, DescribeClientQuotasResponse>(
-            new() { Components = [new() { EntityType = "user", Match = user }] })
+        IEnumerable<(string, double)> Described() => session.Call(
+            new DescribeClientQuotasRequest { Components = [new() { EntityType = "user", Match = user }] })
             .Entries!.SelectMany(entry => entry.Values).Select(quota => (quota.Key, quota.Value));
     }
 
@@ -82,11 +82,11 @@ internal static class AccessScenarios
         AllowWriting(session, user, topic);
         Endpoint endpoint = AuthenticationScenarios.CreateUser(session, user);
         ProduceRequest request = topic.Production(topic.Batch(new(), new string('x', 20_000)));
-        session.Until(() => session.True(session.Call<ProduceRequest, ProduceResponse>(request, session.To(endpoint)).ThrottleTimeMs > 0));
-        session.Equal(0, session.Call<ProduceRequest, ProduceResponse>(request).ThrottleTimeMs, "the throttle time of another user");
+        session.Until(() => session.True(session.Call(request, session.To(endpoint)).ThrottleTimeMs > 0));
+        session.Equal(0, session.Call(request).ThrottleTimeMs, "the throttle time of another user");
     }
 
-    private static void AllowWriting(Session session, string user, Topic topic) => session.Call<CreateAclsRequest, CreateAclsResponse>(new()
+    private static void AllowWriting(Session session, string user, Topic topic) => session.Call(new CreateAclsRequest
     {
         Creations =
         [
@@ -104,6 +104,8 @@ internal static class AccessScenarios
     });
 
     private static void AlterQuota(Session session, string user, AlterClientQuotasRequest.OpData change) =>
-        session.Call<AlterClientQuotasRequest, AlterClientQuotasResponse>(
-            new() { Entries = [new() { Entity = [new() { EntityType = "user", EntityName = user }], Ops = [change] }] });
+        session.Call(new AlterClientQuotasRequest
+        {
+            Entries = [new() { Entity = [new() { EntityType = "user", EntityName = user }], Ops = [change] }],
+        });
 }

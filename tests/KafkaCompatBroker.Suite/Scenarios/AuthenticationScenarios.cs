@@ -29,8 +29,8 @@ internal static class AuthenticationScenarios
         byte[] salted = mechanism == 1
             ? Rfc2898DeriveBytes.Pbkdf2(Password, salt, Iterations, HashAlgorithmName.SHA256, SHA256.HashSizeInBytes)
             : Rfc2898DeriveBytes.Pbkdf2(Password, salt, Iterations, HashAlgorithmName.SHA512, SHA512.HashSizeInBytes);
-        session.Call<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
-            new()
+        session.Call(
+            new AlterUserScramCredentialsRequest
             {
                 Upsertions = [new() { Name = user, Mechanism = mechanism, Iterations = Iterations, Salt = salt, SaltedPassword = salted }],
             });
@@ -45,7 +45,7 @@ internal static class AuthenticationScenarios
         if (!endpoint.HasSasl) throw new CheckSkippedException("needs a listener with SASL, and --command-config");
         using (Unauthenticated refused = new(session, endpoint))
         {
-            var response = session.Send<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = "NONE" }, refused.Route);
+            var response = session.Send(new SaslHandshakeRequest { Mechanism = "NONE" }, refused.Route);
             session.Equal(ErrorCode.UnsupportedSaslMechanism, response.ErrorCode);
             session.True(response.Mechanisms.Contains(endpoint.Mechanism));
         }
@@ -67,15 +67,14 @@ internal static class AuthenticationScenarios
             Endpoint endpoint = CreateUser(session, user, mechanism);
             session.True(!IsAccepted(session, endpoint.As(endpoint.Mechanism, user, "wrong")));
             session.Until(() => session.Same([(mechanism, Iterations)], Described(user)));
-            session.Call<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>(
-                new() { Deletions = [new() { Name = user, Mechanism = mechanism }] });
+            session.Call(new AlterUserScramCredentialsRequest { Deletions = [new() { Name = user, Mechanism = mechanism }] });
             session.Until(() => session.Refused(ErrorCode.ResourceNotFound, () => Described(user)));
             session.Until(() => session.True(!IsAccepted(session, endpoint)));
         }
 
         IEnumerable<(sbyte, int)> Described(string user) =>
-            session.Call<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>(
-                new() { Users = [new() { Name = user }] })
+            session.Call(
+                new DescribeUserScramCredentialsRequest { Users = [new() { Name = user }] })
                 .Results.Single().CredentialInfos.Select(credential => (credential.Mechanism, credential.Iterations));
     }
 
@@ -83,26 +82,23 @@ internal static class AuthenticationScenarios
     {
         Route owner = session.To(session.Own.Secured);
         CreateDelegationTokenRequest creation = new() { MaxLifetimeMs = 2 * HourMs };
-        session.Refused(
-            ErrorCode.DelegationTokenRequestNotAllowed, () =>
-                session.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(creation));
-        var token = session.Call<CreateDelegationTokenRequest, CreateDelegationTokenResponse>(creation, owner);
+        session.Refused(ErrorCode.DelegationTokenRequestNotAllowed, () => session.Call(creation));
+        var token = session.Call(creation, owner);
         session.Equal((FolderBroker.Administrator, 2 * HourMs), (token.PrincipalName, token.MaxTimestampMs - token.IssueTimestampMs));
         Endpoint holder = session.Own.Secured.As("SCRAM-SHA-256", token.TokenId, Convert.ToBase64String(token.Hmac.Span), "tokenauth=true");
         session.Until(() => session.True(IsAccepted(session, holder)));
 
-        long renewedMs = session.Call<RenewDelegationTokenRequest, RenewDelegationTokenResponse>(
-            new() { Hmac = token.Hmac, RenewPeriodMs = HourMs }, owner).ExpiryTimestampMs;
+        long renewedMs = session.Call(
+            new RenewDelegationTokenRequest { Hmac = token.Hmac, RenewPeriodMs = HourMs }, owner).ExpiryTimestampMs;
         session.True(renewedMs >= token.IssueTimestampMs + HourMs && renewedMs < token.MaxTimestampMs);
         session.Until(() => session.Same([renewedMs], Expiries()));
 
-        session.Call<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>(
-            new() { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, owner);
+        session.Call(new ExpireDelegationTokenRequest { Hmac = token.Hmac, ExpiryTimePeriodMs = -1 }, owner);
         session.Until(() => session.Same([], Expiries()));
         session.Until(() => session.True(!IsAccepted(session, holder)));
 
         IEnumerable<long> Expiries() =>
-            session.Call<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>(new() { Owners = null }, owner)
+            session.Call(new DescribeDelegationTokenRequest { Owners = null }, owner)
             .Tokens.Where(described => described.TokenId == token.TokenId).Select(described => described.ExpiryTimestamp);
     }
 
@@ -142,13 +138,12 @@ internal static class AuthenticationScenarios
         public void Authenticate()
         {
             ISaslClient client = _endpoint.BeginAuthentication(_connection.Address.Host)!;
-            _session.Call<SaslHandshakeRequest, SaslHandshakeResponse>(new() { Mechanism = client.Mechanism }, Route);
+            _session.Call(new SaslHandshakeRequest { Mechanism = client.Mechanism }, Route);
             for (byte[]? message = client.First(); message is not null;)
             {
                 message = client.Next(_session.Version(ApiKey.SaslHandshake) == 0
                     ? ExchangeWithoutHeader(message)
-                    : _session.Call<SaslAuthenticateRequest, SaslAuthenticateResponse>(
-                        new() { AuthBytes = message }, Route).AuthBytes.Span);
+                    : _session.Call(new SaslAuthenticateRequest { AuthBytes = message }, Route).AuthBytes.Span);
             }
         }
 

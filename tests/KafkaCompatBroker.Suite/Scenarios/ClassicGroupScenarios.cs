@@ -22,7 +22,7 @@ internal static class ClassicGroupScenarios
         member.Heartbeat(member.Generation);
         session.Refused(ErrorCode.IllegalGeneration, () => member.Heartbeat(member.Generation + 1));
         session.Refused(ErrorCode.IllegalGeneration, () => member.Sync(member.Generation + 1));
-        session.Refused(ErrorCode.InconsistentGroupProtocol, () => session.Call<JoinGroupRequest, JoinGroupResponse>(
+        session.Refused(ErrorCode.InconsistentGroupProtocol, () => session.Call(
             Member.JoinRequest(member.Group, "", "second"), member.Coordinator));
         member.Leave();
         session.Refused(ErrorCode.UnknownMemberId, () => member.Heartbeat(member.Generation));
@@ -44,7 +44,7 @@ internal static class ClassicGroupScenarios
         else session.Equal("Dead", Described(absent).GroupState);
 
         DescribeGroupsResponse.DescribedGroup Described(string id) =>
-            session.Call<DescribeGroupsRequest, DescribeGroupsResponse>(new() { Groups = [id] }, session.Coordinator(id)).Groups.Single();
+            session.Call(new DescribeGroupsRequest { Groups = [id] }, session.Coordinator(id)).Groups.Single();
     }
 
     private static void List(Session session)
@@ -68,8 +68,8 @@ internal static class ClassicGroupScenarios
         session.Equal(member.Group, Deleted());
         session.Refused(ErrorCode.GroupIdNotFound, () => Deleted());
 
-        string Deleted() => session.Call<DeleteGroupsRequest, DeleteGroupsResponse>(
-            new() { GroupsNames = [member.Group] }, member.Coordinator).Results.Single().GroupId;
+        string Deleted() => session.Call(
+            new DeleteGroupsRequest { GroupsNames = [member.Group] }, member.Coordinator).Results.Single().GroupId;
     }
 
     private static string Text(ReadOnlyMemory<byte> bytes) => Encoding.UTF8.GetString(bytes.Span);
@@ -85,12 +85,12 @@ internal static class ClassicGroupScenarios
             Group = session.Target.NewName();
             if (session.Version(ApiKey.JoinGroup) >= 4)
             {
-                var first = session.Send<JoinGroupRequest, JoinGroupResponse>(JoinRequest(Group, ""), Coordinator);
+                var first = session.Send(JoinRequest(Group, ""), Coordinator);
                 session.Equal(ErrorCode.MemberIdRequired, first.ErrorCode);
                 Id = first.MemberId;
             }
 
-            var joined = session.Call<JoinGroupRequest, JoinGroupResponse>(JoinRequest(Group, Id), Coordinator);
+            var joined = session.Call(JoinRequest(Group, Id), Coordinator);
             (Id, Generation) = (joined.MemberId, joined.GenerationId);
             session.Finally(Leave);
             session.Equal((1, Protocol, Id), (Generation, joined.ProtocolName, joined.Leader));
@@ -119,8 +119,8 @@ internal static class ClassicGroupScenarios
             Protocols = [new() { Name = protocol, Metadata = "subscription"u8.ToArray() }],
         };
 
-        public SyncGroupResponse Sync(int generation) => _session.Call<SyncGroupRequest, SyncGroupResponse>(
-            new()
+        public SyncGroupResponse Sync(int generation) => _session.Call(
+            new SyncGroupRequest
             {
                 GroupId = Group,
                 GenerationId = generation,
@@ -132,12 +132,11 @@ internal static class ClassicGroupScenarios
             Coordinator);
 
         public void Heartbeat(int generation) =>
-            _session.Call<HeartbeatRequest, HeartbeatResponse>(
-                new() { GroupId = Group, GenerationId = generation, MemberId = Id }, Coordinator);
+            _session.Call(new HeartbeatRequest { GroupId = Group, GenerationId = generation, MemberId = Id }, Coordinator);
 
-        public void Leave() => _session.Call<LeaveGroupRequest, LeaveGroupResponse>(
+        public void Leave() => _session.Call(
             _session.Version(ApiKey.LeaveGroup) < 3
-                ? new() { GroupId = Group, MemberId = Id }
+                ? new LeaveGroupRequest { GroupId = Group, MemberId = Id }
                 : new() { GroupId = Group, Members = [new() { MemberId = Id }] },
             Coordinator);
     }

@@ -22,7 +22,7 @@ internal static class ClusterScenarios
     ];
 
     public static ApiVersionsResponse ApiVersions(Session session, string software = "compatibility-suite") =>
-        session.Call<ApiVersionsRequest, ApiVersionsResponse>(new() { ClientSoftwareName = software, ClientSoftwareVersion = "1" });
+        session.Call(new ApiVersionsRequest { ClientSoftwareName = software, ClientSoftwareVersion = "1" });
 
     private static void Versions(Session session)
     {
@@ -73,7 +73,7 @@ internal static class ClusterScenarios
         if (version >= 12)
         {
             MetadataRequest byId = new() { Topics = [new() { TopicId = topic.Id, Name = null }], AllowAutoTopicCreation = false };
-            session.Equal(topic.Name, session.Call<MetadataRequest, MetadataResponse>(byId).Topics.Single().Name);
+            session.Equal(topic.Name, session.Call(byId).Topics.Single().Name);
         }
 
         // The leader is really at the advertised address.
@@ -82,16 +82,14 @@ internal static class ClusterScenarios
 
     private static void Describe(Session session)
     {
-        var described = session.Call<DescribeClusterRequest, DescribeClusterResponse>(new());
+        var described = session.Call(new DescribeClusterRequest());
         MetadataResponse metadata = session.Metadata([]);
         session.Equal(metadata.ClusterId, described.ClusterId);
         session.Same(
             metadata.Brokers.Select(broker => (broker.NodeId, broker.Host, broker.Port)).Order(),
             described.Brokers.Select(broker => (broker.BrokerId, broker.Host, broker.Port)).Order());
         if (session.Version(ApiKey.DescribeCluster) < 1) return;
-        session.Refused(
-            ErrorCode.MismatchedEndpointType, () =>
-                session.Call<DescribeClusterRequest, DescribeClusterResponse>(new() { EndpointType = 2 }));
+        session.Refused(ErrorCode.MismatchedEndpointType, () => session.Call(new DescribeClusterRequest { EndpointType = 2 }));
     }
 
     private static void FindCoordinator(Session session)
@@ -101,8 +99,8 @@ internal static class ClusterScenarios
         session.Equal(name, found.Key);
         session.True(session.Brokers().Any(broker => (broker.NodeId, broker.Host, broker.Port) == (found.NodeId, found.Host, found.Port)));
         // Any other broker would respond that it is not the coordinator. One that is still loading accepts every heartbeat.
-        session.Until(() => session.Refused(ErrorCode.UnknownMemberId, () => session.Call<HeartbeatRequest, HeartbeatResponse>(
-            new() { GroupId = name, MemberId = "stranger" }, session.To(found.Host, found.Port))));
+        session.Until(() => session.Refused(ErrorCode.UnknownMemberId, () => session.Call(
+            new HeartbeatRequest { GroupId = name, MemberId = "stranger" }, session.To(found.Host, found.Port))));
         if (session.Version(ApiKey.FindCoordinator) < 1) return;
         int transactions = session.FindCoordinator(name, ClusterRequests.TransactionKey).NodeId;
         session.True(session.Brokers().Any(broker => broker.NodeId == transactions));
@@ -115,21 +113,20 @@ internal static class ClusterScenarios
         if (session.Version(ApiKey.UpdateFeatures) == 0)
         {
             UpdateFeaturesRequest.FeatureUpdateKey allowed = new() { Feature = Name, AllowDowngrade = true };
-            var response = session.Send<UpdateFeaturesRequest, UpdateFeaturesResponse>(new() { FeatureUpdates = [allowed] });
+            var response = session.Send(new UpdateFeaturesRequest { FeatureUpdates = [allowed] });
             session.Observed["UpdateFeatures v0 with AllowDowngrade"] = response.ErrorCode == ErrorCode.None ? "accepted" : "refused";
             // Apache Kafka ignores that field, so a newer version must prepare the upgrade.
-            session.To(session.Own.Plain)().Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(Change(0, SafeDowngrade));
+            session.To(session.Own.Plain)().Call(Change(0, SafeDowngrade));
         }
         else
         {
-            session.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(Change(0, SafeDowngrade));
+            session.Call(Change(0, SafeDowngrade));
         }
 
         session.Until(() => session.Equal(0, Level()));
-        session.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(Change(1, Upgrade));
+        session.Call(Change(1, Upgrade));
         session.Until(() => session.Equal(1, Level()));
-        session.Refused(
-            ErrorCode.InvalidUpdateVersion, () => session.Call<UpdateFeaturesRequest, UpdateFeaturesResponse>(Change(99, Upgrade)));
+        session.Refused(ErrorCode.InvalidUpdateVersion, () => session.Call(Change(99, Upgrade)));
 
         int Level() => ApiVersions(session).FinalizedFeatures.SingleOrDefault(feature => feature.Name == Name)?.MaxVersionLevel ?? 0;
 
@@ -163,24 +160,24 @@ internal static class ClusterScenarios
         session.Until(() => session.Same(["0:a", "1:b", "2:c"], topic.Read()));
 
         AlterReplicaLogDirsResponse.AlterReplicaLogDirTopicResult Move(string path) =>
-            session.Call<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>(
-                new() { Dirs = [new() { Path = path, Topics = [new() { Name = topic.Name, Partitions = [0] }] }] }, topic.Leader)
+            session.Call(
+                new AlterReplicaLogDirsRequest { Dirs = [new() { Path = path, Topics = [new() { Name = topic.Name, Partitions = [0] }] }] },
+                topic.Leader)
                     .Results.Single();
     }
 
     private static void Telemetry(Session session)
     {
-        var subscription = session.Call<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>(new());
+        var subscription = session.Call(new GetTelemetrySubscriptionsRequest());
         session.True(subscription.ClientInstanceId != Uuid.Zero && subscription.PushIntervalMs > 0 && subscription.TelemetryMaxBytes > 0);
         PushTelemetryRequest push =
             new() { ClientInstanceId = subscription.ClientInstanceId, SubscriptionId = subscription.SubscriptionId };
-        session.Call<PushTelemetryRequest, PushTelemetryResponse>(push);
+        session.Call(push);
         push.Terminating = true;
         push.SubscriptionId ^= 1;
-        session.Refused(ErrorCode.UnknownSubscriptionId, () => session.Call<PushTelemetryRequest, PushTelemetryResponse>(push));
+        session.Refused(ErrorCode.UnknownSubscriptionId, () => session.Call(push));
     }
 
     private static DescribeLogDirsResponse.DescribeLogDirsResult[] Directories(Session session, Topic topic) =>
-        session.Call<DescribeLogDirsRequest, DescribeLogDirsResponse>(
-            new() { Topics = [new() { Topic = topic.Name, Partitions = [0] }] }, topic.Leader).Results;
+        session.Call(new DescribeLogDirsRequest { Topics = [new() { Topic = topic.Name, Partitions = [0] }] }, topic.Leader).Results;
 }

@@ -31,8 +31,8 @@ internal static class ConsumerGroupScenarios
         session.Equal("Empty", Described().GroupState);
 
         ConsumerGroupDescribeResponse.DescribedGroup Described() =>
-            session.Call<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>(
-            new() { GroupIds = [member.Group] }, session.Coordinator(member.Group)).Groups.Single();
+            session.Call(
+            new ConsumerGroupDescribeRequest { GroupIds = [member.Group] }, session.Coordinator(member.Group)).Groups.Single();
     }
 
     private static void HandOver(Session session)
@@ -103,8 +103,7 @@ internal static class ConsumerGroupScenarios
         private ConsumerGroupHeartbeatResponse Send(ConsumerGroupHeartbeatRequest request)
         {
             (request.GroupId, request.MemberId) = (Group, Id);
-            var response = _session.Call<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>(
-                request, _session.Coordinator(Group));
+            var response = _session.Call(request, _session.Coordinator(Group));
             (Id, Epoch) = (response.MemberId ?? Id, response.MemberEpoch);
             if (response.Assignment is { } assignment)
             {

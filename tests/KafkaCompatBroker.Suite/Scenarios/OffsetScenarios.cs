@@ -10,8 +10,8 @@ internal static class OffsetScenarios
     ];
 
     public static void Commit(Session session, string group, Topic topic, long offset, string memberId = "", int epoch = -1) =>
-        session.Call<OffsetCommitRequest, OffsetCommitResponse>(
-            new()
+        session.Call(
+            new OffsetCommitRequest
             {
                 GroupId = group,
                 MemberId = memberId,
@@ -40,7 +40,7 @@ internal static class OffsetScenarios
             }
             : new() { GroupId = group, Topics = [new() { Name = topic.Name, PartitionIndexes = [0] }] };
         request.RequireStable = isStable;
-        var response = session.Call<OffsetFetchRequest, OffsetFetchResponse>(request, session.Coordinator(group));
+        var response = session.Call(request, session.Coordinator(group));
         if (isBatched)
         {
             var batched = response.Groups.Single().Topics.Single().Partitions.Single();
@@ -75,7 +75,8 @@ internal static class OffsetScenarios
         DeleteOffset();
         session.Equal(-1, Committed(session, group, topic).Offset);
 
-        void DeleteOffset() => session.Call<OffsetDeleteRequest, OffsetDeleteResponse>(
-            new() { GroupId = group, Topics = [new() { Name = topic.Name, Partitions = [new()] }] }, session.Coordinator(group));
+        void DeleteOffset() => session.Call(
+            new OffsetDeleteRequest { GroupId = group, Topics = [new() { Name = topic.Name, Partitions = [new()] }] },
+            session.Coordinator(group));
     }
 }

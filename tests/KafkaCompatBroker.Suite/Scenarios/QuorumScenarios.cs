@@ -33,7 +33,7 @@ internal static class QuorumScenarios
         DescribeQuorum(session).Topics.Single().Partitions.Single();
 
     private static DescribeQuorumResponse DescribeQuorum(Session session) =>
-        session.Call<DescribeQuorumRequest, DescribeQuorumResponse>(new() { Topics = [new() { TopicName = Log, Partitions = [new()] }] });
+        session.Call(new DescribeQuorumRequest { Topics = [new() { TopicName = Log, Partitions = [new()] }] });
 
     private static void Describe(Session session)
     {
@@ -58,24 +58,26 @@ internal static class QuorumScenarios
             ClusterId = FolderBroker.ClusterId,
             Topics = [new() { TopicName = Log, Partitions = [new() { ReplicaId = Stranger, ReplicaEpoch = epoch }] }],
         };
-        var vote = session.Call<VoteRequest, VoteResponse>(request, session.Controller).Topics.Single().Partitions.Single();
+        var vote = session.Call(request, session.Controller).Topics.Single().Partitions.Single();
         session.Equal((false, FolderBroker.NodeId, epoch), (vote.VoteGranted, vote.LeaderId, vote.LeaderEpoch));
         request.ClusterId = Ids.Random().ToString();
-        session.Refused(ErrorCode.InconsistentClusterId, () => session.Call<VoteRequest, VoteResponse>(request, session.Controller));
+        session.Refused(ErrorCode.InconsistentClusterId, () => session.Call(request, session.Controller));
     }
 
     private static void BeginEpoch(Session session)
     {
-        var refusal = session.Send<BeginQuorumEpochRequest, BeginQuorumEpochResponse>(
-            new() { Topics = [new() { TopicName = Log, Partitions = [new() { LeaderId = Stranger }] }] }, session.Controller)
+        var refusal = session.Send(
+            new BeginQuorumEpochRequest { Topics = [new() { TopicName = Log, Partitions = [new() { LeaderId = Stranger }] }] },
+            session.Controller)
             .Topics.Single().Partitions.Single();
         session.Equal(Fenced(session), (refusal.ErrorCode, refusal.LeaderId, refusal.LeaderEpoch));
     }
 
     private static void EndEpoch(Session session)
     {
-        var refusal = session.Send<EndQuorumEpochRequest, EndQuorumEpochResponse>(
-            new() { Topics = [new() { TopicName = Log, Partitions = [new() { LeaderId = Stranger }] }] }, session.Controller)
+        var refusal = session.Send(
+            new EndQuorumEpochRequest { Topics = [new() { TopicName = Log, Partitions = [new() { LeaderId = Stranger }] }] },
+            session.Controller)
             .Topics.Single().Partitions.Single();
         session.Equal(Fenced(session), (refusal.ErrorCode, refusal.LeaderId, refusal.LeaderEpoch));
     }
@@ -106,15 +108,16 @@ internal static class QuorumScenarios
                 SnapshotId = new() { EndOffset = endOffset, Epoch = id[1] },
                 Position = 10,
             };
-            return session.Send<FetchSnapshotRequest, FetchSnapshotResponse>(
-                new() { ReplicaId = Stranger, MaxBytes = 50, Topics = [new() { Name = Log, Partitions = [wanted] }] }, session.Controller);
+            return session.Send(
+                new FetchSnapshotRequest { ReplicaId = Stranger, MaxBytes = 50, Topics = [new() { Name = Log, Partitions = [wanted] }] },
+                session.Controller);
         }
     }
 
     private static void AddVoter(Session session) => session.Refused(
         ErrorCode.DuplicateVoter,
-        () => session.Call<AddRaftVoterRequest, AddRaftVoterResponse>(
-            new()
+        () => session.Call(
+            new AddRaftVoterRequest
             {
                 ClusterId = FolderBroker.ClusterId,
                 TimeoutMs = Topic.TimeoutMs,
@@ -126,13 +129,14 @@ internal static class QuorumScenarios
 
     private static void RemoveVoter(Session session) => session.Refused(
         ErrorCode.VoterNotFound,
-        () => session.Call<RemoveRaftVoterRequest, RemoveRaftVoterResponse>(
-            new() { ClusterId = FolderBroker.ClusterId, VoterId = Stranger, VoterDirectoryId = Ids.Random() }, session.Controller));
+        () => session.Call(
+            new RemoveRaftVoterRequest { ClusterId = FolderBroker.ClusterId, VoterId = Stranger, VoterDirectoryId = Ids.Random() },
+            session.Controller));
 
     private static void UpdateVoter(Session session) => session.Refused(
         ErrorCode.VoterNotFound,
-        () => session.Call<UpdateRaftVoterRequest, UpdateRaftVoterResponse>(
-            new()
+        () => session.Call(
+            new UpdateRaftVoterRequest
             {
                 ClusterId = FolderBroker.ClusterId,
                 CurrentLeaderEpoch = Quorum(session).LeaderEpoch,
@@ -159,8 +163,8 @@ internal static class QuorumScenarios
             topic.Creation(2).Write(request, Version);
             principal.WriteInt16(0);
             new DefaultPrincipalData { Type = "User", Name = user }.Write(principal, 0);
-            WireReader response = new(session.Call<EnvelopeRequest, EnvelopeResponse>(
-                new()
+            WireReader response = new(session.Call(
+                new EnvelopeRequest
                 {
                     RequestData = request.ToArray(),
                     RequestPrincipal = principal.ToArray(),
@@ -174,8 +178,8 @@ internal static class QuorumScenarios
 
     private static void Register(Session session)
     {
-        session.Call<ControllerRegistrationRequest, ControllerRegistrationResponse>(
-            new()
+        session.Call(
+            new ControllerRegistrationRequest
             {
                 ControllerId = Stranger,
                 IncarnationId = Ids.Random(),
@@ -193,11 +197,11 @@ internal static class QuorumScenarios
             session.Controller);
         session.Until(() => session.Same([FolderBroker.NodeId, Stranger], Registered()));
         if (!session.Target.Offered.ContainsKey(ApiKey.UnregisterController)) return;
-        session.Call<UnregisterControllerRequest, UnregisterControllerResponse>(new() { ControllerId = Stranger });
+        session.Call(new UnregisterControllerRequest { ControllerId = Stranger });
         session.Until(() => session.Same([FolderBroker.NodeId], Registered()));
 
         IEnumerable<int> Registered() =>
-            session.Call<DescribeClusterRequest, DescribeClusterResponse>(new() { EndpointType = Controllers }, session.Controller)
+            session.Call(new DescribeClusterRequest { EndpointType = Controllers }, session.Controller)
                 .Brokers.Select(controller => controller.BrokerId).Order();
     }
 

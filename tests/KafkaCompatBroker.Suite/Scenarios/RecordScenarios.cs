@@ -84,8 +84,12 @@ internal static class RecordScenarios
 
         (int, long) End(int epoch)
         {
-            var end = session.Call<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>(
-                new() { ReplicaId = -1, Topics = [new() { Topic = topic.Name, Partitions = [new() { LeaderEpoch = epoch }] }] },
+            var end = session.Call(
+                new OffsetForLeaderEpochRequest
+                {
+                    ReplicaId = -1,
+                    Topics = [new() { Topic = topic.Name, Partitions = [new() { LeaderEpoch = epoch }] }],
+                },
                 topic.Leader).Topics.Single().Partitions.Single();
             return (end.LeaderEpoch, end.EndOffset);
         }
@@ -100,8 +104,12 @@ internal static class RecordScenarios
         session.Refused(ErrorCode.OffsetOutOfRange, () => DeleteBefore(9));
         session.Equal(3, DeleteBefore(Topic.Latest));
 
-        long DeleteBefore(long offset) => session.Call<DeleteRecordsRequest, DeleteRecordsResponse>(
-            new() { TimeoutMs = Topic.TimeoutMs, Topics = [new() { Name = topic.Name, Partitions = [new() { Offset = offset }] }] },
+        long DeleteBefore(long offset) => session.Call(
+            new DeleteRecordsRequest
+            {
+                TimeoutMs = Topic.TimeoutMs,
+                Topics = [new() { Name = topic.Name, Partitions = [new() { Offset = offset }] }],
+            },
             topic.Leader).Topics.Single().Partitions.Single().LowWatermark;
     }
 
@@ -136,14 +144,13 @@ internal static class RecordScenarios
         Topic topic = Topic.Filled(session);
         FetchRequest first = topic.FetchFrom(3);
         first.SessionEpoch = 0;
-        int id = session.Call<FetchRequest, FetchResponse>(first, topic.Leader).SessionId;
+        int id = session.Call(first, topic.Leader).SessionId;
         if (id == 0 && session.Target.Own is null) throw new CheckSkippedException("the broker did not grant a session");
-        session.Equal(
-            0, session.Call<FetchRequest, FetchResponse>(new() { SessionId = id, SessionEpoch = 1 }, topic.Leader).Responses.Length);
+        session.Equal(0, session.Call(new FetchRequest { SessionId = id, SessionEpoch = 1 }, topic.Leader).Responses.Length);
         topic.Produce("d");
         session.Same(["3:d"], FetchedRecord.Texts(topic.Fetch(new FetchRequest { SessionId = id, SessionEpoch = 2 }).Records));
         session.Refused(ErrorCode.InvalidFetchSessionEpoch, () => topic.Fetch(new FetchRequest { SessionId = id, SessionEpoch = 9 }));
-        session.Call<FetchRequest, FetchResponse>(new() { SessionId = id, SessionEpoch = -1 }, topic.Leader);
+        session.Call(new FetchRequest { SessionId = id, SessionEpoch = -1 }, topic.Leader);
     }
 
     private static void AboveLimit(Session session)

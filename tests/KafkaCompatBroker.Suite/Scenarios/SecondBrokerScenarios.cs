@@ -46,8 +46,8 @@ internal static class SecondBrokerScenarios
         session.True(first.ProducerIdLen > 0 && second.ProducerIdStart >= first.ProducerIdStart + first.ProducerIdLen);
         session.Refused(ErrorCode.StaleBrokerEpoch, () => Block(broker.Epoch - 1));
 
-        AllocateProducerIdsResponse Block(long epoch) => session.Call<AllocateProducerIdsRequest, AllocateProducerIdsResponse>(
-            new() { BrokerId = Second, BrokerEpoch = epoch }, session.Controller);
+        AllocateProducerIdsResponse Block(long epoch) => session.Call(
+            new AllocateProducerIdsRequest { BrokerId = Second, BrokerEpoch = epoch }, session.Controller);
     }
 
     private static void ShrinkIsr(Session session)
@@ -62,7 +62,7 @@ internal static class SecondBrokerScenarios
         AlterPartitionResponse.PartitionData changed;
         do
         {
-            changed = session.Send<AlterPartitionRequest, AlterPartitionResponse>(request, session.Controller).Topics[0].Partitions[0];
+            changed = session.Send(request, session.Controller).Topics[0].Partitions[0];
         }
         // The first broker raises the partition's epoch when it reports its directory.
         while (changed.ErrorCode == ErrorCode.InvalidUpdateVersion && change.PartitionEpoch++ == 0);
@@ -76,8 +76,8 @@ internal static class SecondBrokerScenarios
     {
         SecondBroker broker = new(session);
         (string name, Uuid id) = Create(session, Second, First);
-        var assigned = session.Call<AssignReplicasToDirsRequest, AssignReplicasToDirsResponse>(
-            new()
+        var assigned = session.Call(
+            new AssignReplicasToDirsRequest
             {
                 BrokerId = Second,
                 BrokerEpoch = broker.Epoch,
@@ -101,8 +101,10 @@ internal static class SecondBrokerScenarios
         session.Refused(ErrorCode.NoReassignmentInProgress, () => Assign(session, name, null));
 
         IEnumerable<ListPartitionReassignmentsResponse.OngoingPartitionReassignment> Listed() =>
-            session.Call<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>(
-                new() { Topics = [new() { Name = name, PartitionIndexes = [0] }] }).Topics.SelectMany(topic => topic.Partitions);
+            session.Call(new ListPartitionReassignmentsRequest
+            {
+                Topics = [new() { Name = name, PartitionIndexes = [0] }],
+            }).Topics.SelectMany(topic => topic.Partitions);
     }
 
     private static void Elect(Session session)
@@ -114,13 +116,12 @@ internal static class SecondBrokerScenarios
         ElectPreferred();
         session.Until(() => session.Equal(First, Partition(session, name).LeaderId));
 
-        void ElectPreferred() =>
-            session.Call<ElectLeadersRequest, ElectLeadersResponse>(new() { TopicPartitions = [new() { Topic = name, Partitions = [0] }] });
+        void ElectPreferred() => session.Call(new ElectLeadersRequest { TopicPartitions = [new() { Topic = name, Partitions = [0] }] });
     }
 
     private static void Assign(Session session, string name, int[]? replicas) =>
-        session.Call<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>(
-            new() { Topics = [new() { Name = name, Partitions = [new() { Replicas = replicas }] }] });
+        session.Call(
+            new AlterPartitionReassignmentsRequest { Topics = [new() { Name = name, Partitions = [new() { Replicas = replicas }] }] });
 
     private static (string Name, Uuid Id) Create(Session session, params int[] replicas)
     {
@@ -131,7 +132,7 @@ internal static class SecondBrokerScenarios
             ReplicationFactor = -1,
             Assignments = [new() { BrokerIds = replicas }],
         };
-        var created = session.Call<CreateTopicsRequest, CreateTopicsResponse>(new() { Topics = [topic] }).Topics.Single();
+        var created = session.Call(new CreateTopicsRequest { Topics = [topic] }).Topics.Single();
         session.Finally(() => Topic.Delete(session, topic.Name));
         return (topic.Name, created.TopicId);
     }
@@ -150,8 +151,7 @@ internal static class SecondBrokerScenarios
             TcpListener listener = new(IPAddress.Loopback, 0);
             listener.Start();
             session.Finally(listener.Dispose);
-            Epoch = session.Call<BrokerRegistrationRequest, BrokerRegistrationResponse>(
-                Registration((ushort)((IPEndPoint)listener.LocalEndpoint).Port), session.Controller).BrokerEpoch;
+            Epoch = session.Call(Registration((ushort)((IPEndPoint)listener.LocalEndpoint).Port), session.Controller).BrokerEpoch;
             session.Finally(() => session.Until(() => session.Equal(1, session.Brokers().Length)));
             session.Finally(Unregister);
             var response = Heartbeat(new() { BrokerEpoch = Epoch });
@@ -164,10 +164,10 @@ internal static class SecondBrokerScenarios
         public BrokerHeartbeatResponse Heartbeat(BrokerHeartbeatRequest request)
         {
             (request.BrokerId, request.CurrentMetadataOffset) = (Second, QuorumScenarios.Quorum(_session).HighWatermark - 1);
-            return _session.Call<BrokerHeartbeatRequest, BrokerHeartbeatResponse>(request, _session.Controller);
+            return _session.Call(request, _session.Controller);
         }
 
-        public void Unregister() => _session.Call<UnregisterBrokerRequest, UnregisterBrokerResponse>(new() { BrokerId = Second });
+        public void Unregister() => _session.Call(new UnregisterBrokerRequest { BrokerId = Second });
 
         private BrokerRegistrationRequest Registration(ushort port) => new()
         {

@@ -26,8 +26,8 @@ internal static class ShareScenarios
         session.Equal(-1, member.Heartbeat(-1).MemberEpoch);
         session.Equal("Empty", Described().GroupState);
 
-        ShareGroupDescribeResponse.DescribedGroup Described() => session.Call<ShareGroupDescribeRequest, ShareGroupDescribeResponse>(
-            new() { GroupIds = [member.Group] }, session.Coordinator(member.Group)).Groups.Single();
+        ShareGroupDescribeResponse.DescribedGroup Described() => session.Call(
+            new ShareGroupDescribeRequest { GroupIds = [member.Group] }, session.Coordinator(member.Group)).Groups.Single();
     }
 
     private static void Consume(Session session)
@@ -56,14 +56,18 @@ internal static class ShareScenarios
         string group = NewGroup(session);
         MoveTo(session, group, topic, 1);
         session.Equal(1, Described().StartOffset);
-        var deleted = session.Call<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>(
-            new() { GroupId = group, Topics = [new() { TopicName = topic.Name }] }, session.Coordinator(group)).Responses.Single();
+        var deleted = session.Call(
+            new DeleteShareGroupOffsetsRequest { GroupId = group, Topics = [new() { TopicName = topic.Name }] },
+            session.Coordinator(group)).Responses.Single();
         session.Equal((topic.Name, topic.Id), (deleted.TopicName, deleted.TopicId));
         session.Equal((-1L, -1L), (Described().StartOffset, Described().Lag));
 
         DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition Described() =>
-            session.Call<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>(
-                new() { Groups = [new() { GroupId = group, Topics = [new() { TopicName = topic.Name, Partitions = [0] }] }] },
+            session.Call(
+                new DescribeShareGroupOffsetsRequest
+                {
+                    Groups = [new() { GroupId = group, Topics = [new() { TopicName = topic.Name, Partitions = [0] }] }],
+                },
                 session.Coordinator(group)).Groups.Single().Topics.Single().Partitions.Single();
     }
 
@@ -75,8 +79,12 @@ internal static class ShareScenarios
 
     private static void MoveTo(Session session, string group, Topic topic, long offset) => session.Until(() => session.Equal(
         topic.Id,
-        session.Call<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>(
-            new() { GroupId = group, Topics = [new() { TopicName = topic.Name, Partitions = [new() { StartOffset = offset }] }] },
+        session.Call(
+            new AlterShareGroupOffsetsRequest
+            {
+                GroupId = group,
+                Topics = [new() { TopicName = topic.Name, Partitions = [new() { StartOffset = offset }] }],
+            },
             session.Coordinator(group)).Responses.Single().TopicId,
         "the topic id"));
 
@@ -105,8 +113,14 @@ internal static class ShareScenarios
 
         public ShareGroupHeartbeatResponse Heartbeat(int epoch)
         {
-            var response = _session.Call<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>(
-                new() { GroupId = Group, MemberId = Id, MemberEpoch = epoch, SubscribedTopicNames = epoch == 0 ? [_topic.Name] : null },
+            var response = _session.Call(
+                new ShareGroupHeartbeatRequest
+                {
+                    GroupId = Group,
+                    MemberId = Id,
+                    MemberEpoch = epoch,
+                    SubscribedTopicNames = epoch == 0 ? [_topic.Name] : null,
+                },
                 _session.Coordinator(Group));
             Epoch = response.MemberEpoch;
             return response;
@@ -118,8 +132,8 @@ internal static class ShareScenarios
             ShareFetchResponse.PartitionData? found = null;
             _session.Until(() =>
             {
-                found = _session.Call<ShareFetchRequest, ShareFetchResponse>(
-                    new()
+                found = _session.Call(
+                    new ShareFetchRequest
                     {
                         GroupId = Group,
                         MemberId = Id,
@@ -140,8 +154,8 @@ internal static class ShareScenarios
         {
             ShareAcknowledgeRequest.AcknowledgementBatch batch =
                 new() { FirstOffset = first, LastOffset = first + types.Length - 1, AcknowledgeTypes = types };
-            var response = _session.Call<ShareAcknowledgeRequest, ShareAcknowledgeResponse>(
-                new()
+            var response = _session.Call(
+                new ShareAcknowledgeRequest
                 {
                     GroupId = Group,
                     MemberId = Id,

@@ -15,15 +15,19 @@ internal static class ShareStateScenarios
         Topic topic = Topic.Create(session);
         string group = session.Target.NewName();
         Route coordinator = session.Coordinator($"{group}:{topic.Id}:0", ClusterRequests.ShareKey);
-        session.Until(() => session.Call<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
-            new() { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new() { StateEpoch = 2, StartOffset = 5 }] }] },
+        session.Until(() => session.Call(
+            new InitializeShareGroupStateRequest
+            {
+                GroupId = group,
+                Topics = [new() { TopicId = topic.Id, Partitions = [new() { StateEpoch = 2, StartOffset = 5 }] }],
+            },
             coordinator));
         session.Equal((2, 5L), (Summary().StateEpoch, Summary().StartOffset));
 
         Write(stateEpoch: 2);
         session.Refused(ErrorCode.FencedStateEpoch, () => Write(stateEpoch: 1));
-        var state = session.Call<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(
-            new() { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] }, coordinator)
+        var state = session.Call(
+            new ReadShareGroupStateRequest { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] }, coordinator)
             .Results.Single().Partitions.Single();
         session.Equal(6, state.StartOffset);
         session.Same(
@@ -31,13 +35,15 @@ internal static class ShareStateScenarios
         bool counts = session.Version(ApiKey.WriteShareGroupState) >= 1 && session.Version(ApiKey.ReadShareGroupStateSummary) >= 1;
         session.Equal((6L, counts ? 2 : -1), (Summary().StartOffset, Summary().DeliveryCompleteCount));
 
-        session.Call<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(
-            new() { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] }, coordinator);
+        session.Call(
+            new DeleteShareGroupStateRequest { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] },
+            coordinator);
         session.Equal(-1, Summary().StartOffset);
 
         ReadShareGroupStateSummaryResponse.PartitionResult Summary() =>
-            session.Call<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                new() { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] }, coordinator)
+            session.Call(
+                new ReadShareGroupStateSummaryRequest { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [new()] }] },
+                coordinator)
             .Results.Single().Partitions.Single();
 
         void Write(int stateEpoch)
@@ -49,8 +55,9 @@ internal static class ShareStateScenarios
                 DeliveryCompleteCount = 2,
                 StateBatches = [new() { FirstOffset = 7, LastOffset = 8, DeliveryState = Acknowledged, DeliveryCount = 1 }],
             };
-            session.Call<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(
-                new() { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [partition] }] }, coordinator);
+            session.Call(
+                new WriteShareGroupStateRequest { GroupId = group, Topics = [new() { TopicId = topic.Id, Partitions = [partition] }] },
+                coordinator);
         }
     }
 }

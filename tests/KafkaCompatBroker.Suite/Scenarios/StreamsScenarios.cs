@@ -41,7 +41,7 @@ internal static class StreamsScenarios
                 request.Topology = new() { Subtopologies = [new() { SubtopologyId = Subtopology, SourceTopics = [topic.Name] }] };
             }
 
-            return session.Call<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>(request, session.Coordinator(group));
+            return session.Call(request, session.Coordinator(group));
         }
     }
 
@@ -49,14 +49,20 @@ internal static class StreamsScenarios
     {
         StreamsGroupTopologyDescriptionUpdateRequest.TopologyDescriptionSubtopology subtopology =
             new() { SubtopologyId = Subtopology, Nodes = [new() { Name = "source", NodeType = SourceNode, SourceTopics = [topic.Name] }] };
-        session.Call<StreamsGroupTopologyDescriptionUpdateRequest, StreamsGroupTopologyDescriptionUpdateResponse>(
-            new() { GroupId = group, MemberId = member, TopologyDescription = new() { Subtopologies = [subtopology] } },
+        session.Call(
+            new StreamsGroupTopologyDescriptionUpdateRequest
+            {
+                GroupId = group,
+                MemberId = member,
+                TopologyDescription = new() { Subtopologies = [subtopology] },
+            },
             session.Coordinator(group));
         session.Until(() => session.Equal(
             "source", Describe(session, group, withDescription: true).TopologyDescription?.Subtopologies.Single().Nodes.Single().Name));
     }
 
     private static StreamsGroupDescribeResponse.DescribedGroup Describe(Session session, string group, bool withDescription) =>
-        session.Call<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>(
-            new() { GroupIds = [group], IncludeTopologyDescription = withDescription }, session.Coordinator(group)).Groups.Single();
+        session.Call(
+            new StreamsGroupDescribeRequest { GroupIds = [group], IncludeTopologyDescription = withDescription },
+            session.Coordinator(group)).Groups.Single();
 }

@@ -47,8 +47,7 @@ internal static class TopicScenarios
         session.Refused(ErrorCode.InvalidConfig, () => Send(new Topic(session, topic.Name + "-config").Creation(1, (Retention, "soon"))));
         session.Refused(ErrorCode.InvalidTopicException, () => Send(new Topic(session, topic.Name + " blank").Creation(1)));
 
-        CreateTopicsResponse.CreatableTopicResult Send(CreateTopicsRequest creation) =>
-            session.Call<CreateTopicsRequest, CreateTopicsResponse>(creation).Topics.Single();
+        CreateTopicsResponse.CreatableTopicResult Send(CreateTopicsRequest creation) => session.Call(creation).Topics.Single();
     }
 
     private static void Delete(Session session)
@@ -69,8 +68,11 @@ internal static class TopicScenarios
         session.Refused(ErrorCode.InvalidPartitions, () => GrowTo(2));
 
         CreatePartitionsResponse.CreatePartitionsTopicResult GrowTo(int count) =>
-            session.Call<CreatePartitionsRequest, CreatePartitionsResponse>(
-            new() { TimeoutMs = Topic.TimeoutMs, Topics = [new() { Name = topic.Name, Count = count, Assignments = null }] })
+            session.Call(new CreatePartitionsRequest
+            {
+                TimeoutMs = Topic.TimeoutMs,
+                Topics = [new() { Name = topic.Name, Count = count, Assignments = null }],
+            })
                 .Results.Single();
     }
 
@@ -78,13 +80,13 @@ internal static class TopicScenarios
     {
         Topic topic = Topic.Create(session, 3);
         DescribeTopicPartitionsRequest request = new() { Topics = [new() { Name = topic.Name }], ResponsePartitionLimit = 2 };
-        var first = session.Call<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(request);
+        var first = session.Call(request);
         session.Equal(topic.Id, first.Topics.Single().TopicId);
         session.Same([0, 1], first.Topics[0].Partitions.Select(partition => partition.PartitionIndex));
         session.Equal(topic.LeaderId, first.Topics[0].Partitions[0].LeaderId);
         session.Equal(2, first.NextCursor?.PartitionIndex);
         request.Cursor = new() { TopicName = topic.Name, PartitionIndex = 2 };
-        var second = session.Call<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>(request);
+        var second = session.Call(request);
         session.Same([2], second.Topics.Single().Partitions.Select(partition => partition.PartitionIndex));
         session.True(second.NextCursor is null);
     }
@@ -116,7 +118,7 @@ internal static class TopicScenarios
                 ResourceName = topic.Name,
                 Configs = [new() { Name = MessageBytes, Value = value }],
             };
-            return session.Call<AlterConfigsRequest, AlterConfigsResponse>(new() { Resources = [resource] }).Responses.Single();
+            return session.Call(new AlterConfigsRequest { Resources = [resource] }).Responses.Single();
         }
     }
 
@@ -149,8 +151,8 @@ internal static class TopicScenarios
 
         session.Until(() => session.Same(
             [listsTopics ? Topic.ResourceType : ClientMetrics],
-            session.Call<ListConfigResourcesRequest, ListConfigResourcesResponse>(
-                new() { ResourceTypes = listsTopics ? [Topic.ResourceType] : [] })
+            session.Call(
+                new ListConfigResourcesRequest { ResourceTypes = listsTopics ? [Topic.ResourceType] : [] })
                 .ConfigResources.Where(resource => resource.ResourceName == name).Select(resource => resource.ResourceType),
             "the types of the resource"));
     }
@@ -167,6 +169,8 @@ internal static class TopicScenarios
 
     private static IncrementalAlterConfigsResponse.AlterConfigsResourceResponse Edit(
         Session session, sbyte type, string name, params IncrementalAlterConfigsRequest.AlterableConfig[] edits) =>
-        session.Call<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
-            new() { Resources = [new() { ResourceType = type, ResourceName = name, Configs = edits }] }).Responses.Single();
+        session.Call(new IncrementalAlterConfigsRequest
+        {
+            Resources = [new() { ResourceType = type, ResourceName = name, Configs = edits }],
+        }).Responses.Single();
 }

@@ -24,7 +24,7 @@ internal static class TransactionScenarios
         var again = producer.Initialize();
         session.Equal((producer.Id, (short)1), (again.ProducerId, again.ProducerEpoch));
         session.Refused(ErrorCode.InvalidTransactionTimeout, () => producer.Initialize(int.MaxValue));
-        long idempotent = session.Call<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null }).ProducerId;
+        long idempotent = session.Call(new InitProducerIdRequest { TransactionalId = null }).ProducerId;
         session.True(idempotent >= 0 && idempotent != producer.Id);
     }
 
@@ -74,14 +74,14 @@ internal static class TransactionScenarios
         Topic topic = Topic.Filled(session);
         Producer producer = new(session);
         producer.Write(topic, "open");
-        var state = session.Call<DescribeTransactionsRequest, DescribeTransactionsResponse>(
-            new() { TransactionalIds = [producer.Name] }, producer.Coordinator).TransactionStates.Single();
+        var state = session.Call(
+            new DescribeTransactionsRequest { TransactionalIds = [producer.Name] }, producer.Coordinator).TransactionStates.Single();
         session.Equal(
             ("Ongoing", producer.Id, producer.Epoch, TimeoutMs),
             (state.TransactionState, state.ProducerId, state.ProducerEpoch, state.TransactionTimeoutMs));
         session.Same([(topic.Name, 0)], state.Topics.Select(added => (added.Topic, added.Partitions.Single())));
-        var active = session.Call<DescribeProducersRequest, DescribeProducersResponse>(
-            new() { Topics = [new() { Name = topic.Name, PartitionIndexes = [0] }] }, topic.Leader)
+        var active = session.Call(
+            new DescribeProducersRequest { Topics = [new() { Name = topic.Name, PartitionIndexes = [0] }] }, topic.Leader)
             .Topics.Single().Partitions.Single().ActiveProducers.Single();
         session.Equal((producer.Id, 0, 3L), (active.ProducerId, active.LastSequence, active.CurrentTxnStartOffset));
         producer.End(commits: false);
@@ -102,7 +102,7 @@ internal static class TransactionScenarios
         IEnumerable<(string, string)> Listed(ListTransactionsRequest request)
         {
             request.ProducerIdFilters = [producer.Id];
-            return session.Call<ListTransactionsRequest, ListTransactionsResponse>(request, producer.Coordinator)
+            return session.Call(request, producer.Coordinator)
                 .TransactionStates.Select(state => (state.TransactionalId, state.TransactionState));
         }
     }
@@ -118,8 +118,7 @@ internal static class TransactionScenarios
             ProducerEpoch = producer.Epoch,
             Topics = [new() { Name = topic.Name, PartitionIndexes = [0] }],
         };
-        var written = session.Call<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(
-            new() { Markers = [abort] }, topic.Leader).Markers.Single();
+        var written = session.Call(new WriteTxnMarkersRequest { Markers = [abort] }, topic.Leader).Markers.Single();
         session.Equal((producer.Id, topic.Name), (written.ProducerId, written.Topics.Single().Name));
         session.Same(["0:hanging", "1:Abort"], FetchedRecord.Texts(topic.Fetch(0, Topic.ReadCommitted).Records));
         producer.End(commits: false);
@@ -128,7 +127,7 @@ internal static class TransactionScenarios
     private static void Deduplicate(Session session)
     {
         Topic topic = Topic.Create(session);
-        var producer = session.Call<InitProducerIdRequest, InitProducerIdResponse>(new() { TransactionalId = null });
+        var producer = session.Call(new InitProducerIdRequest { TransactionalId = null });
         session.Same([0L, 1L, 0L, 1L], [Write(0), Write(1), Write(0), Write(1)], "the offsets");
         session.Refused(ErrorCode.OutOfOrderSequenceNumber, () => Write(3));
         session.Same(["0:0", "1:1"], topic.Read());
@@ -174,8 +173,8 @@ internal static class TransactionScenarios
 
         public Route Coordinator => _session.Coordinator(Name, ClusterRequests.TransactionKey);
 
-        public InitProducerIdResponse Initialize(int timeoutMs = TimeoutMs) => _session.Call<InitProducerIdRequest, InitProducerIdResponse>(
-            new() { TransactionalId = Name, TransactionTimeoutMs = timeoutMs }, Coordinator);
+        public InitProducerIdResponse Initialize(int timeoutMs = TimeoutMs) => _session.Call(
+            new InitProducerIdRequest { TransactionalId = Name, TransactionTimeoutMs = timeoutMs }, Coordinator);
 
         public void Write(Topic topic, string value)
         {
@@ -191,12 +190,13 @@ internal static class TransactionScenarios
             _session.FindCoordinator(group, ClusterRequests.GroupKey);
             if (!_addsImplicitly)
             {
-                _session.Call<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>(
-                    new() { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, GroupId = group }, Coordinator);
+                _session.Call(
+                    new AddOffsetsToTxnRequest { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, GroupId = group },
+                    Coordinator);
             }
 
-            _session.Call<TxnOffsetCommitRequest, TxnOffsetCommitResponse>(
-                new()
+            _session.Call(
+                new TxnOffsetCommitRequest
                 {
                     TransactionalId = Name,
                     GroupId = group,
@@ -209,8 +209,8 @@ internal static class TransactionScenarios
 
         public void End(bool commits)
         {
-            var ended = _session.Call<EndTxnRequest, EndTxnResponse>(
-                new() { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, Committed = commits }, Coordinator);
+            var ended = _session.Call(
+                new EndTxnRequest { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, Committed = commits }, Coordinator);
             if (!_addsImplicitly) return;
             _session.Equal((Id, Epoch + 1), (ended.ProducerId, ended.ProducerEpoch));
             (Epoch, _sequence) = (ended.ProducerEpoch, 0);
@@ -222,9 +222,12 @@ internal static class TransactionScenarios
             bool isBatched = _session.Version(ApiKey.AddPartitionsToTxn) >= 4;
             if (isBatched) _ = _session.Own;
             AddPartitionsToTxnRequest.AddPartitionsToTxnTopic[] topics = [new() { Name = topic.Name, Partitions = [0] }];
-            var response = _session.Call<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
+            var response = _session.Call(
                 isBatched
-                    ? new() { Transactions = [new() { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, Topics = topics }] }
+                    ? new AddPartitionsToTxnRequest
+                    {
+                        Transactions = [new() { TransactionalId = Name, ProducerId = Id, ProducerEpoch = Epoch, Topics = topics }],
+                    }
                     : new()
                     {
                         V3AndBelowTransactionalId = Name,

@@ -23,7 +23,7 @@ internal static class Cleanup
                 string[] groups = [.. session.Groups(new()).Select(group => group.GroupId).Where(IsOfThisRun)];
                 foreach (string group in groups)
                 {
-                    session.Send<DeleteGroupsRequest, DeleteGroupsResponse>(new() { GroupsNames = [group] }, session.Coordinator(group));
+                    session.Send(new DeleteGroupsRequest { GroupsNames = [group] }, session.Coordinator(group));
                 }
 
                 session.Same([], groups, "groups that are left");

@@ -90,7 +90,7 @@ internal sealed class FolderBroker : IDisposable
         try
         {
             using var connection = ServerConnection.Open(Plain.Servers[0], new([]), stepMs: 2_000);
-            return connection.Call<MetadataRequest, MetadataResponse>(new() { Topics = [] }).Brokers.Length > 0;
+            return connection.Call(new MetadataRequest { Topics = [] }).Brokers.Length > 0;
         }
         catch (Exception cause) when (cause is IOException or TimeoutException)
         {

@@ -77,7 +77,7 @@ public sealed class GrowthTests
             TransactionalId = "gone",
             TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Transactional("open") }] }],
         };
-        await client.CallAsync<ProduceRequest, ProduceResponse>(request, 11);
+        await client.CallAsync(request, 11);
 
         JsonNode[] found = await UntilFoundAsync(broker, "hangingTransaction unusedRule");
         Assert.Equal(
@@ -97,7 +97,7 @@ public sealed class GrowthTests
                 TimeoutMs = 30_000,
                 TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Of("lost") }] }],
             };
-            await client.CallAsync<ProduceRequest, ProduceResponse>(request, 11);
+            await client.CallAsync(request, 11);
         }
 
         await broker.Server.StopAsync();

@@ -75,8 +75,7 @@ public sealed class NodeCommandTests
         await RunAsync(first, "producer-perf-test --topic orders --num-records 1 --record-size 1 --throughput -1");
         using TestClient client = await first.ConnectAsync();
         FetchRequest.FetchTopic topic = new() { Topic = "orders", Partitions = [new() { FetchOffset = 1, PartitionMaxBytes = 1_000 }] };
-        Task<FetchResponse> waiting =
-            client.CallAsync<FetchRequest, FetchResponse>(new() { MinBytes = 1, MaxWaitMs = 60_000, Topics = [topic] }, 12);
+        Task<FetchResponse> waiting = client.CallAsync(new FetchRequest { MinBytes = 1, MaxWaitMs = 60_000, Topics = [topic] }, 12);
 
         await RunAsync(first, "nodes drain 1");
 

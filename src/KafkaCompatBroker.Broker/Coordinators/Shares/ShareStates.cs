@@ -5,10 +5,8 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.SharedPartitions;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
-using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares;
@@ -96,9 +94,7 @@ public sealed class ShareStates(
                 },
             ],
         };
-        InitializeShareGroupStateResponse response =
-            await peers.CallAsync<InitializeShareGroupStateRequest, InitializeShareGroupStateResponse>(
-                leader, request, Timeout).WithoutHostPool();
+        InitializeShareGroupStateResponse response = await peers.CallAsync(leader, request, Timeout).WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
@@ -110,9 +106,7 @@ public sealed class ShareStates(
             GroupId = key.GroupId,
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = leaderEpoch }] }],
         };
-        ReadShareGroupStateResponse response =
-            await peers.CallAsync<ReadShareGroupStateRequest, ReadShareGroupStateResponse>(leader, request, Timeout)
-                .WithoutHostPool();
+        ReadShareGroupStateResponse response = await peers.CallAsync(leader, request, Timeout).WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, leaderEpoch, result.StartOffset, 0)
             {
@@ -130,9 +124,7 @@ public sealed class ShareStates(
             GroupId = key.GroupId,
             Topics = [new() { TopicId = key.TopicId, Partitions = [data] }],
         };
-        WriteShareGroupStateResponse response =
-            await peers.CallAsync<WriteShareGroupStateRequest, WriteShareGroupStateResponse>(leader, request, Timeout)
-                .WithoutHostPool();
+        WriteShareGroupStateResponse response = await peers.CallAsync(leader, request, Timeout).WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }
@@ -144,9 +136,7 @@ public sealed class ShareStates(
             GroupId = key.GroupId,
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition, LeaderEpoch = -1 }] }],
         };
-        ReadShareGroupStateSummaryResponse response =
-            await peers.CallAsync<ReadShareGroupStateSummaryRequest, ReadShareGroupStateSummaryResponse>(
-                leader, request, Timeout).WithoutHostPool();
+        ReadShareGroupStateSummaryResponse response = await peers.CallAsync(leader, request, Timeout).WithoutHostPool();
         return response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault() is { } result
             ? new(result.ErrorCode, new ShareState(result.StateEpoch, result.LeaderEpoch, result.StartOffset, result.DeliveryCompleteCount))
             : ShareStateResult.Refused(ErrorCode.UnknownServerError);
@@ -159,9 +149,7 @@ public sealed class ShareStates(
             GroupId = key.GroupId,
             Topics = [new() { TopicId = key.TopicId, Partitions = [new() { Partition = key.Partition }] }],
         };
-        DeleteShareGroupStateResponse response =
-            await peers.CallAsync<DeleteShareGroupStateRequest, DeleteShareGroupStateResponse>(leader, request, Timeout)
-                .WithoutHostPool();
+        DeleteShareGroupStateResponse response = await peers.CallAsync(leader, request, Timeout).WithoutHostPool();
         return ShareStateResult.Refused(
             response.Results.SelectMany(static topic => topic.Partitions).FirstOrDefault()?.ErrorCode ?? ErrorCode.UnknownServerError);
     }

@@ -149,7 +149,7 @@ public sealed class MarkerDelivery(
                 }),
         };
         MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(
-            request => peers.CallAsync<WriteTxnMarkersRequest, WriteTxnMarkersResponse>(id, request, CallTimeout),
+            request => peers.CallAsync(id, request, CallTimeout),
             static send => Workers.Run(send)));
         try
         {

@@ -62,8 +62,7 @@ public sealed class TransactionVerifier(ClusterView cluster, TransactionCoordina
         };
         try
         {
-            AddPartitionsToTxnResponse response = await peers.CallAsync<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>(
-                leader, request, timeout).WithoutHostPool();
+            AddPartitionsToTxnResponse response = await peers.CallAsync(leader, request, timeout).WithoutHostPool();
             Dictionary<TopicPartition, ErrorCode> errors = response.ResultsByTransaction
                 .SelectMany(static transaction => transaction.TopicResults)
                 .SelectMany(static topic =>

@@ -43,7 +43,7 @@ internal static class RemoteSecurityCheck
         try
         {
             using NodeConnection connection = new(new DnsEndPoint(target.Host, target.Port), $"node-{cluster.NodeId}-configs", security());
-            var response = await connection.CallAsync<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>(
+            var response = await connection.CallAsync(
                 new IncrementalAlterConfigsRequest { Resources = [resource], ValidateOnly = true }, Timeout).WithoutHostPool();
 
             // A standby controller validates its own properties first, and only then responds with NOT_CONTROLLER.

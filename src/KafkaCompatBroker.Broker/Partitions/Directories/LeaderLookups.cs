@@ -41,8 +41,9 @@ internal sealed class LeaderLookups(PartitionHost host, ClusterView cluster, Pee
         if (others.Length == 0) return false;
         try
         {
-            MetadataResponse response = await peers.CallAsync<MetadataRequest, MetadataResponse>(
-                others[(uint)_turn++ % others.Length], new() { Topics = null, AllowAutoTopicCreation = false }, RequestTimeout)
+            MetadataResponse response = await peers.CallAsync(
+                others[(uint)_turn++ % others.Length], new MetadataRequest { Topics = null, AllowAutoTopicCreation = false },
+                RequestTimeout)
                 .WithoutHostPool();
             cluster.Correct(image => response.Topics.Aggregate(image, WithNewerLeaders));
             return true;

@@ -140,7 +140,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             ReusedFrame frame = _frame ?? new();
             _frame = null;
-            Task<FetchResponse> call = peers.CallAsync<FetchRequest, FetchResponse>(leaderId, request, context.Timeout, frame);
+            Task<FetchResponse> call = peers.CallAsync(leaderId, request, context.Timeout, frame);
             lock (_lock)
             {
                 _isWaiting = !changed.IsCompleted;
@@ -181,8 +181,8 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     /// Interrupts a fetch that waits at the leader but lacks a new partition. An empty fetch sent after it ends its wait; Apache Kafka
     /// responds to both in order. Any failure here also fails the other fetch and is handled there.
     /// </summary>
-    private Task<FetchResponse> InterruptAsync() => peers.CallAsync<FetchRequest, FetchResponse>(
-        leaderId, new()
+    private Task<FetchResponse> InterruptAsync() => peers.CallAsync(
+        leaderId, new FetchRequest
         {
             ReplicaState = new() { ReplicaId = context.Limits.BrokerId, ReplicaEpoch = context.BrokerEpoch() },
             SessionEpoch = -1
@@ -295,8 +295,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     {
         ListOffsetsRequest request = new OffsetListing { ReplicaId = context.Limits.BrokerId, LeaderEpoch = copy.LeaderEpoch }
             .Request([new TopicPartition(copy.Topic, copy.Id.Partition)], timestamp);
-        ListOffsetsResponse response = await peers.CallAsync<ListOffsetsRequest, ListOffsetsResponse>(leaderId, request, context.Timeout)
-            .WithoutHostPool();
+        ListOffsetsResponse response = await peers.CallAsync(leaderId, request, context.Timeout).WithoutHostPool();
         return OffsetListing.Results(response).ToList() is [var partition]
             ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");
     }

@@ -136,7 +136,7 @@ internal sealed class ReplicaRepairs(
     {
         try
         {
-            return _client.CallAsync<FetchRequest, FetchResponse>(fetch.BrokerId, fetch.Request).GetAwaiter().GetResult();
+            return _client.CallAsync(fetch.BrokerId, fetch.Request).GetAwaiter().GetResult();
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
         {

@@ -65,8 +65,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
         FetchDeletedRequest request = new() { MaxBytes = bytesMax, Topics = [new() { TopicId = copy.TopicId, Partitions = [wanted] }] };
         try
         {
-            var response =
-                cluster.Partitions.CallAsync<FetchDeletedRequest, FetchDeletedResponse>(copy.Broker, request).GetAwaiter().GetResult();
+            var response = cluster.Partitions.CallAsync(copy.Broker, request).GetAwaiter().GetResult();
             if (response.ThrottleTimeMs > 0) Thread.Sleep(response.ThrottleTimeMs);
             FetchDeletedResponse.PartitionResult result = response.Topics[0].Partitions[0];
             return result.ErrorCode switch
@@ -107,7 +106,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
         {
             DescribeStraysResponse response = cluster.Needing(
                 "ALTER on the cluster",
-                () => cluster.Admin.CallBroker<DescribeStraysRequest, DescribeStraysResponse>(
+                () => cluster.Admin.CallBroker(
                     "describeStrays", broker, request, static response => (response.ErrorCode, response.ErrorMessage)));
             isPartial = response.IsPartial;
             if (isPartial) report.Warn($"Broker {broker} has many stray logs, and is still working on them.");

@@ -94,8 +94,9 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
             {
                 var response = cluster.Needing(
                     "ALTER on the cluster",
-                    () => cluster.Admin.CallBroker<FlushReplicasRequest, FlushReplicasResponse>(
-                        "flushReplicas", broker, new() { TopicId = topicId }, static each => (each.ErrorCode, each.ErrorMessage)));
+                    () => cluster.Admin.CallBroker(
+                        "flushReplicas", broker, new FlushReplicasRequest { TopicId = topicId },
+                        static each => (each.ErrorCode, each.ErrorMessage)));
                 waiting.ExceptWith(
                     from flushed in response.Partitions
                     where ends.GetValueOrDefault(new(name, flushed.PartitionIndex)) is { Offset: >= 0 } end
