@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -26,7 +27,7 @@ public static class GroupOffsets
     public static Dictionary<TopicPartition, CommittedOffset> Fetch(ServerConnection coordinator, string group)
     {
         OffsetFetchRequest request = coordinator.VersionOf(ApiKey.OffsetFetch) >= SeveralGroupsLowest
-            ? new() { Groups = [new() { GroupId = group, Topics = null }] } : new() { GroupId = group, Topics = null };
+            ? OffsetRequests.Fetch([group]) : new() { GroupId = group, Topics = null };
         return Read(coordinator.Call(request, NamesHighest));
     }
 
@@ -66,29 +67,10 @@ public static class GroupOffsets
         ClusterClient client, string group, Dictionary<TopicPartition, CommittedOffset> offsets, GroupMember? member, string? instanceId)
     {
         if (offsets.Count == 0) return;
-        OffsetCommitRequest request = new()
-        {
-            GroupId = group,
-            MemberId = member?.Id ?? "",
-            GenerationIdOrMemberEpoch = member?.Epoch ?? -1,
-            GroupInstanceId = instanceId,
-            Topics = offsets.GroupBy(static offset => offset.Key.Topic)
-                .ToArray(static topic => new OffsetCommitRequest.OffsetCommitRequestTopic
-                {
-                    Name = topic.Key,
-                    Partitions = topic.ToArray(static offset => new OffsetCommitRequest.OffsetCommitRequestPartition
-                    {
-                        PartitionIndex = offset.Key.Partition,
-                        CommittedOffset = offset.Value.Offset,
-                        CommittedLeaderEpoch = offset.Value.LeaderEpoch,
-                        CommittedMetadata = offset.Value.Metadata ?? "",
-                    }),
-                }),
-        };
-        client.CallCoordinator(
-            "alterConsumerGroupOffsets", CoordinatorKind.Group, group, request,
-            static response => (response.Topics.SelectMany(static topic => topic.Partitions)
-                .FirstOrDefault(static partition => partition.ErrorCode != ErrorCode.None)?.ErrorCode ?? ErrorCode.None, null),
-                    NamesHighest);
+        OffsetCommitRequest request = OffsetRequests.Commit(group, offsets);
+        request.MemberId = member?.Id ?? "";
+        request.GenerationIdOrMemberEpoch = member?.Epoch ?? -1;
+        request.GroupInstanceId = instanceId;
+        client.CallCoordinator("alterConsumerGroupOffsets", CoordinatorKind.Group, group, request, ResponseErrors.First, NamesHighest);
     }
 }

@@ -79,7 +79,7 @@ internal sealed class ClusterMetricsRoute(NodeFacade node)
 
     private static async Task<GroupProgress?> SendAsync(ClusterLink link, GroupSummary group)
     {
-        int? members = group.State == "Empty" ? 0 : (await GroupDetails.SendAsync(link, group).WithoutHostPool())?.Members.Count;
+        int? members = group.State == "Empty" ? 0 : (await link.TryDescribeAsync(group).WithoutHostPool())?.Members.Count;
         return members is null ? null : new(
             group.Name, Enum.TryParse(group.Type, ignoreCase: true, out GroupKind kind) ? kind : GroupKind.Classic, group.State,
             members.Value,

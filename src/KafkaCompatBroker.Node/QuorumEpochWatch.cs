@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
@@ -52,8 +53,7 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
     {
         if (endpoints.Find(id) is not { } address) return null;
         using NodeConnection connection = endpoints.Connect(id, address, $"broker-{node.Config.NodeId}-quorum-epoch");
-        Task<DescribeQuorumResponse> describing = connection.CallAsync(
-            new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] }, timeout);
+        Task<DescribeQuorumResponse> describing = connection.CallAsync(PartitionRequests.DescribeQuorum(), timeout);
         await describing.SuppressThrowing();
         return describing is { IsCompletedSuccessfully: true, Result.Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] }
             ? quorum.LeaderEpoch : null;

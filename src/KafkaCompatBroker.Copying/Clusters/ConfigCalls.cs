@@ -1,8 +1,8 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Copying.Clusters;
 
@@ -10,8 +10,6 @@ namespace KafkaCompatBroker.Copying.Clusters;
 internal static class ConfigCalls
 {
     private const int ResourcesPerRequest = 200;
-    private const sbyte Set = 0;
-    private const sbyte Delete = 1;
 
     public static Dictionary<string, DescribedProperties> Describe(
         ClusterAccess cluster, ConfigResourceType type, IEnumerable<string> names, Func<string, string, bool>? alsoDefault = null)
@@ -19,15 +17,7 @@ internal static class ConfigCalls
         Dictionary<string, DescribedProperties> found = [];
         foreach (string[] some in names.Chunk(type == ConfigResourceType.Broker ? 1 : ResourcesPerRequest))
         {
-            DescribeConfigsRequest request = new()
-            {
-                Resources = some.ToArray(name => new DescribeConfigsRequest.DescribeConfigsResource
-                {
-                    ResourceType = (sbyte)type,
-                    ResourceName = name,
-                    ConfigurationKeys = null,
-                }),
-            };
+            DescribeConfigsRequest request = ConfigRequests.Describe(type, some);
             DescribeConfigsResponse response = type == ConfigResourceType.Broker && int.TryParse(some[0], out int broker)
                 ? cluster.Admin.CallBroker("describeConfigs", broker, request)
                 : cluster.Admin.Call("describeConfigs", request);
@@ -52,22 +42,9 @@ internal static class ConfigCalls
 
     public static void Alter(ClusterAccess cluster, ConfigResourceType type, string name, Dictionary<string, string?> changes)
     {
-        IncrementalAlterConfigsRequest.AlterableConfig[] configs = changes.ToArray(static change =>
-            new IncrementalAlterConfigsRequest.AlterableConfig
-            {
-                Name = change.Key,
-                Value = change.Value,
-                ConfigOperation = change.Value is null ? Delete : Set,
-            });
+        var request = ConfigRequests.Alter(type, name, changes.Select(static change => (change.Key, change.Value)));
         cluster.Needing(
-            $"ALTER_CONFIGS on {Called(type, name)}",
-            () => cluster.Admin.Call(
-                "incrementalAlterConfigs",
-                new IncrementalAlterConfigsRequest
-                {
-                    Resources = [new() { ResourceType = (sbyte)type, ResourceName = name, Configs = configs }],
-                },
-                static response => response.Responses.Select(static result => (result.ErrorCode, result.ErrorMessage)).FirstOrDefault()));
+            $"ALTER_CONFIGS on {Called(type, name)}", () => cluster.Admin.Call("incrementalAlterConfigs", request, ResponseErrors.First));
     }
 
     private static string Called(ConfigResourceType type, string name) =>

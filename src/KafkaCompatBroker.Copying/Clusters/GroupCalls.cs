@@ -1,15 +1,19 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Client.Partitions;
+using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Copying.Clusters;
 
 /// <summary>The requests that list groups, and read and set their offsets.</summary>
-internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
+internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls, IBrokerConnections
 {
-    private const string Share = "share";
+    private const string Share = GroupDescription.Share;
 
     public ListedGroup[] List() => cluster.Admin
         .CallAll("listGroups", new ListGroupsRequest(), static response => (response.ErrorCode, null))
@@ -61,8 +65,8 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
     {
         // Before Kafka 2.6 the list has no states.
         string[] stateless = groups.Where(static group => string.IsNullOrEmpty(group.GroupState)).ToArray(static group => group.GroupId);
-        ILookup<string, string> states = (stateless.Length == 0 ? [] : Describe(broker, stateless).Groups)
-            .ToLookup(static group => group.GroupId, static group => group.GroupState);
+        ILookup<string, string> states = (stateless.Length == 0 ? [] : Describe(broker, GroupDescription.Classic, stateless))
+            .ToLookup(static group => group.Id, static group => group.State);
         return groups.Select(group => new ListedGroup(group.GroupId, group.ProtocolType == Share)
         {
             Coordinator = broker,
@@ -72,55 +76,35 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls
         });
     }
 
-    private DescribeGroupsResponse Describe(int broker, string[] ids) =>
-        cluster.Admin.CallBroker("describeGroups", broker, new DescribeGroupsRequest { Groups = ids });
+    private GroupDescription[] Describe(int broker, string type, string[] ids) =>
+        GroupDescription.DescribeAsync(new(this, Timeout.InfiniteTimeSpan), broker, type, ids).GetAwaiter().GetResult();
+
+    // Unlike the connections of the lanes, this client finds the address of a new broker. It has its own timeouts and retries.
+    Task<TResponse> IBrokerConnections.CallAsync<TResponse>(
+        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame) =>
+        Task.FromResult(cluster.Admin.CallBroker("describeGroups", brokerId, request));
+
+    void IBrokerConnections.Drop(int brokerId)
+    {
+    }
 
     /// <summary>A topic of null stands for any: a classic group shows no assignments while it rebalances.</summary>
-    private IEnumerable<(string Group, string? Topic)> ReadAssignments(int broker, string type, string[] ids) => type switch
-    {
-        Share =>
-            from each in cluster.Admin.CallBroker(
-                "describeGroups", broker, new ShareGroupDescribeRequest { GroupIds = ids }).Groups
-            from topic in each.Members.SelectMany(static member => member.SubscribedTopicNames)
-            select (each.GroupId, topic),
-        "consumer" =>
-            from each in cluster.Admin.CallBroker(
-                "describeGroups", broker, new ConsumerGroupDescribeRequest { GroupIds = ids }).Groups
-            from topic in each.Members.SelectMany(static member => member.TargetAssignment.TopicPartitions)
-            select (each.GroupId, topic.TopicName),
-        "streams" =>
-            from each in cluster.Admin.CallBroker(
-                "describeGroups", broker, new StreamsGroupDescribeRequest { GroupIds = ids }).Groups
-            from topic in (each.Topology?.Subtopologies ?? []).SelectMany(static part => part.SourceTopics)
-            select (each.GroupId, topic),
-        _ =>
-            from each in Describe(broker, ids).Groups
-            where each.ProtocolType == "consumer"
-            from topic in each.GroupState is "PreparingRebalance" or "CompletingRebalance" ? [null] : each.Members
-                .SelectMany(static member => ClassicMessages.ReadAssignment(member.MemberAssignment)).Select(static at => (string?)at.Topic)
-            select (each.GroupId, topic),
-    };
+    private IEnumerable<(string Group, string? Topic)> ReadAssignments(int broker, string type, string[] ids) =>
+        from each in Describe(broker, type, ids)
+        from topic in each switch
+        {
+            { Type: Share } => each.Members.SelectMany(static member => member.Subscribed),
+            { Type: GroupDescription.Consumer } => each.Members.SelectMany(static member => member.Target).Select(static at => at.Topic),
+            { Type: GroupDescription.Streams } => each.SourceTopics,
+            { ProtocolType: not GroupDescription.Consumer } => [],
+            { State: "PreparingRebalance" or "CompletingRebalance" } => [null],
+            _ => each.RequireAssignments().Members.SelectMany(static member => member.Assigned).Select(static at => (string?)at.Topic),
+        }
+        select (each.Id, topic);
 
     private static void AlterShareOffsets(ClusterClient client, string id, IReadOnlyList<GroupOffset> offsets)
     {
-        AlterShareGroupOffsetsRequest request = new()
-        {
-            GroupId = id,
-            Topics = offsets.GroupBy(static offset => offset.Topic)
-                .ToArray(static topic => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
-                {
-                    TopicName = topic.Key,
-                    Partitions = topic.ToArray(static offset => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
-                    {
-                        PartitionIndex = offset.Partition,
-                        StartOffset = offset.Offset,
-                    }),
-                }),
-        };
-        client.CallCoordinator(
-            "alterShareGroupOffsets", CoordinatorKind.Group, id, request,
-            static response => response.Responses.SelectMany(static topic => topic.Partitions)
-                .Select(static each => (each.ErrorCode, each.ErrorMessage)).Prepend((response.ErrorCode, response.ErrorMessage))
-                .FirstOrDefault(static result => result.ErrorCode != ErrorCode.None));
+        var request = OffsetRequests.AlterShares(id, offsets.ToDictionary(static each => each.Key(), static each => each.Offset));
+        client.CallCoordinator("alterShareGroupOffsets", CoordinatorKind.Group, id, request, ResponseErrors.First);
     }
 }

@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Restores;
@@ -60,14 +60,9 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
 
     private BrokerRoom ReadRoom(int broker, IReadOnlyList<MirrorData> begun)
     {
-        DescribeLogDirsRequest request = new()
-        {
-            Topics = begun.SelectMany(MirrorTopics.PartitionsOf).ByTopic(
-                static (name, numbers) => new DescribeLogDirsRequest.DescribableLogDirTopic { Topic = name, Partitions = numbers }),
-        };
+        DescribeLogDirsRequest request = PartitionRequests.DescribeLogDirs(begun.SelectMany(MirrorTopics.PartitionsOf));
         var directories = cluster.Admin.Broker(broker).Call(request).Results;
-        long restored = directories.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
-            .Sum(static partition => partition.PartitionSize);
+        long restored = PartitionRequests.ReplicasIn(directories).Sum(static replica => replica.Log.PartitionSize);
 
         // An older release does not tell its reserve.
         IEnumerable<long> spare = !cluster.Admin.Broker(broker).Serves(ApiKey.DescribeStrays)

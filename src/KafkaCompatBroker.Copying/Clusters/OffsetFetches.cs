@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
@@ -57,9 +58,7 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
         ServerConnection server = cluster.Admin.Broker(broker);
         if (server.VersionOf(ApiKey.OffsetFetch) >= GroupOffsets.SeveralGroupsLowest)
         {
-            OffsetFetchRequest request =
-                new() { Groups = ids.ToArray(static id => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = id, Topics = null }) };
-            foreach (var group in server.Call(request, GroupOffsets.NamesHighest).Groups)
+            foreach (var group in server.Call(OffsetRequests.Fetch(ids), GroupOffsets.NamesHighest).Groups)
             {
                 if (group.ErrorCode == ErrorCode.None) _fetched[group.GroupId] = ToFetched(GroupOffsets.Read(new() { Groups = [group] }));
             }
@@ -109,21 +108,12 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
 
     private static FetchedGroup ReadShareOffsets(ServerConnection coordinator, string id)
     {
-        DescribeShareGroupOffsetsResponse response = coordinator.Call(
-            new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = id, Topics = null }] });
-        List<GroupOffset> offsets = [];
-        Dictionary<TopicPartition, long> lags = [];
-        foreach (DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponseGroup group in response.Groups)
+        DescribeShareGroupOffsetsResponse response = coordinator.Call(OffsetRequests.DescribeShares([id]));
+        if (ResponseErrors.First(response) is (not ErrorCode.None and var code, var text)) throw new ServerErrorException(code, text);
+        ShareOffset[] found = [.. OffsetRequests.Read(response).Where(static each => each.StartOffset >= 0)];
+        return new(found.ToArray(static each => new GroupOffset(each.Partition.Topic, each.Partition.Partition, each.StartOffset, "")))
         {
-            if (group.ErrorCode != ErrorCode.None) throw new ServerErrorException(group.ErrorCode, group.ErrorMessage);
-            foreach (var (topic, each) in group.Topics.SelectMany(static topic => topic.Partitions.Select(each => (topic.TopicName, each))))
-            {
-                if (each.ErrorCode != ErrorCode.None) throw new ServerErrorException(each.ErrorCode, each.ErrorMessage);
-                if (each.StartOffset >= 0) offsets.Add(new(topic, each.PartitionIndex, each.StartOffset, ""));
-                if (each.StartOffset >= 0 && each.Lag >= 0) lags[new(topic, each.PartitionIndex)] = each.Lag;
-            }
-        }
-
-        return new(offsets) { Lags = lags };
+            Lags = found.Where(static each => each.Lag >= 0).ToDictionary(static each => each.Partition, static each => each.Lag),
+        };
     }
 }

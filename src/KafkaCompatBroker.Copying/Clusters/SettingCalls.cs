@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Clusters;
@@ -6,6 +7,7 @@ using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Copying.Clusters;
 
@@ -24,33 +26,17 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
 
     public Acl[]? ReadAcls()
     {
-        DescribeAclsResponse response = cluster.Admin.Call("describeAcls", new DescribeAclsRequest
-        {
-            ResourceTypeFilter = (sbyte)AclResourceType.Any,
-            ResourceNameFilter = null,
-            PatternTypeFilter = (sbyte)AclPatternType.Any,
-            PrincipalFilter = null,
-            HostFilter = null,
-            Operation = (sbyte)AclOperation.Any,
-            PermissionType = (sbyte)AclPermission.Any,
-        });
+        DescribeAclsResponse response = cluster.Admin.Call("describeAcls", AclRequests.Describe(AclFilter.Any));
         if (response.ErrorCode == ErrorCode.SecurityDisabled) return null;
-        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE on the cluster");
-        return
-        [
-            .. from resource in response.Resources
-               from acl in resource.Acls
-               select new Acl(
-                   (AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType, acl.Principal,
-                   acl.Host, (AclOperation)acl.Operation, (AclPermission)acl.PermissionType),
-        ];
+        Check((response.ErrorCode, response.ErrorMessage), "DESCRIBE on the cluster");
+        return [.. AclRequests.Read(response)];
     }
 
     public Quota[] ReadQuotas()
     {
         if (!cluster.Serves(ApiKey.DescribeClientQuotas)) return [];
         var response = cluster.Admin.Call("describeClientQuotas", new DescribeClientQuotasRequest());
-        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE_CONFIGS on the cluster");
+        Check((response.ErrorCode, response.ErrorMessage), "DESCRIBE_CONFIGS on the cluster");
         return
         [
             .. from entry in response.Entries ?? []
@@ -64,7 +50,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
     {
         if (!cluster.Serves(ApiKey.DescribeUserScramCredentials)) return [];
         var response = cluster.Admin.Call("describeUserScramCredentials", new DescribeUserScramCredentialsRequest { Users = null });
-        Check([(response.ErrorCode, response.ErrorMessage)], "DESCRIBE on the cluster");
+        Check((response.ErrorCode, response.ErrorMessage), "DESCRIBE on the cluster");
         return [.. response.Results.Select(static result => result.User).Order(StringComparer.Ordinal)];
     }
 
@@ -79,7 +65,7 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
 
         var response = cluster.Admin.Call(
             "listConfigResources", new ListConfigResourcesRequest { ResourceTypes = [(sbyte)ConfigResourceType.Group] });
-        Check([(response.ErrorCode, null)], "DESCRIBE_CONFIGS on the cluster");
+        Check((response.ErrorCode, null), "DESCRIBE_CONFIGS on the cluster");
         return ReadProperties(
             ConfigResourceType.Group, response.ConfigResources.Select(static group => group.ResourceName).Where(filter.HasGroup));
     }
@@ -97,55 +83,24 @@ internal sealed class SettingCalls(ClusterAccess cluster) : ISettingCalls
 
     public void Apply(AclStep step)
     {
-        foreach (Acl[] some in step.Acls.Chunk(AclsPerRequest)) Check(step.IsRemoval ? Remove(some) : Add(some), "ALTER on the cluster");
+        foreach (Acl[] some in step.Acls.Chunk(AclsPerRequest))
+        {
+            IErrorResponse response = step.IsRemoval
+                ? cluster.Admin.Call("deleteAcls", AclRequests.Delete(some.Select(AclFilter.Of)))
+                : cluster.Admin.Call("createAcls", AclRequests.Create(some));
+            Check(ResponseErrors.First(response), "ALTER on the cluster");
+        }
     }
 
     public void Set(Quota quota)
     {
-        AlterClientQuotasRequest.EntityData[] entity =
-            quota.Entity.ToArray(static part => new AlterClientQuotasRequest.EntityData { EntityType = part.Type, EntityName = part.Name });
-        var response = cluster.Admin.Call("alterClientQuotas", new AlterClientQuotasRequest
-        {
-            Entries = [new() { Entity = entity, Ops = [new() { Key = quota.Name, Value = quota.Value }] }],
-        });
-        Check(response.Entries.Select(static entry => (entry.ErrorCode, entry.ErrorMessage)), "ALTER_CONFIGS on the cluster");
+        var request = ConfigRequests.AlterQuotas(quota.Entity.Select(static part => (part.Type, part.Name)), [(quota.Name, quota.Value)]);
+        Check(ResponseErrors.First(cluster.Admin.Call("alterClientQuotas", request)), "ALTER_CONFIGS on the cluster");
     }
 
-    private IEnumerable<(ErrorCode, string?)> Add(Acl[] acls)
+    private void Check((ErrorCode, string?) result, string right)
     {
-        CreateAclsRequest.AclCreation[] creations = acls.ToArray(static acl => new CreateAclsRequest.AclCreation
-        {
-            ResourceType = (sbyte)acl.ResourceType,
-            ResourceName = acl.ResourceName,
-            ResourcePatternType = (sbyte)acl.PatternType,
-            Principal = acl.Principal,
-            Host = acl.Host,
-            Operation = (sbyte)acl.Operation,
-            PermissionType = (sbyte)acl.Permission,
-        });
-        return cluster.Admin.Call("createAcls", new CreateAclsRequest { Creations = creations })
-            .Results.Select(static result => (result.ErrorCode, result.ErrorMessage));
-    }
-
-    private IEnumerable<(ErrorCode, string?)> Remove(Acl[] acls)
-    {
-        DeleteAclsRequest.DeleteAclsFilter[] filters = acls.ToArray(static acl => new DeleteAclsRequest.DeleteAclsFilter
-        {
-            ResourceTypeFilter = (sbyte)acl.ResourceType,
-            ResourceNameFilter = acl.ResourceName,
-            PatternTypeFilter = (sbyte)acl.PatternType,
-            PrincipalFilter = acl.Principal,
-            HostFilter = acl.Host,
-            Operation = (sbyte)acl.Operation,
-            PermissionType = (sbyte)acl.Permission,
-        });
-        return cluster.Admin.Call("deleteAcls", new DeleteAclsRequest { Filters = filters })
-            .FilterResults.Select(static result => (result.ErrorCode, result.ErrorMessage));
-    }
-
-    private void Check(IEnumerable<(ErrorCode Error, string? Message)> results, string right)
-    {
-        (ErrorCode error, string? message) = results.FirstOrDefault(static result => result.Error != ErrorCode.None);
+        (ErrorCode error, string? message) = result;
         if (error == ErrorCode.None) return;
         throw new CommandFailure(cluster.Explain(error, message, right)) { IsDenied = ClusterAccess.IsDenied(error) };
     }

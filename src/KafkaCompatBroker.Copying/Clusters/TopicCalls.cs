@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Batches;
@@ -80,32 +81,20 @@ internal sealed class TopicCalls(ClusterAccess cluster) : ITopicCalls
 
     public Dictionary<TopicPartition, long> ReadSizes(IEnumerable<TopicPartition> partitions)
     {
-        DescribeLogDirsRequest request = new()
-        {
-            Topics = partitions.ByTopic(
-                static (name, numbers) => new DescribeLogDirsRequest.DescribableLogDirTopic { Topic = name, Partitions = numbers }),
-        };
-        if (request.Topics.Length == 0 || !cluster.Serves(ApiKey.DescribeLogDirs)) return [];
+        DescribeLogDirsRequest request = PartitionRequests.DescribeLogDirs(partitions);
+        if (request.Topics is [] || !cluster.Serves(ApiKey.DescribeLogDirs)) return [];
         var replicas =
-            from broker in cluster.Admin.CallAll(
-                "describeLogDirs", request, static _ => default)
-            from directory in broker.Response.Results
-            from topic in directory.Topics
-            from partition in topic.Partitions
-            group partition.PartitionSize by new TopicPartition(topic.Name, partition.PartitionIndex);
+            from broker in cluster.Admin.CallAll("describeLogDirs", request, static _ => default)
+            from replica in PartitionRequests.ReplicasIn(broker.Response.Results)
+            group replica.Log.PartitionSize by replica.Partition;
         return replicas.ToDictionary(static sizes => sizes.Key, static sizes => sizes.Max());
     }
 
     private static DescribeProducersResponse DescribeProducers(ClusterAccess cluster, IGrouping<int, TopicPartition> led)
     {
-        DescribeProducersRequest request = new()
-        {
-            Topics = led.ByTopic(
-                static (name, numbers) => new DescribeProducersRequest.TopicRequest { Name = name, PartitionIndexes = numbers }),
-        };
         try
         {
-            return cluster.Partitions.CallAsync(led.Key, request).GetAwaiter().GetResult();
+            return cluster.Partitions.CallAsync(led.Key, PartitionRequests.DescribeProducers(led)).GetAwaiter().GetResult();
         }
         catch (Exception cause) when (CallFailures.Covers(cause))
         {

@@ -7,6 +7,12 @@ public sealed record AclFilter(
     AclResourceType ResourceType, string? ResourceName, AclPatternType PatternType, string? Principal, string? Host, AclOperation Operation,
     AclPermission Permission)
 {
+    public static AclFilter Any { get; } =
+        new(AclResourceType.Any, null, AclPatternType.Any, null, null, AclOperation.Any, AclPermission.Any);
+
+    public static AclFilter Of(Acl acl) =>
+        new(acl.ResourceType, acl.ResourceName, acl.PatternType, acl.Principal, acl.Host, acl.Operation, acl.Permission);
+
     public static AclFilter Of(DescribeAclsRequest request) => new(
         (AclResourceType)request.ResourceTypeFilter, request.ResourceNameFilter, (AclPatternType)request.PatternTypeFilter,
         request.PrincipalFilter, request.HostFilter, (AclOperation)request.Operation, (AclPermission)request.PermissionType);

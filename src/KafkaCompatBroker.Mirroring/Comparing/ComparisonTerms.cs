@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;

@@ -18,20 +18,6 @@ public sealed record ClusterSettings
     public IReadOnlyList<string> ScramUsers { get; init; } = [];
 }
 
-/// <summary>One ACL. The kinds are stored as the numbers of the protocol.</summary>
-public sealed record Acl(
-    AclResourceType ResourceType, string ResourceName, AclPatternType PatternType, string Principal, string Host, AclOperation Operation,
-    AclPermission Permission)
-{
-    public bool Concerns(string topic) => ResourceType == AclResourceType.Topic && Matches(topic);
-
-    public bool Matches(string name) => PatternType == AclPatternType.Prefixed
-        ? name.StartsWith(ResourceName, StringComparison.Ordinal) : ResourceName == name || ResourceName == "*";
-
-    public override string ToString() => $"{Permission} {Principal} from {Host} {Operation} on {ResourceType} {ResourceName}"
-        + (PatternType == AclPatternType.Prefixed ? "*" : "");
-}
-
 /// <summary>One quota of one entity.</summary>
 public sealed record Quota(IReadOnlyList<QuotaEntityPart> Entity, string Name, double Value)
 {

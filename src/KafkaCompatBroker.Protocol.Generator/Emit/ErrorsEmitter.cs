@@ -20,7 +20,7 @@ internal static class ErrorsEmitter
                 code.Line("none++;");
                 code.Close();
                 code.Open("else");
-                code.Line($"errors.Add({field.Name});");
+                code.Line($"errors.Add({field.Name}, {MessageOf(item, field)});");
                 code.Close();
                 code.Line();
             }
@@ -46,6 +46,16 @@ internal static class ErrorsEmitter
         }
 
         return false;
+    }
+
+    private static string MessageOf(StructSpec item, FieldSpec error)
+    {
+        foreach (FieldSpec field in item.Fields)
+        {
+            if (error.Name == "ErrorCode" && field.Name == "ErrorMessage") return field.Name;
+        }
+
+        return "null";
     }
 
     private static void EmitPart(CodeWriter code, FieldSpec field)

@@ -59,5 +59,5 @@ public interface IErrorResponse : IMessage
 /// <summary>Counts the errors that <see cref="IErrorResponse"/> reports.</summary>
 public interface IErrorCounts
 {
-    void Add(ErrorCode code);
+    void Add(ErrorCode code, string? message);
 }

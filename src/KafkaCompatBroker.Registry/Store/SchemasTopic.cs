@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
@@ -87,14 +88,8 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
     public async Task AdoptAsync()
     {
         var own = node.Image().ConfigsOf(ConfigResource.Topic(Name));
-        IncrementalAlterConfigsRequest.AlterableConfig[] configs =
-        [
-            .. from config in RegistryConfig.TopicConfigs
-               where !own.ContainsKey(config.Name)
-               select new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value },
-        ];
-        IncrementalAlterConfigsRequest request =
-            new() { Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = Name, Configs = configs }] };
+        var missing = RegistryConfig.TopicConfigs.Where(config => !own.ContainsKey(config.Name));
+        var request = ConfigRequests.Alter(ConfigResourceType.Topic, Name, missing.Select(static each => (each.Name, (string?)each.Value)));
         var response = await Writer.CallAsync(node.Config.NodeId, request).WithoutHostPool();
         ErrorCode error = response.Responses[0].ErrorCode;
         if (error != ErrorCode.None && !error.IsRetriable()) throw NotCompacted();

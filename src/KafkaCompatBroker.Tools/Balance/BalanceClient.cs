@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -81,7 +82,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
         {
             Cluster.Attempt(() =>
             {
-                var response = Cluster.BrokerIfReachable(id)?.Call(new DescribeLogDirsRequest { Topics = null });
+                var response = Cluster.BrokerIfReachable(id)?.Call(PartitionRequests.DescribeLogDirs(partitions: null));
                 if (response?.ErrorCode == ErrorCode.None) reports.Add(DiskReports.Condense(id, response));
             });
         }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -45,17 +46,8 @@ internal static class LeaderElectionTool
         List<TopicPartition>? wanted = given.Value("path-to-json-file") is { } path ? Read(path)
             : given.Value("topic") is { } topic ? [new TopicPartition(topic, given.Int("partition")!.Value)] : null;
         using ClusterClient client = new(ClientProperties.Settings(context, servers, ClientProperties.Read(context, file)));
-        ElectLeadersRequest request = new()
-        {
-            ElectionType = type == "UNCLEAN" ? (sbyte)1 : (sbyte)0,
-            TimeoutMs = client.Settings.RequestTimeoutMs,
-            TopicPartitions = wanted is null ? null
-                : wanted.GroupBy(static partition => partition.Topic).ToArray(static topic => new ElectLeadersRequest.TopicPartitionsData
-                {
-                    Topic = topic.Key,
-                    Partitions = topic.ToArray(static partition => partition.Partition),
-                }),
-        };
+        ElectLeadersRequest request = PartitionRequests.ElectLeaders(wanted, isUnclean: type == "UNCLEAN");
+        request.TimeoutMs = client.Settings.RequestTimeoutMs;
         try
         {
             return Print(context, type, client.Call("electLeaders", request, static response => (response.ErrorCode, null)));

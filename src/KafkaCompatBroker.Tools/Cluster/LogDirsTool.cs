@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Cluster;
@@ -41,7 +41,8 @@ internal static class LogDirsTool
         foreach (int broker in requested)
         {
             DescribeLogDirsResponse response = client.CallBroker(
-                "describeLogDirs", broker, new DescribeLogDirsRequest { Topics = null }, static response => (response.ErrorCode, null));
+                "describeLogDirs", broker, PartitionRequests.DescribeLogDirs(partitions: null),
+                static response => (response.ErrorCode, null));
             string directories = string.Join(',', response.Results.Select(directory => Directory(directory, topics)));
             brokers.Add($"{{\"broker\":{broker},\"logDirs\":[{directories}]}}");
         }
@@ -53,11 +54,10 @@ internal static class LogDirsTool
 
     private static string Directory(DescribeLogDirsResponse.DescribeLogDirsResult directory, HashSet<string>? topics)
     {
-        IEnumerable<string> partitions = directory.Topics.Where(topic => topics?.Contains(topic.Name) ?? true)
-            .SelectMany(topic =>
-                topic.Partitions.Select(partition => (Name: new TopicPartition(topic.Name, partition.PartitionIndex), Log: partition)))
-            .InHashOrder(static replica => replica.Name)
-            .Select(static replica => $"{{\"partition\":{Json.Quote($"{replica.Name}")},\"size\":{replica.Log.PartitionSize},"
+        IEnumerable<string> partitions = PartitionRequests.ReplicasIn(directory)
+            .Where(replica => topics?.Contains(replica.Partition.Topic) ?? true)
+            .InHashOrder(static replica => replica.Partition)
+            .Select(static replica => $"{{\"partition\":{Json.Quote($"{replica.Partition}")},\"size\":{replica.Log.PartitionSize},"
                 + $"\"offsetLag\":{replica.Log.OffsetLag},\"isFuture\":{JavaText.Of(replica.Log.IsFutureKey)}}}");
         string error = directory.ErrorCode == ErrorCode.None ? "null" : Json.Quote(KafkaErrors.ExceptionName(directory.ErrorCode));
         return $"{{\"partitions\":[{string.Join(',', partitions)}],\"error\":{error},\"logDir\":{Json.Quote(directory.LogDir)}}}";

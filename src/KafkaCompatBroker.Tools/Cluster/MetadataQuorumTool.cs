@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -9,8 +10,6 @@ namespace KafkaCompatBroker.Tools.Cluster;
 /// <summary>kafka-metadata-quorum.sh: describes the controller quorum and how far each member has replicated the metadata log.</summary>
 internal static class MetadataQuorumTool
 {
-    private const string LogTopic = "__cluster_metadata";
-
     private static readonly CommandOption DryRun = new("dry-run", '\0', "Says only what would be done.") { TakesValue = false };
 
     private static readonly SubcommandTable Commands = new(
@@ -48,15 +47,7 @@ internal static class MetadataQuorumTool
         }
 
         using ClusterClient client = ClusterOptions.Connect(context, given);
-        DescribeQuorumRequest request = new()
-        {
-            Topics =
-                [new DescribeQuorumRequest.TopicData { TopicName = LogTopic, Partitions = [new DescribeQuorumRequest.PartitionData()] }],
-        };
-        Quorum quorum = client.Call(
-            "describeMetadataQuorum", request, static response => response.ErrorCode != ErrorCode.None
-                ? (response.ErrorCode, response.ErrorMessage)
-                : (response.Topics[0].Partitions[0].ErrorCode, response.Topics[0].Partitions[0].ErrorMessage));
+        Quorum quorum = client.Call("describeMetadataQuorum", PartitionRequests.DescribeQuorum(), ResponseErrors.First);
         Quorum.PartitionData log = quorum.Topics[0].Partitions[0];
         Quorum.ReplicaState leader = log.CurrentVoters.FirstOrDefault(replica => replica.ReplicaId == log.LeaderId)
             ?? throw new ToolFailure($"The leader {log.LeaderId} is not among the voters.");

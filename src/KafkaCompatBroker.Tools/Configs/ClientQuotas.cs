@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -80,27 +81,11 @@ internal static class ClientQuotas
         string[] unset = change.Removed.Count == 0 ? []
             : [.. change.Removed.Except(Read(client, entities).SelectMany(static entry => entry.Values).Select(static quota => quota.Key))];
         if (unset.Length > 0) throw new ToolFailure($"Invalid config(s): {string.Join(',', unset)}");
-        AlterClientQuotasRequest request = new()
-        {
-            Entries =
-            [
-                new AlterClientQuotasRequest.EntryData
-                {
-                    Entity = entities.Types.ToArray((type, i) => new AlterClientQuotasRequest.EntityData
-                    {
-                        EntityType = WireType(type), EntityName = entities.Names[i].Length == 0 ? null : entities.Names[i],
-                    }),
-                    Ops =
-                    [
-                        .. change.Added
-                            .ToArray(static pair =>
-                                new AlterClientQuotasRequest.OpData { Key = pair.Key, Value = ReadValue(pair.Key, pair.Value) }),
-                        .. change.Removed.ToArray(static name => new AlterClientQuotasRequest.OpData { Key = name, Remove = true }),
-                    ],
-                },
-            ],
-        };
-        client.Call("alterClientQuotas", request, static response => (response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage));
+        AlterClientQuotasRequest request = ConfigRequests.AlterQuotas(
+            entities.Types.Select((type, i) => (WireType(type), entities.Names[i].Length == 0 ? null : entities.Names[i])),
+            change.Added.Select(static pair => (pair.Key, (double?)ReadValue(pair.Key, pair.Value)))
+                .Concat(change.Removed.Select(static name => (name, (double?)null))));
+        client.Call("alterClientQuotas", request, ResponseErrors.First);
     }
 
     private static DescribeClientQuotasResponse.EntryData[] Read(ClusterClient client, ConfigEntities entities)

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -13,9 +14,6 @@ namespace KafkaCompatBroker.Tools.Configs;
 /// <summary>The properties of topics, brokers, loggers, groups and client metrics.</summary>
 internal static class ResourceConfigs
 {
-    private const sbyte Set = 0;
-    private const sbyte Remove = 1;
-
     public static void Print(ToolContext context, ClusterClient client, ConfigEntities entities, bool isAll)
     {
         if (entities is { Type: ConfigEntities.Topics, Name: { } topic } && TopicName.FindProblem(topic) is { } problem)
@@ -59,23 +57,8 @@ internal static class ResourceConfigs
     }
 
     /// <summary>Sets properties of one resource; a null value removes one.</summary>
-    public static void Change(ClusterClient client, string type, string name, (string Name, string? Value)[] configs)
-    {
-        IncrementalAlterConfigsRequest.AlterConfigsResource resource = new()
-        {
-            ResourceType = (sbyte)TypeOf(type),
-            ResourceName = name,
-            Configs = configs.ToArray(static config => new IncrementalAlterConfigsRequest.AlterableConfig
-            {
-                Name = config.Name,
-                ConfigOperation = config.Value is null ? Remove : Set,
-                Value = config.Value ?? "",
-            }),
-        };
-        Send(
-            client, "incrementalAlterConfigs", type, name, new IncrementalAlterConfigsRequest { Resources = [resource] },
-            static response => (response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage));
-    }
+    public static void Change(ClusterClient client, string type, string name, (string Name, string? Value)[] configs) =>
+        Send(client, "incrementalAlterConfigs", type, name, ConfigRequests.Alter(TypeOf(type), name, configs));
 
     /// <summary>All properties of one resource.</summary>
     public static IEnumerable<KeyValuePair<string, string?>> Values(ClusterClient client, string type, string name) =>
@@ -83,30 +66,17 @@ internal static class ResourceConfigs
 
     private static Entry[] Read(ClusterClient client, string type, string name)
     {
-        DescribeConfigsRequest request = new()
-        {
-            IncludeSynonyms = true,
-            Resources =
-            [
-                new DescribeConfigsRequest.DescribeConfigsResource
-                {
-                    ResourceType = (sbyte)TypeOf(type), ResourceName = name, ConfigurationKeys = null,
-                },
-            ],
-        };
-        return Send(
-            client, "describeConfigs", type, name, request,
-            static response => (response.Results[0].ErrorCode, response.Results[0].ErrorMessage)).Results[0].Configs;
+        DescribeConfigsRequest request = ConfigRequests.Describe(TypeOf(type), [name]);
+        request.IncludeSynonyms = true;
+        return Send(client, "describeConfigs", type, name, request).Results[0].Configs;
     }
 
     /// <summary>A request about one broker's configs or loggers goes to that broker.</summary>
-    private static TResponse Send<TResponse>(
-        ClusterClient client, string call, string type, string name, IRequestFor<TResponse> request,
-        Func<TResponse, (ErrorCode Code, string? Text)> error)
-        where TResponse : IMessage<TResponse> =>
+    private static TResponse Send<TResponse>(ClusterClient client, string call, string type, string name, IRequestFor<TResponse> request)
+        where TResponse : class, IMessage<TResponse>, IErrorResponse =>
         name.Length > 0 && (type == ConfigEntities.Loggers
             || (type == ConfigEntities.Brokers && (!client.Settings.AreControllers || request is DescribeConfigsRequest)))
-            ? client.CallBroker(call, int.Parse(name), request, error) : client.Call(call, request, error);
+            ? client.CallBroker(call, int.Parse(name), request, ResponseErrors.First) : client.Call(call, request, ResponseErrors.First);
 
     private static List<string> Names(ClusterClient client, string type) => type switch
     {

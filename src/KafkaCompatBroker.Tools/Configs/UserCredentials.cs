@@ -1,6 +1,6 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -12,7 +12,6 @@ internal static class UserCredentials
 {
     private const int IterationsStandard = 4096;
     private const int IterationsMax = 16384;
-    private const int SaltBytes = 26;
     private const string IterationsPart = "iterations=";
     private const string PasswordPart = "password=";
 
@@ -48,10 +47,7 @@ internal static class UserCredentials
             }),
             Upsertions = change.Added.ToArray(pair => Hash(user, pair.Key, pair.Value)),
         };
-        client.Call(
-            "alterUserScramCredentials", request,
-            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
-                ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
+        client.Call("alterUserScramCredentials", request, ResponseErrors.First);
     }
 
     private static AlterUserScramCredentialsRequest.ScramCredentialUpsertion Hash(string user, string mechanism, string text)
@@ -72,15 +68,6 @@ internal static class UserCredentials
                 + $" for {mechanism}");
         }
 
-        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
-        ScramHash hash = ScramHash.Of(mechanism)!;
-        return new AlterUserScramCredentialsRequest.ScramCredentialUpsertion
-        {
-            Name = user,
-            Mechanism = hash.Number,
-            Iterations = iterations,
-            Salt = salt,
-            SaltedPassword = hash.Salt(text[(at + PasswordPart.Length)..], salt, iterations),
-        };
+        return ConfigRequests.Credential(user, text[(at + PasswordPart.Length)..], ScramHash.Of(mechanism)!, iterations);
     }
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Configs;
@@ -125,7 +126,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         {
             var response = client.Call(
                 "describeMetadataQuorum",
-                new DescribeQuorumRequest { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
+                PartitionRequests.DescribeQuorum(),
                 static response => (response.Topics is [{ Partitions: [var log] }] ? log.ErrorCode : response.ErrorCode, null));
             return response.Topics[0].Partitions[0];
         }
@@ -142,15 +143,8 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         Dictionary<string, DescribeConfigsResponse.DescribeConfigsResourceResult> found = [];
         foreach (var some in _topics.Chunk(TopicsAtOnce))
         {
-            DescribeConfigsRequest request = new()
-            {
-                Resources = some.ToArray(static topic => new DescribeConfigsRequest.DescribeConfigsResource
-                {
-                    ResourceType = (sbyte)ConfigResourceType.Topic,
-                    ResourceName = topic.Name!,
-                    ConfigurationKeys = [TopicDefinitions.MinInsyncReplicas.Name],
-                }),
-            };
+            DescribeConfigsRequest request = ConfigRequests.Describe(
+                ConfigResourceType.Topic, some.Select(static topic => topic.Name!), [TopicDefinitions.MinInsyncReplicas.Name]);
             foreach (var result in client.Call("describeConfigs", request).Results)
             {
                 if (result.Configs is [var minimum]) found[result.ResourceName] = minimum;
@@ -164,18 +158,14 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
     /// <summary>Only those that are set: a default may mean something else when it is set.</summary>
     private Dictionary<string, string> DescribeProperties(int id)
     {
-        DescribeConfigsRequest request = new()
-        {
-            Resources = [new() { ResourceType = (sbyte)ConfigResourceType.Broker, ResourceName = $"{id}", ConfigurationKeys = null }],
-        };
-        var response = client.CallBroker(
-            "describeConfigs", id, request, static response => (response.Results[0].ErrorCode, response.Results[0].ErrorMessage));
+        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Broker, [$"{id}"]);
+        var response = client.CallBroker("describeConfigs", id, request, ResponseErrors.First);
         return response.Results[0].Configs.Where(
             static config => config.Value is not null && config.ConfigSource != (sbyte)ConfigSource.Default)
             .ToDictionary(static config => config.Name, static config => config.Value!);
     }
 
     private DirectoryFacts[] DescribeDirectories(int id) => client.CallBroker(
-        "describeLogDirs", id, new DescribeLogDirsRequest { Topics = [] },
+        "describeLogDirs", id, PartitionRequests.DescribeLogDirs(partitions: []),
         static response => (response.ErrorCode, null)).Results.ToArray(DirectoryFacts.Of);
 }

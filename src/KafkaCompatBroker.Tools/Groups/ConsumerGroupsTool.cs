@@ -101,7 +101,7 @@ internal static class ConsumerGroupsTool
         Dictionary<string, Dictionary<TopicPartition, long>> plans = [];
         foreach (string group in command.Chosen().InHashOrder())
         {
-            if (!reset.IsInactive(group, GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group))?.State)) continue;
+            if (!reset.IsInactive(group, GroupCommand.UnlessMissing(() => ConsumerGroups.Describe(client, group))?.State)) continue;
             plans[group] = reset.Plan(group, GroupOffsets.Of(client, group));
         }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Tools.Groups;
@@ -10,7 +11,7 @@ internal static class GroupReports
 
     public static void Print(GroupCommand command)
     {
-        foreach (GroupDescription group in command.Chosen().Select(group => GroupDescription.Read(command.Client, group)).ToList())
+        foreach (GroupDescription group in command.Chosen().Select(group => ConsumerGroups.Describe(command.Client, group)).ToList())
         {
             if (group.State == "Dead")
             {
@@ -61,7 +62,7 @@ internal static class GroupReports
     private static void PrintMembers(GroupCommand command, GroupDescription group)
     {
         bool isVerbose = command.IsVerbose;
-        bool hasInstances = group.Members.Any(static member => member.InstanceId.Length > 0);
+        bool hasInstances = group.Members.Any(static member => member.InstanceId?.Length > 0);
         bool isMixed = group.Members.Select(static member => member.IsUpgraded).OfType<bool>().Distinct().Count() > 1;
         TextTable table = new(
             Column.Names("GROUP"), Column.Names("CONSUMER-ID"), new("GROUP-INSTANCE-ID", 17, Grows: true, hasInstances),
@@ -71,7 +72,7 @@ internal static class GroupReports
         foreach (DescribedMember member in group.Members)
         {
             table.Add(
-                group.Id, member.Id, member.InstanceId, member.Host, member.ClientId, $"{member.Assigned.Count}",
+                group.Id, member.Id, member.InstanceId ?? "", member.Host, member.ClientId, $"{member.Assigned.Count}",
                 TextTable.Cell(member.Epoch), Text(member.Assigned), TextTable.Cell(group.TargetEpoch), Text(member.Target),
                 member.IsUpgraded is { } isUpgraded ? JavaText.Of(isUpgraded) : Unknown);
         }

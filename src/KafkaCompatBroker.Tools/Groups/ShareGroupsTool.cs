@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 using Described = KafkaCompatBroker.Protocol.Messages.ShareGroupDescribeResponse.DescribedGroup;
-using Progress = KafkaCompatBroker.Protocol.Messages.DescribeShareGroupOffsetsResponse.DescribeShareGroupOffsetsResponsePartition;
 
 namespace KafkaCompatBroker.Tools.Groups;
 
@@ -37,15 +37,13 @@ internal static class ShareGroupsTool
     private static Described Read(ClusterClient client, string group) =>
         client.CallCoordinator(
             "describeShareGroups", CoordinatorKind.Group, group, new ShareGroupDescribeRequest { GroupIds = [group] },
-            static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
+            ResponseErrors.First).Groups[0];
 
-    private static Dictionary<TopicPartition, Progress> ReadOffsets(ClusterClient client, string group) =>
-        client.CallCoordinator(
-                "listShareGroupOffsets", CoordinatorKind.Group, group,
-                new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = null }] },
-                static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage))
-            .Groups[0].Topics.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode == ErrorCode.None)
-                .Select(partition => (new TopicPartition(topic.TopicName, partition.PartitionIndex), partition))).ToDictionary();
+    private static Dictionary<TopicPartition, ShareOffset> ReadOffsets(ClusterClient client, string group) =>
+        OffsetRequests.Read(client.CallCoordinator(
+                "listShareGroupOffsets", CoordinatorKind.Group, group, OffsetRequests.DescribeShares([group]),
+                static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)))
+            .ToDictionary(static offset => offset.Partition);
 
     private static void Describe(GroupCommand command)
     {
@@ -66,13 +64,13 @@ internal static class ShareGroupsTool
 
     private static void PrintOffsets(GroupCommand command, string group)
     {
-        Dictionary<TopicPartition, Progress> offsets = ReadOffsets(command.Client, group);
+        Dictionary<TopicPartition, ShareOffset> offsets = ReadOffsets(command.Client, group);
         TextTable table = new(
             Column.Names("GROUP"), Column.Names("TOPIC"), new("PARTITION", 10), new("LEADER-EPOCH", 13, IsShown: command.IsVerbose),
             new("START-OFFSET", 13), new("LAG", 0));
         foreach (TopicPartition partition in offsets.Keys.InOrder())
         {
-            Progress? known = offsets[partition].StartOffset < 0 ? null : offsets[partition];
+            ShareOffset? known = offsets[partition].StartOffset < 0 ? null : offsets[partition];
             table.Add(
                 group, partition.Topic, $"{partition.Partition}", TextTable.CellUnlessNegative(known?.LeaderEpoch),
                     TextTable.Cell(known?.StartOffset),
@@ -100,14 +98,11 @@ internal static class ShareGroupsTool
         TextTable table = new(
             Column.Names("GROUP"), Column.Names("CONSUMER-ID"), Column.Names("HOST"), Column.Names("CLIENT-ID"), new("#PARTITIONS", 12),
             new("MEMBER-EPOCH", 13, IsShown: command.IsVerbose), new("ASSIGNMENT", 0));
-        foreach (ShareGroupDescribeResponse.Member member in group.Members.OrderBy(
-            static member => member.MemberId, StringComparer.Ordinal))
+        foreach (DescribedMember member in GroupDescription.Of(group).Members.OrderBy(static member => member.Id, StringComparer.Ordinal))
         {
-            TopicPartition[] assigned =
-                [.. member.Assignment.TopicPartitions.SelectMany(static topic => PartitionLists.Of(topic.TopicName, topic.Partitions))];
             table.Add(
-                group.GroupId, member.MemberId, member.ClientHost, member.ClientId, $"{assigned.Length}", $"{member.MemberEpoch}",
-                GroupCommand.Assignment(assigned));
+                group.GroupId, member.Id, member.Host, member.ClientId, $"{member.Assigned.Count}", $"{member.Epoch}",
+                GroupCommand.Assignment(member.Assigned));
         }
 
         table.WriteAfterEmptyLine(command.Context);
@@ -123,26 +118,10 @@ internal static class ShareGroupsTool
             group,
             known is null ? []
                 : ReadOffsets(command.Client, group).ToDictionary(progress => progress.Key, progress => progress.Value.StartOffset));
-        AlterShareGroupOffsetsRequest request = new()
-        {
-            GroupId = group,
-            Topics = offsets.Keys.ByTopic((topic, numbers) => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
-            {
-                TopicName = topic,
-                Partitions = numbers.ToArray(number => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
-                {
-                    PartitionIndex = number,
-                    StartOffset = offsets[new TopicPartition(topic, number)],
-                }),
-            }),
-        };
         if (command.Given.Has("execute") && offsets.Count > 0)
         {
             command.Client.CallCoordinator(
-                "alterShareGroupOffsets", CoordinatorKind.Group, group, request,
-                static response => response.Responses.SelectMany(topic => topic.Partitions)
-                    .Select(partition => (partition.ErrorCode, partition.ErrorMessage))
-                    .Prepend((response.ErrorCode, response.ErrorMessage)).FirstOrDefault(error => error.ErrorCode != ErrorCode.None));
+                "alterShareGroupOffsets", CoordinatorKind.Group, group, OffsetRequests.AlterShares(group, offsets), ResponseErrors.First);
         }
 
         reset.Print();

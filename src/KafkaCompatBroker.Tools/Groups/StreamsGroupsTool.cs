@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -45,8 +46,11 @@ internal static class StreamsGroupsTool
     private static Described Read(GroupCommand command, string group) =>
         command.Client.CallCoordinator(
             "describeStreamsGroups", CoordinatorKind.Group, group,
-            new StreamsGroupDescribeRequest { GroupIds = [group], IncludeTopologyDescription = command.Given.Has("topology") },
-            static response => (response.Groups[0].ErrorCode, response.Groups[0].ErrorMessage)).Groups[0];
+            new StreamsGroupDescribeRequest
+            {
+                GroupIds = [group],
+                IncludeTopologyDescription = command.Given.Has("topology"),
+            }, ResponseErrors.First).Groups[0];
 
     private static void Describe(GroupCommand command)
     {

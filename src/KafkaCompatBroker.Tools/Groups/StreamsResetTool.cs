@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -124,7 +125,7 @@ internal static partial class StreamsResetTool
             throw new ToolFailure($"ERROR: Streams group '{group}' is still active. Stop all instances of the application first.");
         }
 
-        IReadOnlyList<DescribedMember> members = GroupCommand.UnlessMissing(() => GroupDescription.Read(client, group))?.Members ?? [];
+        IReadOnlyList<DescribedMember> members = GroupCommand.UnlessMissing(() => ConsumerGroups.Describe(client, group))?.Members ?? [];
         return members.Count == 0 || given.Has("force") ? members : throw new ToolFailure(
             $"ERROR: Consumer group '{group}' is still active and has members: {JavaText.List(members.Select(member => member.Id))}. "
             + "Stop all instances of the application first; --force removes members that have ended without leaving.");

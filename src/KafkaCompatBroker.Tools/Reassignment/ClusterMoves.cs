@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using Ongoing = KafkaCompatBroker.Protocol.Messages.ListPartitionReassignmentsResponse.OngoingPartitionReassignment;
@@ -54,30 +55,13 @@ internal sealed class ClusterMoves(ClusterClient client)
         foreach (IGrouping<int, ReplicaPlace> broker in replicas.GroupBy(static replica => replica.Broker)
             .Where(byBroker => alive.Contains(byBroker.Key)))
         {
-            DescribeLogDirsRequest request = new()
+            var request = PartitionRequests.DescribeLogDirs(broker.Select(static replica => replica.Partition));
+            var described = client.CallBroker("describeReplicaLogDirs", broker.Key, request, static response => (response.ErrorCode, null));
+            foreach (var (partition, directory, log) in PartitionRequests.ReplicasIn(described.Results))
             {
-                Topics =
-                    broker.GroupBy(static replica => replica.Partition.Topic)
-                        .ToArray(static topic => new DescribeLogDirsRequest.DescribableLogDirTopic
-                        {
-                            Topic = topic.Key,
-                            Partitions = topic.ToArray(static replica => replica.Partition.Partition),
-                        }),
-            };
-            foreach (
-                DescribeLogDirsResponse.DescribeLogDirsResult directory in client.CallBroker(
-                "describeReplicaLogDirs", broker.Key, request, static response => (response.ErrorCode, null)).Results)
-            {
-                foreach (DescribeLogDirsResponse.DescribeLogDirsTopic topic in directory.Topics)
-                {
-                    foreach (DescribeLogDirsResponse.DescribeLogDirsPartition partition in topic.Partitions)
-                    {
-                        ReplicaPlace place = new(new TopicPartition(topic.Name, partition.PartitionIndex), broker.Key);
-                        ReplicaDirectories known = found.GetValueOrDefault(place);
-                        found[place] = partition.IsFutureKey ? known with { Future = directory.LogDir }
-                            : known with { Current = directory.LogDir };
-                    }
-                }
+                ReplicaPlace place = new(partition, broker.Key);
+                ReplicaDirectories known = found.GetValueOrDefault(place);
+                found[place] = log.IsFutureKey ? known with { Future = directory } : known with { Current = directory };
             }
         }
 
@@ -87,22 +71,9 @@ internal sealed class ClusterMoves(ClusterClient client)
     /// <summary>Starts reassignments, or cancels those whose replicas are null. Returns the errors.</summary>
     public Dictionary<TopicPartition, string> Reassign(IEnumerable<KeyValuePair<TopicPartition, int[]?>> partitions, bool mayChangeFactor)
     {
-        AlterPartitionReassignmentsRequest request = new()
-        {
-            TimeoutMs = client.Settings.RequestTimeoutMs,
-            AllowReplicationFactorChange = mayChangeFactor,
-            Topics =
-                partitions.GroupBy(static assignment => assignment.Key.Topic)
-                    .ToArray(static topic => new AlterPartitionReassignmentsRequest.ReassignableTopic
-                    {
-                        Name = topic.Key,
-                        Partitions = topic.ToArray(static assignment => new AlterPartitionReassignmentsRequest.ReassignablePartition
-                        {
-                            PartitionIndex = assignment.Key.Partition,
-                            Replicas = assignment.Value,
-                        }),
-                    }),
-        };
+        AlterPartitionReassignmentsRequest request = PartitionRequests.Reassign(partitions);
+        request.TimeoutMs = client.Settings.RequestTimeoutMs;
+        request.AllowReplicationFactorChange = mayChangeFactor;
         return client.Call(
             "alterPartitionReassignments", request, static response => (response.ErrorCode, response.ErrorMessage))
             .Responses.SelectMany(static topic => topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.None)

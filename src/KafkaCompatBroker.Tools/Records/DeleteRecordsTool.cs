@@ -1,5 +1,6 @@
 using System.Text.Json;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -86,16 +87,8 @@ internal static class DeleteRecordsTool
         foreach (IGrouping<int, TopicPartition> own in offsets.Keys.Except(results.Keys).ToLookup(partition => leaders[partition]))
         {
             if (client.BrokerIfReachable(own.Key) is not { } leader) continue;
-            DeleteRecordsRequest request = new()
-            {
-                TimeoutMs = client.Settings.RequestTimeoutMs,
-                Topics = own.ByTopic((topic, numbers) => new DeleteRecordsRequest.DeleteRecordsTopic
-                {
-                    Name = topic,
-                    Partitions = numbers.ToArray(number =>
-                        new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = number, Offset = offsets[new(topic, number)] }),
-                }),
-            };
+            DeleteRecordsRequest request = PartitionRequests.DeleteRecords(
+                own.Select(partition => KeyValuePair.Create(partition, offsets[partition])), client.Settings.RequestTimeoutMs);
             foreach (var topic in leader.Call(request).Topics)
             {
                 foreach (Result result in topic.Partitions.Where(static partition => partition.ErrorCode != ErrorCode.NotLeaderOrFollower))

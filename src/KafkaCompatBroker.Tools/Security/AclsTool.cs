@@ -1,5 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -163,23 +164,7 @@ internal static class AclsTool
             if (fresh.Length == 0) continue;
             context.Out.WriteLine(
                 $"Adding ACLs for resource `{resource}`: \n {string.Join('\n', fresh.Select(static line => $"\t{line}"))}\n");
-            CreateAclsRequest request = new()
-            {
-                Creations = fresh.ToArray(line => new CreateAclsRequest.AclCreation
-                {
-                    ResourceType = (sbyte)resource.Type,
-                    ResourceName = resource.Name!,
-                    ResourcePatternType = (sbyte)resource.Pattern,
-                    Principal = line.Principal,
-                    Host = line.Host,
-                    Operation = (sbyte)line.Operation,
-                    PermissionType = (sbyte)line.Permission,
-                }),
-            };
-            client.Call(
-                "createAcls", request,
-                    static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
-                    ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
+            client.Call("createAcls", AclRequests.Create(fresh.Select(line => line.On(resource))), ResponseErrors.First);
         }
     }
 
@@ -188,57 +173,25 @@ internal static class AclsTool
         StreamReader input = new(context.Input, Encoding.UTF8);
         foreach ((AclResource resource, AclLine[] lines) in selection.Lines)
         {
-            string createRequest = lines.Length == 0 ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
+            string question = lines.Length == 0 ? $"Are you sure you want to delete all ACLs for resource filter `{resource}`? (y/n)"
                 : $"Are you sure you want to remove ACLs: \n {string.Join('\n', lines.Select(static line => $"\t{line}"))}\n "
                     + $"from resource filter `{resource}`? (y/n)";
             if (!given.Has("force"))
             {
-                context.Out.WriteLine(createRequest);
+                context.Out.WriteLine(question);
                 context.Out.Flush();
                 string reply = input.ReadLine()
                     ?? throw new ToolFailure("Standard input ended before the confirmation. --force removes ACLs without one.");
                 if (!"y".Equals(reply.Trim(), StringComparison.OrdinalIgnoreCase)) continue;
             }
 
-            DeleteAclsRequest request = new()
-            {
-                Filters =
-                    (lines.Length == 0 ? [null] : lines.Select(static line => (AclLine?)line))
-                        .ToArray(line => new DeleteAclsRequest.DeleteAclsFilter
-                        {
-                            ResourceTypeFilter = (sbyte)resource.Type,
-                            ResourceNameFilter = resource.Name,
-                            PatternTypeFilter = (sbyte)resource.Pattern,
-                            PrincipalFilter = line?.Principal,
-                            HostFilter = line?.Host,
-                            Operation = (sbyte)(line?.Operation ?? AclOperation.Any),
-                            PermissionType = (sbyte)(line?.Permission ?? AclPermission.Any),
-                        }),
-            };
-            client.Call(
-                "deleteAcls", request,
-                static response => response.FilterResults
-                    .SelectMany(static filter => filter.MatchingAcls.Select(static acl => (acl.ErrorCode, acl.ErrorMessage))
-                        .Prepend((filter.ErrorCode, filter.ErrorMessage)))
-                    .FirstOrDefault(static result => result.ErrorCode != ErrorCode.None));
+            AclFilter[] filters = lines.Length == 0 ? [resource.Filter] : lines.ToArray(line => line.Narrow(resource.Filter));
+            client.Call("deleteAcls", AclRequests.Delete(filters), ResponseErrors.First);
         }
     }
 
-    private static IEnumerable<(AclResource Resource, AclLine[] Lines)> Find(ClusterClient client, AclResource filter)
-    {
-        DescribeAclsRequest request = new()
-        {
-            ResourceTypeFilter = (sbyte)filter.Type,
-            ResourceNameFilter = filter.Name,
-            PatternTypeFilter = (sbyte)filter.Pattern,
-            PrincipalFilter = null,
-            HostFilter = null,
-            Operation = (sbyte)AclOperation.Any,
-            PermissionType = (sbyte)AclPermission.Any,
-        };
-        return client.Call(
-            "describeAcls", request, static response => (response.ErrorCode, response.ErrorMessage)).Resources.Select(static resource =>
-                (new AclResource((AclResourceType)resource.ResourceType, resource.ResourceName, (AclPatternType)resource.PatternType),
-                    resource.Acls.ToArray(AclLine.Of)));
-    }
+    private static IEnumerable<(AclResource Resource, AclLine[] Lines)> Find(ClusterClient client, AclResource filter) =>
+        from acl in AclRequests.Read(client.Call("describeAcls", AclRequests.Describe(filter.Filter), ResponseErrors.First))
+        group AclLine.Of(acl) by new AclResource(acl.ResourceType, acl.ResourceName, acl.PatternType) into lines
+        select (lines.Key, lines.ToArray());
 }

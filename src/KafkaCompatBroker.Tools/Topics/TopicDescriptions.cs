@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -121,19 +122,9 @@ internal static class TopicDescriptions
     private static Dictionary<string, DescribeConfigsResponse.DescribeConfigsResourceResult[]> ReadConfigs(
         ClusterClient client, List<string> names)
     {
-        DescribeConfigsRequest request = new()
-        {
-            Resources = names.ToArray(static name => new DescribeConfigsRequest.DescribeConfigsResource
-            {
-                ResourceType = (sbyte)ConfigResourceType.Topic,
-                ResourceName = name,
-                ConfigurationKeys = null,
-            }),
-        };
+        DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Topic, names);
         return client.Call(
-            "describeConfigs", request,
-            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
-                ? (refusal.ErrorCode, refusal.ErrorMessage) : default)
+            "describeConfigs", request, ResponseErrors.First)
             .Results.ToDictionary(static result => result.ResourceName, static result => result.Configs);
     }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -102,7 +103,7 @@ internal static class TopicsTool
     public static void CreateTopic(ClusterClient client, CreateTopicsRequest.CreatableTopic topic) =>
         client.Call(
             "createTopics", new CreateTopicsRequest { TimeoutMs = client.Settings.RequestTimeoutMs, Topics = [topic] },
-            static response => (response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage));
+            ResponseErrors.First);
 
     private static void Check(GivenOptions given, string action)
     {
@@ -196,10 +197,7 @@ internal static class TopicsTool
                         new CreatePartitionsRequest.CreatePartitionsAssignment { BrokerIds = brokers }),
             }),
         };
-        client.Call(
-            "createPartitions", request,
-            static response => response.Results.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
-                ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
+        client.Call("createPartitions", request, ResponseErrors.First);
     }
 
     public static void DeleteTopics(ClusterClient client, List<string> names)
@@ -210,10 +208,7 @@ internal static class TopicsTool
             TimeoutMs = client.Settings.RequestTimeoutMs,
             Topics = names.ToArray(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }),
         };
-        client.Call(
-            "deleteTopics", request,
-            static response => response.Responses.FirstOrDefault(static result => result.ErrorCode != ErrorCode.None) is { } refusal
-                ? (refusal.ErrorCode, refusal.ErrorMessage) : default);
+        client.Call("deleteTopics", request, ResponseErrors.First);
     }
 
     private static CreateTopicsRequest.CreatableTopicConfig ReadConfig(string text)

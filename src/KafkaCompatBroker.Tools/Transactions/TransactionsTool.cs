@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.Cluster;
@@ -76,17 +77,7 @@ internal static class TransactionsTool
                 }
 
                 if (group.Key < 0) throw new ServerErrorException(ErrorCode.LeaderNotAvailable);
-                DescribeProducersRequest request = new()
-                {
-                    Topics = group.GroupBy(static partition => partition.Topic)
-                        .ToArray(static topic => new DescribeProducersRequest.TopicRequest
-                        {
-                            Name = topic.Key,
-                            PartitionIndexes = topic.ToArray(static partition => partition.Partition),
-                        }),
-                };
-                foreach (DescribeProducersResponse.TopicResponse topic in
-                    client.Broker(group.Key).Call(request).Topics)
+                foreach (var topic in client.Broker(group.Key).Call(PartitionRequests.DescribeProducers(group)).Topics)
                 {
                     foreach (DescribeProducersResponse.PartitionResponse result in topic.Partitions)
                     {

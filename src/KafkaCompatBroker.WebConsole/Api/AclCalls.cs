@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
@@ -12,27 +13,8 @@ internal static class AclCalls
 {
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync(new DescribeAclsRequest
-        {
-            ResourceTypeFilter = (sbyte)AclResourceType.Any,
-            ResourceNameFilter = null,
-            PatternTypeFilter = (sbyte)AclPatternType.Any,
-            PrincipalFilter = null,
-            HostFilter = null,
-            Operation = (sbyte)AclOperation.Any,
-            PermissionType = (sbyte)AclPermission.Any,
-        }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
-        return call.PageOf(response.Resources.SelectMany(static resource => resource.Acls, static (resource, acl) => Describe(new()
-        {
-            Principal = acl.Principal,
-            PermissionType = acl.PermissionType,
-            Operation = acl.Operation,
-            Host = acl.Host,
-            ResourceType = resource.ResourceType,
-            ResourceName = resource.ResourceName,
-            PatternType = resource.PatternType,
-        })));
+        var response = await call.Link.SendCheckedAsync(AclRequests.Describe(AclFilter.Any)).WithoutHostPool();
+        return call.PageOf(AclRequests.Read(response).Select(Describe));
     }
 
     /// <summary>Whether this broker would authorize an operation for a principal, and why.</summary>
@@ -46,53 +28,35 @@ internal static class AclCalls
             call.Node.Image.AclIndex, given.Text("principal"),
             IPAddress.TryParse(host, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(host),
             given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
-        return new() { ["isAllowed"] = verdict.IsAllowed, ["rule"] = verdict.Rule, ["acl"] = verdict.Acl is { } by ? Describe(by) : null };
+        JsonObject? decisive = verdict.Acl is { } by ? Describe(Acl.Of(by)) : null;
+        return new() { ["isAllowed"] = verdict.IsAllowed, ["rule"] = verdict.Rule, ["acl"] = decisive };
     }
 
     public static async Task<JsonObject> CreateAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync(new CreateAclsRequest { Creations = [Read(call.Given)] }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+        await call.Link.SendCheckedAsync(AclRequests.Create([Read(call.Given)])).WithoutHostPool();
         return [];
     }
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        CreateAclsRequest.AclCreation acl = Read(call.Given);
-        DeleteAclsRequest.DeleteAclsFilter filter = new()
-        {
-            PrincipalFilter = acl.Principal,
-            PermissionType = acl.PermissionType,
-            Operation = acl.Operation,
-            HostFilter = acl.Host,
-            ResourceTypeFilter = acl.ResourceType,
-            ResourceNameFilter = acl.ResourceName,
-            PatternTypeFilter = acl.ResourcePatternType,
-        };
-        var response = await call.Link.SendAsync(new DeleteAclsRequest { Filters = [filter] }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.FilterResults[0].ErrorCode, response.FilterResults[0].ErrorMessage);
+        await call.Link.SendCheckedAsync(AclRequests.Delete([AclFilter.Of(Read(call.Given))])).WithoutHostPool();
         return [];
     }
 
-    private static CreateAclsRequest.AclCreation Read(Arguments given) => new()
-    {
-        Principal = given.Text("principal"),
-        PermissionType = (sbyte)given.Choice<AclPermission>("permission"),
-        Operation = (sbyte)given.Choice<AclOperation>("operation"),
-        Host = given.Text("host"),
-        ResourceType = (sbyte)given.Choice<AclResourceType>("type"),
-        ResourceName = given.Text("name"),
-        ResourcePatternType = (sbyte)given.Choice<AclPatternType>("pattern"),
-    };
+    private static Acl Read(Arguments given) => new(
+        Principal: given.Text("principal"), Permission: given.Choice<AclPermission>("permission"),
+        Operation: given.Choice<AclOperation>("operation"), Host: given.Text("host"), ResourceType: given.Choice<AclResourceType>("type"),
+        ResourceName: given.Text("name"), PatternType: given.Choice<AclPatternType>("pattern"));
 
-    private static JsonObject Describe(AccessControlEntryRecord acl) => new()
+    private static JsonObject Describe(Acl acl) => new()
     {
         ["principal"] = acl.Principal,
-        ["type"] = ((AclResourceType)acl.ResourceType).ToString(),
+        ["type"] = acl.ResourceType.ToString(),
         ["name"] = acl.ResourceName,
-        ["pattern"] = ((AclPatternType)acl.PatternType).ToString(),
-        ["operation"] = ((AclOperation)acl.Operation).ToString(),
-        ["permission"] = ((AclPermission)acl.PermissionType).ToString(),
+        ["pattern"] = acl.PatternType.ToString(),
+        ["operation"] = acl.Operation.ToString(),
+        ["permission"] = acl.Permission.ToString(),
         ["host"] = acl.Host,
     };
 }

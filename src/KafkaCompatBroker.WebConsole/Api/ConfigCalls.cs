@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -11,20 +12,12 @@ namespace KafkaCompatBroker.WebConsole.Api;
 /// <summary>Properties of topics and brokers, and subscriptions to the metrics of clients, which are properties, too (KIP-714).</summary>
 internal static class ConfigCalls
 {
-    private const sbyte Set = 0;
-    private const sbyte Delete = 1;
-
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
-        (sbyte type, string name, int? broker) = ResourceOf(call.Given);
-        DescribeConfigsRequest request = new()
-        {
-            Resources = [new() { ResourceType = type, ResourceName = name, ConfigurationKeys = null }],
-            IncludeSynonyms = true,
-            IncludeDocumentation = true,
-        };
-        var response = await call.Link.SendAsync(request, broker).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+        (ConfigResourceType type, string name, int? broker) = ResourceOf(call.Given);
+        DescribeConfigsRequest request = ConfigRequests.Describe(type, [name]);
+        request.IncludeSynonyms = request.IncludeDocumentation = true;
+        var response = await call.Link.SendCheckedAsync(request, broker).WithoutHostPool();
         ListPage<DescribeConfigsResponse.DescribeConfigsResourceResult> page = new(
             call.Given, name.Length == 0 ? ListDefaults(call.Node) : response.Results[0].Configs, static config => config.Name,
             isPinned: static config => config.ConfigSource != (sbyte)ConfigSource.Default);
@@ -44,17 +37,9 @@ internal static class ConfigCalls
     /// <summary>A property without a value goes back to its default.</summary>
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
-        (sbyte type, string name, int? broker) = ResourceOf(call.Given);
-        var configs = call.Given.Items("configs").Select(static config => new IncrementalAlterConfigsRequest.AlterableConfig
-        {
-            Name = config.Text("name"),
-            Value = config.TextOrNull("value"),
-            ConfigOperation = config.TextOrNull("value") is null ? Delete : Set,
-        });
-        var response = await call.Link.SendAsync(
-            new IncrementalAlterConfigsRequest { Resources = [new() { ResourceType = type, ResourceName = name, Configs = [.. configs] }] },
-            broker).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
+        (ConfigResourceType type, string name, int? broker) = ResourceOf(call.Given);
+        var configs = call.Given.Items("configs").Select(static config => (config.Text("name"), config.TextOrNull("value")));
+        await call.Link.SendCheckedAsync(ConfigRequests.Alter(type, name, configs), broker).WithoutHostPool();
         return [];
     }
 
@@ -73,13 +58,7 @@ internal static class ConfigCalls
     public static async Task<Dictionary<string, JsonObject>> FindValuesAsync(
         ClusterLink link, ConfigResourceType type, IEnumerable<string> names, string[]? keys)
     {
-        var resources = names.Select(name => new DescribeConfigsRequest.DescribeConfigsResource
-        {
-            ResourceType = (sbyte)type,
-            ResourceName = name,
-            ConfigurationKeys = keys,
-        });
-        var response = await link.SendAsync(new DescribeConfigsRequest { Resources = [.. resources] }).WithoutHostPool();
+        var response = await link.SendAsync(ConfigRequests.Describe(type, names, keys)).WithoutHostPool();
         return response.Results.Where(static result => result.ErrorCode == ErrorCode.None).ToDictionary(
             static result => result.ResourceName,
             static result => new JsonObject(
@@ -105,10 +84,10 @@ internal static class ConfigCalls
             });
 
     // Only the broker itself knows its static configuration.
-    private static (sbyte Type, string Name, int? Broker) ResourceOf(Arguments given)
+    private static (ConfigResourceType Type, string Name, int? Broker) ResourceOf(Arguments given)
     {
-        if (given.TextOrNull("type") == "DefaultBroker") return ((sbyte)ConfigResourceType.Broker, "", null);
+        if (given.TextOrNull("type") == "DefaultBroker") return (ConfigResourceType.Broker, "", null);
         ConfigResourceType type = given.Choice<ConfigResourceType>("type");
-        return ((sbyte)type, given.Text("name"), type == ConfigResourceType.Broker ? given.Number<int>("name") : null);
+        return (type, given.Text("name"), type == ConfigResourceType.Broker ? given.Number<int>("name") : null);
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
@@ -15,7 +16,7 @@ internal static class GroupCalls
         ListPage<GroupSummary> page = new(
             call.Given, overview.Snapshot.Groups.Values, static summary => summary.Name,
             static (summary, column) => column == "lag" ? summary.Lag : null);
-        var details = page.Rows.ToDictionary(static summary => summary.Name, summary => GroupDetails.SendAsync(call.Link, summary));
+        var details = page.Rows.ToDictionary(static summary => summary.Name, summary => call.Link.TryDescribeAsync(summary));
         return await page.ToJsonAsync(
             async row => await SummarizeAsync(call, overview, row, await details[row.Name].WithoutHostPool()).WithoutHostPool(),
             call.Cancellation).WithoutHostPool();
@@ -25,7 +26,7 @@ internal static class GroupCalls
     public static async Task<JsonObject> DescribeAsync(ConsoleCall call)
     {
         (ClusterOverview overview, GroupSummary group) = await FindAsync(call).WithoutHostPool();
-        GroupDetails? details = await GroupDetails.SendAsync(call.Link, group).WithoutHostPool();
+        GroupDescription? details = await call.Link.TryDescribeAsync(group).WithoutHostPool();
         ListPage<GroupPosition> page = new(
             call.Given, group.Positions.OrderBy(static position => position.Partition.Index), static position => position.Partition.Topic,
             static (position, column) => column == "lag" ? position.Lag : null);
@@ -39,15 +40,15 @@ internal static class GroupCalls
             ["lagMs"] = await call.Session.Cache.Times.FindLagMsAsync(position, overview.Snapshot).WithoutHostPool(),
         }, call.Cancellation).WithoutHostPool();
         response["group"] = await SummarizeAsync(call, overview, group, details).WithoutHostPool();
-        response["may"] = (details?.AuthorizedOperations ?? default).ToJson();
+        response["may"] = new AuthorizedOperations(details?.AuthorizedOperations ?? 0).ToJson();
         response["members"] = (details?.Members ?? []).ToJson(static member => new JsonObject
         {
             ["id"] = member.Id,
             ["instanceId"] = member.InstanceId,
             ["clientId"] = member.ClientId,
             ["host"] = member.Host.TrimStart('/'),
-            ["assigned"] = member.Assigned.ToJson(
-                static part => new JsonObject { ["topic"] = part.Topic, ["partitions"] = part.Partitions.Order().ToJson() }),
+            ["assigned"] = member.Assigned.Concat(member.Repartitioned).GroupBy(static each => each.Topic, static each => each.Partition)
+                .ToJson(static topic => new JsonObject { ["topic"] = topic.Key, ["partitions"] = topic.Order().ToJson() }),
         });
         return response;
     }
@@ -55,9 +56,7 @@ internal static class GroupCalls
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
         (_, GroupSummary group) = await FindAsync(call).WithoutHostPool();
-        var response = await call.Link.SendAsync(
-            new DeleteGroupsRequest { GroupsNames = [group.Name] }, group.Coordinator).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+        await call.Link.SendCheckedAsync(new DeleteGroupsRequest { GroupsNames = [group.Name] }, group.Coordinator).WithoutHostPool();
         return [];
     }
 
@@ -87,7 +86,7 @@ internal static class GroupCalls
     }
 
     private static async Task<JsonObject> SummarizeAsync(
-        ConsoleCall call, ClusterOverview overview, GroupSummary group, GroupDetails? details)
+        ConsoleCall call, ClusterOverview overview, GroupSummary group, GroupDescription? details)
     {
         GroupPosition? worst = group.Positions.MaxBy(static position => position.Lag);
         return new()

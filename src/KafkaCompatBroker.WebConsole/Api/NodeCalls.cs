@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Balancing.Commands;
 using KafkaCompatBroker.Balancing.Control;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -81,24 +82,15 @@ internal static class NodeCalls
     public static async Task<JsonObject> ReassignAsync(ConsoleCall call)
     {
         int[] replicas = call.Given.Items("replicas").ToArray(static replica => replica.Number<int>("id"));
-        AlterPartitionReassignmentsRequest.ReassignablePartition partition = new()
-        {
-            PartitionIndex = call.Given.Number<int>("partition"),
-            Replicas = replicas.Length > 0 ? replicas : null,
-        };
-        var response = await call.Link.SendAsync(new AlterPartitionReassignmentsRequest
-        {
-            Topics = [new() { Name = call.Given.Text("topic"), Partitions = [partition] }],
-        }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.ErrorCode, response.ErrorMessage);
-        RefusedCallException.ThrowIfError(response.Responses[0].Partitions[0].ErrorCode, response.Responses[0].Partitions[0].ErrorMessage);
+        TopicPartition partition = new(call.Given.Text("topic"), call.Given.Number<int>("partition"));
+        await call.Link.SendCheckedAsync(PartitionRequests.Reassign([new(partition, replicas is [] ? null : replicas)])).WithoutHostPool();
         return [];
     }
 
     /// <summary>Elects the preferred leader of every partition that has another.</summary>
     public static async Task<JsonObject> ElectAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync(new ElectLeadersRequest { TopicPartitions = null }).WithoutHostPool();
+        var response = await call.Link.SendAsync(PartitionRequests.ElectLeaders(partitions: null)).WithoutHostPool();
         RefusedCallException.ThrowIfError(response.ErrorCode, null);
         ErrorCode[] results =
             [.. response.ReplicaElectionResults.SelectMany(static topic => topic.PartitionResult, static (_, result) => result.ErrorCode)];

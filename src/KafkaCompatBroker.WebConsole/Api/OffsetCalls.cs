@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -63,8 +65,8 @@ internal static class OffsetCalls
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
         (ClusterOverview overview, GroupSummary group) = await GroupCalls.FindAsync(call).WithoutHostPool();
-        ILookup<string, (int, long)> offsets = call.Given.Items("offsets")
-            .ToLookup(static item => item.Text("topic"), static item => (item.Number<int>("partition"), item.Number<long>("offset")));
+        KeyValuePair<TopicPartition, long>[] offsets = call.Given.Items("offsets").ToArray(static item =>
+            KeyValuePair.Create(new TopicPartition(item.Text("topic"), item.Number<int>("partition")), item.Number<long>("offset")));
         List<ErrorCode> errors = await (group.Type == GroupSummary.Share
             ? StartSharesAsync(call.Link, group, offsets)
             : CommitAsync(call.Link, group, offsets, overview.Snapshot)).WithoutHostPool();
@@ -77,39 +79,25 @@ internal static class OffsetCalls
     }
 
     private static async Task<List<ErrorCode>> CommitAsync(
-        ClusterLink link, GroupSummary group, ILookup<string, (int Partition, long Offset)> offsets, ClusterSnapshot snapshot)
+        ClusterLink link, GroupSummary group, KeyValuePair<TopicPartition, long>[] offsets, ClusterSnapshot snapshot)
     {
         var known = snapshot.Topics.ToDictionary(static topic => topic.Name!);
-        var topics = offsets.Select(topic => new OffsetCommitRequest.OffsetCommitRequestTopic
+        OffsetCommitRequest request = OffsetRequests.Commit(
+            group.Name, offsets.Select(static each => KeyValuePair.Create(each.Key, new CommittedOffset(each.Value))));
+        foreach (OffsetCommitRequest.OffsetCommitRequestTopic topic in request.Topics)
         {
-            Name = topic.Key,
-            TopicId = known.GetValueOrDefault(topic.Key)?.TopicId ?? throw RefusedCallException.Invalid($"There is no topic {topic.Key}."),
-            Partitions = topic.ToArray(static entry =>
-                new OffsetCommitRequest.OffsetCommitRequestPartition
-                {
-                    PartitionIndex = entry.Partition,
-                    CommittedOffset = entry.Offset,
-                }),
-        });
-        var response = await link.SendAsync(
-            new OffsetCommitRequest { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
+            topic.TopicId =
+                known.GetValueOrDefault(topic.Name)?.TopicId ?? throw RefusedCallException.Invalid($"There is no topic {topic.Name}.");
+        }
+
+        var response = await link.SendAsync(request, group.Coordinator).WithoutHostPool();
         return [.. response.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }
 
     private static async Task<List<ErrorCode>> StartSharesAsync(
-        ClusterLink link, GroupSummary group, ILookup<string, (int Partition, long Offset)> offsets)
+        ClusterLink link, GroupSummary group, KeyValuePair<TopicPartition, long>[] offsets)
     {
-        var topics = offsets.Select(static topic => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestTopic
-        {
-            TopicName = topic.Key,
-            Partitions = topic.ToArray(static entry => new AlterShareGroupOffsetsRequest.AlterShareGroupOffsetsRequestPartition
-            {
-                PartitionIndex = entry.Partition,
-                StartOffset = entry.Offset,
-            }),
-        });
-        var response = await link.SendAsync(
-            new AlterShareGroupOffsetsRequest { GroupId = group.Name, Topics = [.. topics] }, group.Coordinator).WithoutHostPool();
+        var response = await link.SendAsync(OffsetRequests.AlterShares(group.Name, offsets), group.Coordinator).WithoutHostPool();
         return response.ErrorCode != ErrorCode.None ? [response.ErrorCode]
             : [.. response.Responses.SelectMany(static topic => topic.Partitions).Select(static partition => partition.ErrorCode)];
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -95,8 +96,7 @@ internal static class OverviewCalls
             ["leads"] = led.Count,
             ["written"] = isUp ? overview.WrittenTo(led.Where(ClusterOverview.IsOfUsers)) : null,
             ["consumed"] = isUp ? overview.ConsumedOf(led) : null,
-            ["bytes"] = directories?.SelectMany(static directory => directory.Topics).SelectMany(static topic => topic.Partitions)
-                .Sum(static replica => replica.PartitionSize),
+            ["bytes"] = directories is null ? null : PartitionRequests.ReplicasIn(directories).Sum(static each => each.Log.PartitionSize),
             ["diskBytes"] = fullest?.TotalBytes,
             ["freeBytes"] = fullest?.UsableBytes,
         };
@@ -104,8 +104,7 @@ internal static class OverviewCalls
 
     private static async Task<JsonArray?> DescribeVotersAsync(ConsoleCall call)
     {
-        DescribeQuorumRequest request = new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] };
-        var response = await call.Link.TrySendAsync(request, call.Node.Config.NodeId).WithoutHostPool();
+        var response = await call.Link.TrySendAsync(PartitionRequests.DescribeQuorum(), call.Node.Config.NodeId).WithoutHostPool();
         if (response?.Topics is not [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }]) return null;
         return quorum.CurrentVoters.OrderBy(static voter => voter.ReplicaId).ToJson(voter => new JsonObject
         {

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Api;
@@ -24,14 +24,8 @@ internal static class QuotaCalls
     public static async Task<JsonObject> SetAsync(ConsoleCall call)
     {
         double? value = call.Given.NumberOrNull<double>("value");
-        AlterClientQuotasRequest.EntryData entry = new()
-        {
-            Entity = call.Given.Items("entity").ToArray(static part =>
-                new AlterClientQuotasRequest.EntityData { EntityType = part.Text("type"), EntityName = part.TextOrNull("name") }),
-            Ops = [new() { Key = call.Given.Text("key"), Value = value ?? 0, Remove = value is null }],
-        };
-        var response = await call.Link.SendAsync(new AlterClientQuotasRequest { Entries = [entry] }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Entries[0].ErrorCode, response.Entries[0].ErrorMessage);
+        var entity = call.Given.Items("entity").Select(static part => (part.Text("type"), part.TextOrNull("name")));
+        await call.Link.SendCheckedAsync(ConfigRequests.AlterQuotas(entity, [(call.Given.Text("key"), value)])).WithoutHostPool();
         return [];
     }
 }

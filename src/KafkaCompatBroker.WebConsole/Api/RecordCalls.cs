@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
@@ -120,15 +121,8 @@ internal static class RecordCalls
         if (partitions.Exists(static partition => partition.Leader < 0)) RefusedCallException.ThrowIfError(ErrorCode.LeaderNotAvailable);
         DeleteRecordsResponse[] responses = await Task.WhenAll(
             from partition in partitions
-            group new DeleteRecordsRequest.DeleteRecordsPartition { PartitionIndex = partition.Index, Offset = HighWatermark }
-                by partition.Leader into led
-            select call.Link.SendAsync(
-                new DeleteRecordsRequest
-                {
-                    Topics = [new() { Name = topic.Name!, Partitions = [.. led] }],
-                    TimeoutMs = ClusterLink.ChangeTimeoutMs,
-                }, led.Key))
-            .WithoutHostPool();
+            group KeyValuePair.Create(partition.Key, HighWatermark) by partition.Leader into led
+            select call.Link.SendAsync(PartitionRequests.DeleteRecords(led, ClusterLink.ChangeTimeoutMs), led.Key)).WithoutHostPool();
         foreach (var result in responses.SelectMany(static response => response.Topics).SelectMany(static emptied => emptied.Partitions))
         {
             RefusedCallException.ThrowIfError(result.ErrorCode, result.ErrorCode == ErrorCode.PolicyViolation ? Explain() : null);

@@ -78,31 +78,28 @@ internal static class TopicCalls
             Configs = call.Given.Items("configs").ToArray(static config =>
                 new CreateTopicsRequest.CreatableTopicConfig { Name = config.Text("name"), Value = config.TextOrNull("value") }),
         };
-        var response = await call.Link.SendAsync(
+        await call.Link.SendCheckedAsync(
             new CreateTopicsRequest { Topics = [topic], TimeoutMs = ClusterLink.ChangeTimeoutMs }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Topics[0].ErrorCode, response.Topics[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> GrowAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync(new CreatePartitionsRequest
+        await call.Link.SendCheckedAsync(new CreatePartitionsRequest
         {
             Topics = [new() { Name = call.Given.Text("topic"), Count = call.Given.Number<int>("partitions"), Assignments = null }],
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
         }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
         return [];
     }
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        var response = await call.Link.SendAsync(new DeleteTopicsRequest
+        await call.Link.SendCheckedAsync(new DeleteTopicsRequest
         {
             Topics = [new() { Name = call.Given.Text("topic") }],
             TimeoutMs = ClusterLink.ChangeTimeoutMs,
         }).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Responses[0].ErrorCode, response.Responses[0].ErrorMessage);
         return [];
     }
 

@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
@@ -11,7 +11,6 @@ namespace KafkaCompatBroker.WebConsole.Api;
 internal static class UserCalls
 {
     private const int Iterations = 8192;
-    private const int SaltBytes = 32;
 
     public static async Task<JsonObject> ListAsync(ConsoleCall call)
     {
@@ -32,15 +31,7 @@ internal static class UserCalls
     public static Task<JsonObject> SetAsync(ConsoleCall call)
     {
         ScramHash hash = HashOf(call.Given);
-        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
-        AlterUserScramCredentialsRequest.ScramCredentialUpsertion credential = new()
-        {
-            Name = call.Given.Text("user"),
-            Mechanism = hash.Number,
-            Iterations = Iterations,
-            Salt = salt,
-            SaltedPassword = hash.Salt(call.Given.Text("password"), salt, Iterations),
-        };
+        var credential = ConfigRequests.Credential(call.Given.Text("user"), call.Given.Text("password"), hash, Iterations);
         return AlterAsync(call, new() { Upsertions = [credential] });
     }
 
@@ -52,8 +43,7 @@ internal static class UserCalls
 
     private static async Task<JsonObject> AlterAsync(ConsoleCall call, AlterUserScramCredentialsRequest request)
     {
-        var response = await call.Link.SendAsync(request).WithoutHostPool();
-        RefusedCallException.ThrowIfError(response.Results[0].ErrorCode, response.Results[0].ErrorMessage);
+        await call.Link.SendCheckedAsync(request).WithoutHostPool();
         return [];
     }
 }

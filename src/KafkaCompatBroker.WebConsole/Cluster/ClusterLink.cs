@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Security;
@@ -35,18 +36,25 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     public Task<TResponse> SendAsync<TResponse>(IRequestFor<TResponse> request, int? broker = null)
         where TResponse : IMessage<TResponse> => Brokers.CallAsync(broker ?? node.Config.NodeId, request);
 
-    /// <summary>Sends a request for one broker's part of a page; null when the broker does not respond.</summary>
-    public async Task<TResponse?> TrySendAsync<TResponse>(IRequestFor<TResponse> request, int broker)
-        where TResponse : class, IMessage<TResponse>
+    /// <summary>The same, but any error in the response refuses the console's call.</summary>
+    public async Task<TResponse> SendCheckedAsync<TResponse>(IRequestFor<TResponse> request, int? broker = null)
+        where TResponse : IMessage<TResponse>, IErrorResponse
     {
-        try
-        {
-            return await OptionalBrokers.CallAsync(broker, request).WithoutHostPool();
-        }
-        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
-        {
-            return null;
-        }
+        TResponse response = await SendAsync(request, broker).WithoutHostPool();
+        (ErrorCode code, string? text) = ResponseErrors.First(response);
+        RefusedCallException.ThrowIfError(code, text);
+        return response;
+    }
+
+    /// <summary>Sends a request for one broker's part of a page; null when the broker does not respond.</summary>
+    public Task<TResponse?> TrySendAsync<TResponse>(IRequestFor<TResponse> request, int broker)
+        where TResponse : class, IMessage<TResponse> => UnlessSilentAsync(OptionalBrokers.CallAsync(broker, request));
+
+    /// <summary>Null when the coordinator does not respond, or refuses.</summary>
+    public async Task<GroupDescription?> TryDescribeAsync(GroupSummary group)
+    {
+        var call = GroupDescription.DescribeAsync(OptionalBrokers, group.Coordinator, group.Type, [group.Name], withOperations: true);
+        return await UnlessSilentAsync(call).WithoutHostPool() is [{ Error: ErrorCode.None } found] ? found : null;
     }
 
     /// <summary>The operations on the cluster for which the user is authorized.</summary>
@@ -102,4 +110,17 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     }
 
     public void Dispose() => _brokers.Dispose();
+
+    private static async Task<T?> UnlessSilentAsync<T>(Task<T> call)
+        where T : class
+    {
+        try
+        {
+            return await call.WithoutHostPool();
+        }
+        catch (Exception cause) when (RequestFailures.IsNoResponse(cause))
+        {
+            return null;
+        }
+    }
 }

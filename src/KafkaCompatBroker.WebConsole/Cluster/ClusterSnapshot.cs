@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -76,7 +77,7 @@ internal sealed class ClusterSnapshot
         ClusterLink link, int[] brokers)
     {
         DescribeLogDirsResponse?[] responses = await Task.WhenAll(brokers.ToArray(
-            id => link.TrySendAsync(new DescribeLogDirsRequest { Topics = null }, id))).WithoutHostPool();
+            id => link.TrySendAsync(PartitionRequests.DescribeLogDirs(partitions: null), id))).WithoutHostPool();
         return brokers.Zip(responses).Where(static pair => pair.Second is { ErrorCode: ErrorCode.None })
             .ToDictionary(static pair => pair.First, static pair => pair.Second!.Results);
     }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
@@ -27,11 +28,7 @@ internal sealed record CoordinatedGroups(
 
     private static async Task<IEnumerable<Commit>> OfConsumersAsync(ClusterLink link, int broker, IEnumerable<string> names)
     {
-        OffsetFetchRequest request = new()
-        {
-            Groups = names.ToArray(static name => new OffsetFetchRequest.OffsetFetchRequestGroup { GroupId = name, Topics = null }),
-        };
-        var response = await link.TrySendAsync(request, broker).WithoutHostPool();
+        var response = await link.TrySendAsync(OffsetRequests.Fetch(names), broker).WithoutHostPool();
         return from fetched in response?.Groups ?? []
                from topic in fetched.Topics
                from partition in topic.Partitions
@@ -41,17 +38,9 @@ internal sealed record CoordinatedGroups(
 
     private static async Task<IEnumerable<Commit>> OfSharesAsync(ClusterLink link, int broker, IEnumerable<string> names)
     {
-        DescribeShareGroupOffsetsRequest request = new()
-        {
-            Groups = names.ToArray(static name =>
-                new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestGroup { GroupId = name, Topics = null }),
-        };
-        var response = await link.TrySendAsync(request, broker).WithoutHostPool();
-        return from fetched in response?.Groups ?? []
-               from topic in fetched.Topics
-               from partition in topic.Partitions
-               where partition.ErrorCode == ErrorCode.None
-               select new Commit(fetched.GroupId, topic.TopicName, topic.TopicId, partition.PartitionIndex, partition.StartOffset);
+        var response = await link.TrySendAsync(OffsetRequests.DescribeShares(names), broker).WithoutHostPool();
+        return from each in OffsetRequests.Read(response ?? new())
+               select new Commit(each.Group, each.Partition.Topic, each.TopicId, each.Partition.Partition, each.StartOffset);
     }
 
     /// <summary>Older brokers return the name of the topic, newer ones its id.</summary>

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
@@ -25,10 +26,7 @@ internal static class TransactionStates
         }
 
         data = await link.FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).WithoutHostPool();
-        var response = await link.SendAsync(
-            new DescribeProducersRequest { Topics = [new() { Name = partition.Topic, PartitionIndexes = [partition.Index] }] },
-            partition.Leader)
-                .WithoutHostPool();
+        var response = await link.SendAsync(PartitionRequests.DescribeProducers([partition.Key]), partition.Leader).WithoutHostPool();
         Dictionary<long, long> openSince = response.Topics.SelectMany(static topic => topic.Partitions)
             .SelectMany(static described => described.ActiveProducers).Where(static producer => producer.CurrentTxnStartOffset >= 0)
             .ToDictionary(static producer => producer.ProducerId, static producer => producer.CurrentTxnStartOffset);

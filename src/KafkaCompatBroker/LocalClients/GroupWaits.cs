@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,32 +15,32 @@ internal sealed class GroupWaits(LocalClient client, string group)
 
     public async Task<string?> CheckMembersAsync(int members)
     {
-        GroupDescription? found = await GroupDescription.FindAsync(client, group).WithoutHostPool();
-        if (members == 0) return found is { Members.Count: > 0 } ? found.ToString() : null;
+        GroupDescription? found = await FindAsync().WithoutHostPool();
+        if (members == 0) return found is { Members.Count: > 0 } ? Text(found) : null;
         if (found is null) return NoGroup;
-        if (found.State != "Stable" || found.Members.Count != members) return found.ToString();
-        if (!found.AssignsPartitions) return null;
+        if (found.State != "Stable" || found.Members.Count != members) return Text(found);
+        if (found.ProtocolType != GroupDescription.Consumer) return null;
 
         // A group is also stable while its members have not yet noticed a new topic or partition.
         MetadataImage image = client.Image;
-        string[] topics = [.. found.Members.SelectMany(static member => member.Topics).Distinct()];
+        string[] topics = [.. found.Members.SelectMany(static member => member.Subscribed).Distinct()];
         TopicPartition[] assigned = [.. found.Members.SelectMany(static member => member.Assigned)];
         TopicPartition[] unassigned = [.. topics.SelectMany(topic => PartitionsOf(image, topic)).Except(assigned)];
-        if (unassigned is not []) return $"Not assigned: {string.Join(", ", unassigned)}. {found}";
-        return assigned is [] ? $"No subscribed topic exists. {found}" : null;
+        if (unassigned is not []) return $"Not assigned: {string.Join(", ", unassigned)}. {Text(found)}";
+        return assigned is [] ? $"No subscribed topic exists. {Text(found)}" : null;
     }
 
     public async Task<string?> CheckConsumedAsync(string topic)
     {
-        GroupDescription? found = await GroupDescription.FindAsync(client, group).WithoutHostPool();
-        string state = found?.ToString() ?? NoGroup;
+        GroupDescription? found = await FindAsync().WithoutHostPool();
+        string state = found is null ? NoGroup : Text(found);
         TopicPartition[] partitions = [.. PartitionsOf(client.Image, topic)];
         if (partitions is []) return $"The topic does not exist. {state}";
 
         Dictionary<int, long> committed = found switch
         {
             null => [],
-            { Type: GroupDescription.ShareType } => await FetchShareOffsetsAsync(partitions).WithoutHostPool(),
+            { Type: GroupDescription.Share } => await FetchShareOffsetsAsync(partitions).WithoutHostPool(),
             _ => await FetchOffsetsAsync(partitions).WithoutHostPool(),
         };
         List<string> behind = [];
@@ -69,13 +70,30 @@ internal sealed class GroupWaits(LocalClient client, string group)
         return rest.Records is [] ? null : offsets;
     }
 
+    private static string Text(GroupDescription found) => $"The {found.Type} group is {found.State} with {found.Members.Count} member(s)."
+        + string.Concat(found.Members.Select(static member => $"\n  client {member.ClientId}: subscribed to "
+            + $"[{string.Join(", ", member.Subscribed)}], assigned [{string.Join(", ", member.Assigned.InOrder())}]"));
+
+    private async Task<GroupDescription?> FindAsync()
+    {
+        if (client.CoordinatorPartition(TopicName.GroupMetadata, group) is null) return null;
+
+        // The request for one type does not find groups of the others. UNSUPPORTED_VERSION means that the type is disabled.
+        foreach (string type in GroupDescription.Types)
+        {
+            var found = (await GroupDescription.DescribeAsync(client.Partitions, Coordinator(), type, [group]).WithoutHostPool())[0];
+            if (found.Error is ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion) continue;
+            LocalClient.Check(found.Error, $"The coordinator of group {group}");
+            return found;
+        }
+
+        return null;
+    }
+
     private async Task<Dictionary<int, long>> FetchOffsetsAsync(TopicPartition[] partitions)
     {
-        OffsetFetchRequest.OffsetFetchRequestTopics[] topics = partitions.ByTopic(
-            static (name, indexes) => new OffsetFetchRequest.OffsetFetchRequestTopics { Name = name, PartitionIndexes = indexes });
-        OffsetFetchResponse response = await client.SendAsync(
-            new OffsetFetchRequest { Groups = [new() { GroupId = group, Topics = topics }] },
-            Coordinator(), TopicNamesVersion).WithoutHostPool();
+        OffsetFetchResponse response =
+            await client.SendAsync(OffsetRequests.Fetch([group], partitions), Coordinator(), TopicNamesVersion).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
         return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
             .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.CommittedOffset);
@@ -83,15 +101,9 @@ internal sealed class GroupWaits(LocalClient client, string group)
 
     private async Task<Dictionary<int, long>> FetchShareOffsetsAsync(TopicPartition[] partitions)
     {
-        var topics = partitions.ByTopic(static (name, indexes) =>
-            new DescribeShareGroupOffsetsRequest.DescribeShareGroupOffsetsRequestTopic { TopicName = name, Partitions = indexes });
-        var response = await client.SendAsync(
-            new DescribeShareGroupOffsetsRequest { Groups = [new() { GroupId = group, Topics = topics }] },
-            Coordinator()).WithoutHostPool();
+        var response = await client.SendAsync(OffsetRequests.DescribeShares([group], partitions), Coordinator()).WithoutHostPool();
         LocalClient.Check(response.Groups[0].ErrorCode, $"The coordinator of group {group}");
-        return response.Groups[0].Topics.SelectMany(static topic => topic.Partitions)
-            .Where(static partition => partition.ErrorCode == ErrorCode.None)
-            .ToDictionary(static partition => partition.PartitionIndex, static partition => partition.StartOffset);
+        return OffsetRequests.Read(response).ToDictionary(static each => each.Partition.Partition, static each => each.StartOffset);
     }
 
     private int Coordinator() => client.LeaderOf(client.CoordinatorPartition(TopicName.GroupMetadata, group)!.Value);

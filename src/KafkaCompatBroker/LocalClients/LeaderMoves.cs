@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -64,25 +65,15 @@ internal sealed class LeaderMoves(LocalClient client, Func<IEnumerable<int>> hea
 
     private async Task ReassignAsync(TopicPartition partition, int[] replicas)
     {
-        AlterPartitionReassignmentsRequest request = new()
-        {
-            Topics = [new() { Name = partition.Topic, Partitions = [new() { PartitionIndex = partition.Partition, Replicas = replicas }] }],
-        };
-        var response = await client.SendAsync(request).WithoutHostPool();
-        LocalClient.Check(response.ErrorCode, $"Partition {partition}", response.ErrorMessage);
-        var result = response.Responses[0].Partitions[0];
-        LocalClient.Check(result.ErrorCode, $"Partition {partition}", result.ErrorMessage);
+        var response = await client.SendAsync(PartitionRequests.Reassign([new(partition, replicas)])).WithoutHostPool();
+        (ErrorCode error, string? message) = ResponseErrors.First(response);
+        LocalClient.Check(error, $"Partition {partition}", message);
     }
 
     private async Task ElectAsync(TopicPartition partition)
     {
-        ElectLeadersResponse response = await client.SendAsync(new ElectLeadersRequest
-        {
-            TopicPartitions = [new() { Topic = partition.Topic, Partitions = [partition.Partition] }],
-        }).WithoutHostPool();
-        LocalClient.Check(response.ErrorCode, $"Partition {partition}");
-        var result = response.ReplicaElectionResults[0].PartitionResult[0];
-        if (result.ErrorCode == ErrorCode.ElectionNotNeeded) return;
-        LocalClient.Check(result.ErrorCode, $"Partition {partition}", result.ErrorMessage);
+        var response = await client.SendAsync(PartitionRequests.ElectLeaders([partition])).WithoutHostPool();
+        (ErrorCode error, string? message) = ResponseErrors.First(response);
+        if (error != ErrorCode.ElectionNotNeeded) LocalClient.Check(error, $"Partition {partition}", message);
     }
 }

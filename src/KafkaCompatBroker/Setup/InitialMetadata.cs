@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.LocalClients;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Setup;
 internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions options)
 {
     private const int ScramIterations = 4096;
-    private const int SaltBytes = 24;
 
     /// <summary>Completes when every node has applied them, and the topics that were created before.</summary>
     public async Task StoreAsync(CancellationToken token)
@@ -25,7 +24,7 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
         await client.WaitForMetadataAsync(token).WithoutHostPool();
     }
 
-    private static IEnumerable<CreateAclsRequest.AclCreation> Describe(KafkaAcl acl)
+    private static IEnumerable<Acl> Describe(KafkaAcl acl)
     {
         (AclResourceType Type, string? Name)[] resources =
         [
@@ -41,38 +40,21 @@ internal sealed class InitialMetadata(LocalClient client, KafkaBrokerOptions opt
             from resource in resources
             where resource.Name is not null
             let isPrefixed = acl.Prefixed && resource.Type != AclResourceType.Cluster
-            select new CreateAclsRequest.AclCreation
-            {
-                ResourceType = (sbyte)resource.Type,
-                ResourceName = resource.Name!,
-                ResourcePatternType = (sbyte)(isPrefixed ? AclPatternType.Prefixed : AclPatternType.Literal),
-                Principal = acl.Principal,
-                Host = AclNames.Wildcard,
-                Operation = (sbyte)acl.Operation,
-                PermissionType = (sbyte)(acl.Deny ? AclPermission.Deny : AclPermission.Allow),
-            };
+            select new Acl(
+                resource.Type, resource.Name!, isPrefixed ? AclPatternType.Prefixed : AclPatternType.Literal, acl.Principal,
+                AclNames.Wildcard, (AclOperation)acl.Operation, acl.Deny ? AclPermission.Deny : AclPermission.Allow);
     }
 
     private async Task StoreUsersAsync(ScramHash hash)
     {
-        var upsertions =
-            from user in options.Users
-            let salt = RandomNumberGenerator.GetBytes(SaltBytes)
-            select new AlterUserScramCredentialsRequest.ScramCredentialUpsertion
-            {
-                Name = user.Key,
-                Mechanism = hash.Number,
-                Iterations = ScramIterations,
-                Salt = salt,
-                SaltedPassword = hash.Salt(user.Value, salt, ScramIterations),
-            };
+        var upsertions = options.Users.Select(user => ConfigRequests.Credential(user.Key, user.Value, hash, ScramIterations));
         var response = await client.SendAsync(new AlterUserScramCredentialsRequest { Upsertions = [.. upsertions] }).WithoutHostPool();
         foreach (var result in response.Results) LocalClient.Check(result.ErrorCode, $"User {result.User}", result.ErrorMessage);
     }
 
     private async Task StoreAclsAsync()
     {
-        CreateAclsRequest request = new() { Creations = [.. options.Acls.SelectMany(Describe)] };
+        CreateAclsRequest request = AclRequests.Create(options.Acls.SelectMany(Describe));
         CreateAclsResponse response = await client.SendAsync(request).WithoutHostPool();
         foreach ((var acl, var result) in request.Creations.Zip(response.Results))
         {

@@ -214,6 +214,6 @@ internal sealed class Session(Target target, ApiVersion? subject, CancellationTo
             return errors;
         }
 
-        void IErrorCounts.Add(ErrorCode code) => Add(code);
+        void IErrorCounts.Add(ErrorCode code, string? message) => Add(code);
     }
 }

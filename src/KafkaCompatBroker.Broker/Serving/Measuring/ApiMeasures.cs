@@ -69,7 +69,7 @@ internal sealed class ApiMeasures(string name, int highestVersion) : IErrorCount
         if (none > 0) Interlocked.Add(ref _withoutError[place * CountsPerCacheLine], none);
     }
 
-    public void Add(ErrorCode code)
+    public void Add(ErrorCode code, string? message)
     {
         lock (_gate) _errors[code] = _errors.GetValueOrDefault(code) + 1;
     }

@@ -69,5 +69,5 @@ internal sealed class RequestTiming(long arrivedTicks, int weight, RequestTrace?
         OnSent();
     }
 
-    void IErrorCounts.Add(ErrorCode code) => Error = Error == ErrorCode.None ? code : Error;
+    void IErrorCounts.Add(ErrorCode code, string? message) => Error = Error == ErrorCode.None ? code : Error;
 }

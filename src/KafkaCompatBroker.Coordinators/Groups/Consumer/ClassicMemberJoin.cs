@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Coordinators.Groups.Assignors;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
@@ -27,7 +28,7 @@ internal static class ClassicMemberJoin
         }
 
         ConsumerProtocolSubscription? subscription = error == ErrorCode.None
-            ? ConsumerProtocol.ReadSubscription(request.Protocols[0].Metadata) : null;
+            ? ConsumerMessages.ReadSubscription(request.Protocols[0].Metadata) : null;
         if (error == ErrorCode.None && subscription is null) error = ErrorCode.InconsistentGroupProtocol;
         JoinGroupResponse? response = null;
         if (error == ErrorCode.None) error = TryJoin(context, step, group, client, request, memberId, subscription!, out response);

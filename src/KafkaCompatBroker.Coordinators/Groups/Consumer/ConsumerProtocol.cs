@@ -14,39 +14,6 @@ public static class ConsumerProtocol
     /// <summary>Protocol type of consumers.</summary>
     public const string Type = "consumer";
 
-    /// <summary>Reads a subscription; null when it is malformed.</summary>
-    public static ConsumerProtocolSubscription? ReadSubscription(ReadOnlyMemory<byte> bytes)
-    {
-        WireReader reader = new(bytes);
-        try
-        {
-            short version = reader.ReadInt16();
-            return version < 0
-                ? null : ConsumerProtocolSubscription.Read(ref reader, short.Min(version, ConsumerProtocolSubscription.HighestVersion));
-        }
-        catch (WireFormatException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Reads an assignment; null when it is malformed. Empty bytes mean no partitions.</summary>
-    public static ConsumerProtocolAssignment? ReadAssignment(ReadOnlyMemory<byte> bytes)
-    {
-        if (bytes.IsEmpty) return new ConsumerProtocolAssignment();
-        WireReader reader = new(bytes);
-        try
-        {
-            short version = reader.ReadInt16();
-            return version < 0
-                ? null : ConsumerProtocolAssignment.Read(ref reader, short.Min(version, ConsumerProtocolAssignment.HighestVersion));
-        }
-        catch (WireFormatException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Version in which a member wrote its subscription, and so understands an assignment.</summary>
     public static short VersionOf(ReadOnlyMemory<byte> subscription)
     {

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Coordinators.Groups.Assignors;
 using KafkaCompatBroker.Coordinators.Groups.Classic;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Protocol.Wire;
 
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
@@ -82,8 +83,8 @@ internal static class GroupUpgrade
     private static string? TryConvert(
         ConsumerGroupContext context, ClassicGroup classic, ClassicMember member, string protocol, ConsumerGroup group)
     {
-        if (ConsumerProtocol.ReadSubscription(member.MetadataFor(protocol)) is not { } subscription
-            || ConsumerProtocol.ReadAssignment(member.Assignment) is not { } assignment)
+        if (ConsumerMessages.ReadSubscription(member.MetadataFor(protocol)) is not { } subscription
+            || ConsumerMessages.ReadAssignment(member.Assignment) is not { } assignment)
         {
             return "the embedded consumer protocol is malformed";
         }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Copying.Clusters;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Mirroring.Points;
@@ -71,10 +72,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         string[] failed =
             [.. from each in survey.Directories from disk in each.Value where disk.HasFailed select $"{disk.Path} on broker {each.Key}"];
         if (failed.Length > 0) yield return $"These log directories have failed, and may have stray logs: {string.Join(", ", failed)}.";
-        var quorum = cluster.Admin.Call("describeMetadataQuorum", new DescribeQuorumRequest
-        {
-            Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }],
-        });
+        var quorum = cluster.Admin.Call("describeMetadataQuorum", PartitionRequests.DescribeQuorum());
         int[] unseen = quorum.Topics.SelectMany(static topic => topic.Partitions).SelectMany(static log => log.CurrentVoters)
             .Where(voter => voter.LogEndOffset < 0 && !survey.Directories.ContainsKey(voter.ReplicaId))
             .ToArray(static voter => voter.ReplicaId);
