@@ -1,12 +1,13 @@
 using KafkaCompatBroker.Mirroring.Backups;
+using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Protocol.Records;
 
 namespace KafkaCompatBroker.Mirroring.Tests;
 
 /// <summary>
-/// The comparison of keys, as --exact uses it for a partition that was copied anew. A log has one letter for each offset: v is a value of
-/// the key, t its tombstone, V a value in a transaction, c and a its commit and abort, o another key, and a dot is a gap.
+/// The comparison of keys, as a copy uses it after a gap, and --exact between two points. A log has one letter for each offset:
+/// v is a value of the key, t its tombstone, V a value in a transaction, c and a its commit and abort, o another key, and a dot is a gap.
 /// </summary>
 public sealed class ErasedKeyTests
 {
@@ -32,6 +33,49 @@ public sealed class ErasedKeyTests
         Point unread = new("cluster", 1, [new("table", default, [new(0, 0) { Problem = "denied" }])]);
 
         Assert.Equal("compact", Between(unread, PointOf("v")).Topics[0].Properties["cleanup.policy"]);
+    }
+
+    [Theory]
+    [InlineData("vo", ".oov .oov .oo.ov", null)]
+    [InlineData("vo", ".oov .oov .oov .oo.ov .oo.ov .oo.o.ov", null)]
+    [InlineData("vo", ".oov .oov .oo..o", 0L)]
+    [InlineData("vo vot", ".o.o", null)]
+    [InlineData("vo .o.o", ".o.o", null)]
+    public void Logs_may_change_between_the_responses_of_a_comparison(string copies, string sources, long? erased) =>
+        Assert.Equal(erased, new KeyComparison(new(Changing(copies)), new(Changing(sources))).FindMissingKey());
+
+    [Theory]
+    [InlineData("compact", ".o.o", true)]
+    [InlineData("delete", ".o.o", true)]
+    [InlineData("compact", ".o.v", false)]
+    public void A_first_copy_passes_a_gap_and_is_compared_in_steps_before_it_counts(string policy, string later, bool isErased)
+    {
+        Dictionary<string, string> properties = new() { ["cleanup.policy"] = policy };
+        PointTopic topic = new("table", default, [new(0, 4)]) { Properties = properties };
+        PartitionCopy copy = new(topic, 0, new()) { DefersKeyCheckUntilMs = 1 };
+        LogRead source = Changing($"voto {later}");
+        copy.TryOpen(new(default, null), new(0, new(0, 4)), () => []);
+        while (copy.End < 4) copy.Confirm(copy.Take(source(copy.Cursor.FetchOffset), nowMs: 0)!.Range.End);
+        Assert.NotNull(CopyWait.FindProblem(copy, 4));
+
+        KeyCheck check = new(copy, Changing($"v{later[1..]}"), source, nowMs: 0);
+        int pauses = 0;
+        while (check.Step()) pauses++;
+        copy.Interrupt("The leader has changed.");
+
+        Assert.InRange(pauses, 3, 10);
+        Assert.Equal((isErased, isErased), (copy.NeedsNewCopy is not null, CopyWait.FindProblem(copy, 4) is not null));
+    }
+
+    // Each response has one batch, from the next of these states of a log. The last state stays.
+    private static LogRead Changing(string states)
+    {
+        Queue<string> left = new(states.Split(' '));
+        return offset =>
+        {
+            string log = left.Count > 1 ? left.Dequeue() : left.Peek();
+            return new(log.Select(BatchOf).Skip((int)offset).FirstOrDefault(static batch => batch.Length > 0), new(0, log.Length));
+        };
     }
 
     private static byte[] BatchOf(char letter, int offset)

@@ -17,6 +17,8 @@ public sealed class CopyHistoryTests(ITestOutputHelper output)
         new("goes_on_without_a_marker", "Clusters/MarkerWait.cs", "if (!isLate) return false;", "if (!isLate) continue;"),
         new("changes_a_stopped_topic", "Clusters/CopyingTopics.cs", "return _ids.Contains(note.TopicId);", "return true;"),
         new("passes_gaps_without_comparing_keys", "Batches/PartitionCopy.cs", "checksGaps ? _deletes : null", "null"),
+        new("completes_a_first_copy_without_comparing_keys", "Batches/CopyWait.cs", "!(copy.HasUncheckedGaps &&", "!(false &&"),
+        new("ends_a_backup_without_comparing_keys", "Backups/BackupPass.cs", "if (_unchecked.Count == 0) return", "return"),
         new("leaves_transactions_open_before_a_purge", "Batches/CopyCursor.cs", "_orphans.Length > 0 ? AbortOrphans() : ", ""),
         new("keeps_erased_keys_in_a_backup", "Backups/BackupLog.cs", "|= ContinuesEarlierRun(firstPointMs)", "|= false"),
         new("ignores_a_purge_during_a_backup", "Backups/BackupPass.cs", "PurgedWork.IsPossible(point, stored)", "false"),

@@ -18,6 +18,10 @@ internal sealed class BackupPass(
     private readonly BackupLogs _logs = new(store, run, report);
     private readonly Dictionary<TopicPartition, PartitionCopy> _copies = [];
     private readonly HashSet<TopicPartition> _replaced = [];
+
+    // The partitions with gaps that no comparison of keys has covered, and what the last comparison has found.
+    private readonly HashSet<TopicPartition> _unchecked = [];
+    private readonly Dictionary<TopicPartition, string> _erasures = [];
     private long? _firstPointMs;
 
     /// <summary>The partitions of which compaction had removed records before the last pass read them.</summary>
@@ -25,6 +29,8 @@ internal sealed class BackupPass(
 
     /// <inheritdoc cref="PurgedWork.IsPossible"/>
     public bool HasMetDeletions { get; private set; }
+
+    public bool NeedsAnotherPass => Compacted.Count > 0 || HasMetDeletions;
 
     /// <summary>What all passes have copied.</summary>
     public long Bytes { get; private set; }
@@ -34,6 +40,7 @@ internal sealed class BackupPass(
     {
         _firstPointMs ??= point.TimeMs;
         _copies.Clear();
+        _erasures.Clear();
         Dictionary<string, PointTopic> earlier = previous?.Topics.ToDictionary(static topic => topic.Name) ?? [];
         point = point with { Topics = point.Topics.ToArray(topic => Prepare(topic, earlier.GetValueOrDefault(topic.Name), point.TimeMs)) };
         RestartLogs(point);
@@ -53,12 +60,25 @@ internal sealed class BackupPass(
         Compacted =
         [
             .. from copy in withGaps
-               where copy.IsDone && (TopicProperties.IsCompacted(copy.Topic.Properties) || _logs[copy.Key].MayLackTombstones)
+               let isNew = copy.HasUncheckedGaps && !_unchecked.Contains(copy.Key)
+               where copy.IsDone && (isNew || TopicProperties.IsCompacted(copy.Topic.Properties) || _logs[copy.Key].MayLackTombstones)
                select copy.Key,
         ];
+        _unchecked.UnionWith(from copy in withGaps where copy.HasUncheckedGaps select copy.Key);
         Point stored = Finish(point);
         HasMetDeletions = PurgedWork.IsPossible(point, stored);
         return stored;
+    }
+
+    /// <summary>Marks the partitions that may have a key which the source has erased. The next pass or run copies them anew.</summary>
+    public Point CompareKeys(Point point)
+    {
+        if (_unchecked.Count == 0) return point;
+        using ICopier copier = startCopier(_logs);
+        PointTopic[] topics = point.Topics.ToArray(topic =>
+            topic with { Partitions = topic.Partitions.ToArray((stored, index) => CompareKeys(new(topic.Name, index), stored, copier)) });
+        report.ShowProgress(null);
+        return point with { Topics = topics };
     }
 
     /// <summary>The point of the last pass, with what all passes have found.</summary>
@@ -75,8 +95,23 @@ internal sealed class BackupPass(
         }),
     };
 
+    private PointPartition CompareKeys(TopicPartition key, PointPartition stored, ICopier copier)
+    {
+        if (!_unchecked.Remove(key)) return stored;
+        LogRead source = CopyWait.Paced(key, offset => cluster.Topics.Read(key, offset), report, copier);
+        KeyComparison keys = new(new(LogObjects.AsLog(stored, store.ReadVerified)), new(source));
+        string? problem = report.Attempt(() => keys.FindMissingKey()) is { } cause ? $"Its keys could not be compared. {cause}"
+            : keys.MissingKey is { } erased ? KeyComparison.DescribeErasure(erased) : null;
+        if (problem is null) return stored;
+        report.Warn($"{key} has to be copied anew. {problem}");
+        _erasures[key] = problem;
+        Compacted.Add(key);
+        return stored with { MayLackTombstones = true };
+    }
+
     private string? FindRemoval(TopicPartition key, IReadOnlySet<TopicPartition> purged) =>
-        Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
+        _erasures.TryGetValue(key, out string? erasure) ? erasure
+        : Compacted.Contains(key) ? "It is compacted faster than it is copied, so keys may be missing. Raise min.compaction.lag.ms."
         : purged.Contains(key) ? "Its records are deleted faster than they are copied, so a restored group would skip some. Back up "
             + "again, with a higher --bytes-per-second if that is set."
         : null;
@@ -102,6 +137,7 @@ internal sealed class BackupPass(
                 // After a gap, the objects of an earlier run are replaced anyway, so their keys need no comparison.
                 CompleteAtMs = log.ContinuesEarlierRun(_firstPointMs!.Value)
                     ? PartitionCopy.NeedsNoKeyChecks : stored?.CompleteAtMs ?? timeMs,
+                DefersKeyCheckUntilMs = long.MaxValue,
             };
         }
 

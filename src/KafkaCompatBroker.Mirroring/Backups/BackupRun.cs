@@ -46,8 +46,11 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
 
         // Compaction may have removed a value in favour of one that lies beyond the end of the point, which then has neither. Likewise
         // for purged records and their results. All topics are continued, so that the point remains one state of the cluster.
-        for (int passes = 1; (pass.Compacted.Count > 0 || pass.HasMetDeletions) && passes < PassesMax; passes++)
+        for (int passes = 1; ; passes++)
         {
+            // A comparison takes as long as the first pass, so one after each pass would let the source run ahead again.
+            if (!pass.NeedsAnotherPass || passes == PassesMax) point = pass.CompareKeys(point);
+            if (!pass.NeedsAnotherPass || passes == PassesMax) break;
             read = ReadPoint(pattern, afterMs, point, previous);
             point = pass.Run(read, point);
         }

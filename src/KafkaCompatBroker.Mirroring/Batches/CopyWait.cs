@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Mirroring.Batches;
 
@@ -21,7 +22,8 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
 
     /// <summary>Why a partition lacks records below an offset; null if it lacks none.</summary>
     public static string? FindProblem(PartitionCopy copy, long end) =>
-        HasReached(copy, end) ? null : copy.Problem ?? $"The source returns no records at offset {Math.Max(0, copy.End)}.";
+        HasReached(copy, end) ? null : copy.Problem ?? (HasRecords(copy, end) ? "Its keys are being compared." : null)
+            ?? $"The source returns no records at offset {Math.Max(0, copy.End)}.";
 
     /// <summary>
     /// Returns true when each partition has arrived or failed, or none has moved for a while. Returns false at the deadline.
@@ -32,7 +34,7 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         long lastLeft = -1;
         for (long left = Measure(); _waiting.Count > 0; left = Measure())
         {
-            bool hasChecked = CheckKeys();
+            bool hasChecked = CheckKeys(deadlineMs);
             long nowMs = report.NowMs;
             if (left + _waiting.Count != lastLeft || hasChecked || copier.IsThrottled)
             {
@@ -50,30 +52,48 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         return true;
     }
 
+    /// <summary>Reads a source for a comparison of keys: within --bytes-per-second, with progress, and until a signal.</summary>
+    internal static LogRead Paced(TopicPartition key, LogRead source, CopyReport report, ICopier copier) => offset =>
+    {
+        report.ShowProgress(() => $"Comparing the keys of {key}, at offset {offset}.");
+        report.Pause(0);
+        Fetched fetched = source(offset);
+        copier.Throttle(fetched.Batches.Length);
+        return fetched;
+    };
+
+    // A backup compares keys after its last pass.
     private static bool HasReached(PartitionCopy copy, long end) =>
+        HasRecords(copy, end) && !(copy.HasUncheckedGaps && copy.Rules.Limit == CopyRules.NoLimit);
+
+    private static bool HasRecords(PartitionCopy copy, long end) =>
         copy.Rules.Limit == CopyRules.NoLimit ? copy.End >= Math.Max(end, copy.NeededEnd) && copy.NeedsNewCopy is null : copy.IsDone;
 
-    private bool CheckKeys()
+    private bool CheckKeys(long deadlineMs)
     {
         bool hasChecked = false;
-        foreach ((PartitionCopy copy, _) in _waiting.Where(static each => each.Copy.AwaitsKeyCheck))
+        foreach ((PartitionCopy copy, LogRange range) in _waiting)
         {
-            (LogRead copied, LogRead source) = Readers!(copy);
-            hasChecked |= report.Try(
-                $"{copy.Key}: the keys will be compared again.", () => KeyComparison.Check(copy, copied, Shown, report.NowMs),
-                isOptional: true);
-
-            Fetched Shown(long offset)
-            {
-                report.ShowProgress(() => $"Comparing the keys of {copy.Key}, at offset {offset}.");
-                report.Pause(0);
-                Fetched fetched = source(offset);
-                copier.Throttle(fetched.Batches.Length);
-                return fetched;
-            }
+            if (hasChecked && report.NowMs >= deadlineMs) break;
+            bool isDue = copy.AwaitsKeyCheck || (HasRecords(copy, range.End) && !HasReached(copy, range.End));
+            if (!isDue && copy.KeyCheck is null) continue;
+            hasChecked |= report.Try($"{copy.Key}: the keys will be compared again.", () => CheckKeys(copy, deadlineMs), isOptional: true);
         }
 
         return hasChecked;
+    }
+
+    private void CheckKeys(PartitionCopy copy, long deadlineMs)
+    {
+        (LogRead copied, LogRead source) = Readers!(copy);
+        KeyCheck check = copy.KeyCheck ?? new(copy, copied, Paced(copy.Key, source, report, copier), report.NowMs);
+
+        // A check that throws begins again.
+        copy.KeyCheck = null;
+        while (copy.KeyCheck is null && check.Step())
+        {
+            if (report.NowMs >= deadlineMs) copy.KeyCheck = check;
+        }
     }
 
     /// <summary>Drops the partitions that need no more waiting, and returns the offsets that the others lack.</summary>
@@ -91,7 +111,9 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
                 _seenEnds[copy] = end;
             }
 
-            bool hasEnded = HasReached(copy, range.End) || copy.IsFailed || copy.IsRemoved;
+            bool hasReached = HasReached(copy, range.End);
+            copy.HasCaughtUp |= hasReached;
+            bool hasEnded = hasReached || copy.IsFailed || copy.IsRemoved;
             if (copy.TakeWarning() is { } warning) report.Warn(warning);
             if (hasEnded) return true;
             left += range.End - end;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using KafkaCompatBroker.Mirroring.Reports;
 
 namespace KafkaCompatBroker.Mirroring.Batches;
 
@@ -7,8 +8,7 @@ namespace KafkaCompatBroker.Mirroring.Batches;
 /// <param name="other">The log in which they are looked for.</param>
 internal sealed class KeyComparison(LogRecords log, LogRecords other)
 {
-    // 32 MB. Beyond them the keys are compared again.
-    private const int DeletesMax = 4_000_000;
+    private const int ReadingsMax = 20;
 
     // The offset of each key's last value, as long as the other log has shown neither that record nor a later one.
     private readonly Dictionary<UInt128, long> _unmatched = [];
@@ -17,34 +17,25 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
     private readonly Dictionary<long, List<(KeyedRecord Record, bool IsInOther)>> _open = [];
     private readonly Dictionary<UInt128, long> _erased = [];
 
-    // The first offset of a transaction that the log leaves open, and of which the other log has no record.
-    private long? _removedTransaction;
+    /// <summary>The offset of a key's last committed value, if the other log has neither that record nor a later one of the key.</summary>
+    public long? MissingKey { get; private set; }
 
-    /// <summary>Decides whether a copy that has met a gap may go on, and tells it.</summary>
-    public static void Check(PartitionCopy copy, LogRead copied, LogRead source, long nowMs)
+    /// <summary>The first offset of a transaction that the log leaves open, and of which the other log has no record.</summary>
+    public long? RemovedTransaction { get; private set; }
+
+    public static string DescribeErasure(long offset) =>
+        $"The source has erased the key at offset {offset} and removed its tombstone before that was copied. "
+        + "A longer delete.retention.ms there prevents this.";
+
+    /// <inheritdoc cref="MissingKey"/>
+    public long? FindMissingKey(long end = long.MaxValue)
     {
-        // These come first: a tombstone that has gone before this reading has taken its values along before the next one.
-        LogRecords theirs = new(source);
-        List<long> deletes =
-        [
-            .. theirs.Read(Math.Max(copy.OpenedEnd, copy.End), KeyedRecord.Of)
-                .Where(static record => record.IsTombstone || record.IsCommit is not null)
-                .Select(static record => record.Offset).Take(DeletesMax),
-        ];
-        KnownDeletes known = new(deletes, deletes.Count == DeletesMax ? deletes[^1] : theirs.End);
-        KeyComparison keys = new(new(copied), theirs);
-        long? erased = keys.FindMissingKey();
-        long? undecided = copy.IsOverdue(nowMs) ? keys._removedTransaction : null;
-        copy.EndKeyCheck(
-            known,
-            erased is not null ? $"The source has erased the key at offset {erased} and removed its tombstone before that was copied. "
-                + "A longer delete.retention.ms there prevents this."
-            : undecided is not null ? $"The source may have removed the marker of the transaction at offset {undecided}."
-            : null);
+        _ = Compare(end).LongCount();
+        return MissingKey;
     }
 
-    /// <summary>The offset of a key's last committed value, if the other log has neither that record nor a later one of the key.</summary>
-    public long? FindMissingKey(long end = long.MaxValue)
+    /// <summary>Yields the offsets that it reads, and then sets the results. Both logs may grow and be compacted meanwhile.</summary>
+    public IEnumerable<long> Compare(long end = long.MaxValue)
     {
         using IEnumerator<long> others = other.Read(0, static (_, record) => record.Offset).GetEnumerator();
         bool hasMore = others.MoveNext();
@@ -52,19 +43,46 @@ internal sealed class KeyComparison(LogRecords log, LogRecords other)
         {
             while (hasMore && others.Current < record.Offset) hasMore = others.MoveNext();
             Take(record, isInOther: hasMore && others.Current == record.Offset);
+            yield return record.Offset;
         }
 
         // The cleaner keeps a marker as long as its transaction has a record.
-        _removedTransaction = _open.Values.Where(static records => records.TrueForAll(static each => !each.IsInOther))
+        RemovedTransaction = _open.Values.Where(static records => records.TrueForAll(static each => !each.IsInOther))
             .Min(static records => (long?)records[0].Record.Offset);
+        long resume = _open.Values.Min(static records => (long?)records[0].Record.Offset) ?? log.End;
+        foreach (long offset in MatchLaterRecords()) yield return offset;
+
+        // The log may have got the tombstone since, and its own cleaner may even have applied it.
         _open.Clear();
-        if (_unmatched.Count == 0) return null;
-        foreach (KeyedRecord record in other.Read(_unmatched.Values.Min(), KeyedRecord.Of).TakeWhile(_ => _unmatched.Count > 0))
+        foreach (KeyedRecord record in _unmatched.Count > 0 ? log.Read(resume, KeyedRecord.Of, end) : [])
         {
-            Take(record, isInOther: true);
+            if (record.IsTombstone || record.IsCommit is not null) Take(record, isInOther: true);
+            yield return record.Offset;
         }
 
-        return _unmatched.Values.Where(offset => offset >= other.Start).Min(static offset => (long?)offset);
+        MissingKey = _unmatched.Values.Where(offset => offset >= other.Start).Order().Select(static offset => (long?)offset)
+            .FirstOrDefault(offset => log.Read(offset!.Value, static (_, _) => true, offset.Value + 1).Any());
+    }
+
+    // While the other log is read, its cleaner may remove the later value too, for one beyond the end of the reading. So each reading
+    // continues the last, until one has met no gap.
+    private IEnumerable<long> MatchLaterRecords()
+    {
+        _open.Clear();
+        long from = _unmatched.Values.DefaultIfEmpty().Min();
+        for (int reading = 0; _unmatched.Count > 0; reading++, from = other.End)
+        {
+            if (reading == ReadingsMax) throw new CommandFailure("It is compacted faster than it is read. Raise min.compaction.lag.ms.");
+            long records = 0;
+            foreach (KeyedRecord record in other.Read(from, KeyedRecord.Of).TakeWhile(_ => _unmatched.Count > 0))
+            {
+                Take(record, isInOther: true);
+                records++;
+                yield return record.Offset;
+            }
+
+            if (from + records >= other.End) yield break;
+        }
     }
 
     private void Take(KeyedRecord record, bool isInOther)

@@ -32,12 +32,15 @@ internal sealed class LogRecords(LogRead read)
     /// <summary>Where the last reading ends: at the end that it was given, or at that of the log when it began.</summary>
     public long End { get; private set; }
 
+    public long Responses { get; private set; }
+
     /// <exception cref="CommandFailure">A batch is damaged.</exception>
     public IEnumerable<T> Read<T>(long from, RecordSelector<T> select, long end = long.MaxValue)
     {
         while (from < end)
         {
             Fetched fetched = read(from);
+            Responses++;
             Start = fetched.Range.Start;
             End = end = Math.Min(end, fetched.Range.End);
             if (fetched.Batches.IsEmpty) yield break;

@@ -32,7 +32,14 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     private bool _asksForKeyCheck;
     private volatile bool _awaitsKeyCheck;
     private KnownDeletes _deletes = KnownDeletes.None;
-    private string? _erasure;
+    private volatile string? _erasure;
+
+    // The end of the copy after its last unchecked gap, and when the last comparison that found no erased key began.
+    private long _uncheckedEnd;
+    private long _checkedEnd;
+
+    // A comparison beside the running lane has found an erased key. The lane learns of it only when it opens the partition again.
+    private volatile bool _hasPassedErasure;
 
     public PointTopic Topic { get; set; } = topic;
 
@@ -47,6 +54,24 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 
     /// <summary>When the copy last had all of the source, or began; or <see cref="NeedsNoKeyChecks"/>.</summary>
     public long CompleteAtMs { get; set; }
+
+    /// <summary>
+    /// Until this time gaps are passed at once, and the keys are compared when the copy has caught up. A first copy does so: if it stopped
+    /// at each gap, it would never catch up with a busy table.
+    /// </summary>
+    public long DefersKeyCheckUntilMs { get; set; }
+
+    /// <summary>Set by the command when the copy has first had all of a point.</summary>
+    public bool HasCaughtUp { get; set; }
+
+    /// <summary>Whether another command may have passed gaps in that way, so that what it has appended needs a comparison too.</summary>
+    public bool ChecksOtherAppends { get; set; }
+
+    /// <summary>Whether the copy has passed a gap that may have hidden a tombstone, and no comparison has covered it.</summary>
+    public bool HasUncheckedGaps => Volatile.Read(ref _uncheckedEnd) > _checkedEnd;
+
+    /// <summary>The rest of a comparison of keys that has begun. Only the command's thread uses it.</summary>
+    internal KeyCheck? KeyCheck { get; set; }
 
     /// <summary>The copy may lack records below this offset, because the source had deleted them.</summary>
     public long SkippedTo { get; private set; }
@@ -87,10 +112,10 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     public string? Problem => _problem;
 
     /// <summary>Whether the problem will not pass by itself.</summary>
-    public bool IsFailed => _isFailed;
+    public bool IsFailed => _isFailed || _hasPassedErasure;
 
     /// <summary>Why the source no longer continues the copy; null if it does.</summary>
-    public string? NeedsNewCopy { get; private set; }
+    public string? NeedsNewCopy { get => field ?? (_hasPassedErasure ? _erasure : null); private set; }
 
     /// <summary>How often it has been closed since it last went on.</summary>
     public int Interruptions { get; private set; }
@@ -115,7 +140,12 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 
         // Another command may have passed a gap since this one last confirmed its end. A new leader may have a lower start.
         SkippedTo = source.Range.Start > End ? source.Range.Start : Math.Min(SkippedTo, source.Range.Start);
-        if (TopicProperties.IsCompacted(Topic.Properties) && copied.Range.End > End) NeededEnd = source.Range.End;
+        if (TopicProperties.IsCompacted(Topic.Properties) && copied.Range.End > End)
+        {
+            NeededEnd = source.Range.End;
+            if (ChecksOtherAppends) Volatile.Write(ref _uncheckedEnd, copied.Range.End);
+        }
+
         if (rules.SkipsDeleted && source.Range.Start > copied.Range.End && copied.Range.End > 0)
         {
             _warning = $"{Key}: the source deleted the offsets {copied.Range.End} to {source.Range.Start - 1} before they were copied.";
@@ -133,13 +163,18 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
         // An empty copy cannot have missed a tombstone, so its time begins with its first record.
         if (Cursor.IsEmpty) CompleteAtMs = Math.Max(CompleteAtMs, nowMs);
 
-        // delete.retention.ms proves nothing: it may be lowered and set back unseen, and before Kafka 3.1 it counts from the write.
-        bool checksGaps = TopicProperties.IsCompacted(Topic.Properties) && CompleteAtMs != NeedsNoKeyChecks;
+        // A later comparison could not tell that a transaction marker has expired, so an overdue copy stops at gaps too.
+        bool defers = nowMs < DefersKeyCheckUntilMs && !HasCaughtUp;
+        bool needsChecks = CompleteAtMs != NeedsNoKeyChecks && !Cursor.IsEmpty;
+        bool checksGaps = needsChecks && TopicProperties.IsCompacted(Topic.Properties) && (!defers || IsOverdue(nowMs));
         try
         {
             long gaps = Cursor.Gaps;
             Piece? piece = Cursor.Take(fetched, checksGaps ? _deletes : null, StartMax);
             if (Cursor.Gaps > gaps) NeededEnd = fetched.Range.End;
+
+            // The properties prove nothing: they may change unseen, and before Kafka 3.1 delete.retention.ms counts from the write.
+            if (Cursor.Gaps > gaps && needsChecks && defers && !checksGaps) Volatile.Write(ref _uncheckedEnd, Cursor.End);
             HasMetGap |= Cursor.Gaps > 0;
             if (Cursor.HasFilledInTimestamp) _warning ??= $"{Key.Topic}: batches without a largest timestamp get that of their records.";
             return piece;
@@ -154,12 +189,16 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>Whether the copy has been behind for longer than delete.retention.ms.</summary>
     public bool IsOverdue(long nowMs) => TopicProperties.MayHaveMissedDeletes(Topic.Properties, CompleteAtMs, nowMs);
 
-    /// <param name="deletes">Which gaps may be passed.</param>
+    /// <param name="deletes">Which gaps may be passed; null if the partition was not waiting at a gap.</param>
     /// <param name="erasure">Why only a new copy can follow; null if this one can go on.</param>
-    public void EndKeyCheck(KnownDeletes deletes, string? erasure)
+    /// <param name="end">The end of the copy when the comparison began.</param>
+    public void EndKeyCheck(KnownDeletes? deletes, string? erasure, long end)
     {
-        _deletes = deletes;
         _erasure = erasure;
+        _hasPassedErasure = erasure is not null && deletes is null;
+        if (erasure is null) _checkedEnd = end;
+        if (deletes is null) return;
+        _deletes = deletes;
         _awaitsKeyCheck = false;
     }
 
@@ -217,7 +256,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
             if (_isFailed) return null;
             NeedsNewCopy = _erasure = null;
             CompleteAtMs = nowMs;
-            _end = -1;
+            (_end, _uncheckedEnd, _checkedEnd, _hasPassedErasure) = (-1, 0, 0, false);
         }
 
         return IsFailed ? RetryAfterFailureMs : Math.Min(RetryMsMax, (Interruptions + 1L) * RetryMs);

@@ -34,7 +34,7 @@ public static class Failover
                 : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
             report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
             if (MirrorStates.WasCompacted(note)) report.Warn($"{note.Name} may have compacted records that the source has kept.");
-            if (MirrorStates.Of(note) == MirrorState.Failing) report.Warn($"{note.Name} was failing: {note.Detail}");
+            if (MirrorStates.Of(note) == MirrorState.Failing) report.Warn($"{note.Name} was failing: {MirrorStates.Text(note)}");
             if (MirrorStates.Of(note) == MirrorState.Joining)
             {
                 report.Warn($"{note.Name} had not caught up. Reset the groups that write to it, or they skip the results that it lacks. "

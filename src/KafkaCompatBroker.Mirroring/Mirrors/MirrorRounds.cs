@@ -3,6 +3,7 @@ using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -173,6 +174,14 @@ public sealed class MirrorRounds
         };
     }
 
+    // The mark goes when the topic has all of a point that was read after every command's lease had ended.
+    private bool IsJustComplete(MirroredTopic mirror, Point? reached)
+    {
+        if (mirror.Note.CompleteAtMs < 0) return reached is not null && TopicProperties.IsCompacted(mirror.Source!.Properties);
+        mirror.SeenCompleteAtMs ??= _report.NowMs;
+        return MirrorStates.IsJustComplete(mirror.Note) && !(reached?.TimeMs > mirror.SeenCompleteAtMs + MirrorStates.FirstCopyLeaseMs);
+    }
+
     private void Note(Point point, MirrorCut cut, ILookup<string, string> heldGroups)
     {
         List<AlterMirrorsRequest.TopicData> updates = [];
@@ -192,7 +201,9 @@ public sealed class MirrorRounds
             bool isJoining = MirrorStates.Of(mirror.Note) == MirrorState.Joining && (lines.Count > 0 || cut.Joining.Contains(name));
             string detail = string.Join(' ', isJoining ? lines.Prepend(MirrorStates.JoiningDetail) : lines);
             bool isComplete = detail == "";
-            detail = MirrorStates.Detail(string.Join(' ', _offsets.Ahead[name].Prepend(detail)), MirrorStates.WasCompacted(mirror.Note));
+            detail = string.Join(' ', _offsets.Ahead[name].Prepend(detail)).Trim();
+            if (IsJustComplete(mirror, isComplete ? point : null)) detail = $"{MirrorStates.JustCompleteDetail} {detail}";
+            detail = MirrorStates.Detail(detail, MirrorStates.WasCompacted(mirror.Note));
             bool isDue = isComplete && (_isFullRound || Set.Topics.Count <= FewTopics || mirror.Note.CompleteAtMs < 0);
             if (!isDue && detail == mirror.Note.Detail) continue;
             long completeAtMs = isComplete ? point.TimeMs : -1;

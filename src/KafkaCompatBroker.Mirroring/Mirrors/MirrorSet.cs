@@ -20,6 +20,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     // With their ids at the source. One that is deleted here after its promotion must not come back.
     private readonly Dictionary<string, Uuid> _stopped = [];
+    private long _notesReadAtMs;
 
     public IReadOnlyCollection<MirroredTopic> Topics => _topics.Values;
 
@@ -33,6 +34,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     public void Synchronize(PointTopic[] source, bool isFull)
     {
         if (isFull) _refused.Clear();
+        _notesReadAtMs = report.NowMs;
         MirrorData[] all = mirrors.Describe().Topics;
         List<MirrorData> notes = [.. all.Where(terms.Includes)];
         foreach (MirrorData note in notes.Where(static note => note.IsStopped)) _stopped[note.Name] = note.SourceTopicId;
@@ -207,6 +209,12 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                     StartMax = 0,
                 });
                 mirror.Copies.Add(added[^1]);
+            }
+
+            foreach (PartitionCopy copy in mirror.Copies)
+            {
+                copy.DefersKeyCheckUntilMs = note.CompleteAtMs < 0 ? _notesReadAtMs + MirrorStates.FirstCopyLeaseMs : 0;
+                copy.ChecksOtherAppends = note.CompleteAtMs < 0 || MirrorStates.IsJustComplete(note);
             }
         }
 

@@ -24,6 +24,19 @@ public static class MirrorStates
     /// <summary>A note keeps this at the end of its detail once the source has turned compaction off.</summary>
     public const string CompactedDetail = "It was compacted for longer than its source, so promote compares all its records.";
 
+    /// <summary>
+    /// A compacted topic's note begins with this from its first completion until no command can still take it for a first copy.
+    /// </summary>
+    public const string JustCompleteDetail = "It has just become complete.";
+
+    /// <summary>How long a command that has read an incomplete note may pass gaps without comparing keys.</summary>
+    public const int FirstCopyLeaseMs = 120_000;
+
+    public static bool IsJustComplete(MirrorData note) => note.Detail.StartsWith(JustCompleteDetail, StringComparison.Ordinal);
+
+    /// <summary>What of the detail concerns the user.</summary>
+    public static string Text(MirrorData note) => IsJustComplete(note) ? note.Detail[JustCompleteDetail.Length..].Trim() : note.Detail;
+
     public static bool WasCompacted(MirrorData note) => !note.IsStopped && note.Detail.EndsWith(CompactedDetail, StringComparison.Ordinal);
 
     /// <summary>A text as the detail of a note.</summary>
@@ -37,6 +50,6 @@ public static class MirrorStates
         note.SourceKind != (sbyte)MirrorSourceKind.Cluster ? (note.IsStopped ? MirrorState.Restored : MirrorState.Restoring)
         : note.IsStopped ? MirrorState.Stopped
         : note.CompleteAtMs < 0 && note.Detail.StartsWith(JoiningDetail, StringComparison.Ordinal) ? MirrorState.Joining
-        : note.Detail is "" or CompactedDetail ? MirrorState.Mirroring
+        : Text(note) is "" or CompactedDetail ? MirrorState.Mirroring
         : MirrorState.Failing;
 }

@@ -15,6 +15,9 @@ public sealed class MirroredTopic(MirrorData note)
 
     public string? Problem { get; set; }
 
+    /// <summary>When this command first found the note complete.</summary>
+    public long? SeenCompleteAtMs { get; set; }
+
     /// <summary>Whether the source may have a topic of this name, to which applications may write, but which is not being copied.</summary>
     public bool IsFailed { get; set; }
 

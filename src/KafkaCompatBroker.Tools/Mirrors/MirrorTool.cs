@@ -142,7 +142,7 @@ internal static class MirrorTool
             bool isMirror = note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
             string state = $"{MirrorStates.Of(note)}".ToLowerInvariant();
             string complete = isMirror ? Ago(note.CompleteAtMs) : TextTable.Unknown;
-            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, note.Detail);
+            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, MirrorStates.Text(note));
         }
 
         table.Write(context);

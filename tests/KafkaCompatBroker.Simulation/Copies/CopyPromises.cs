@@ -1,4 +1,6 @@
 using System.Globalization;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Mirroring.Mirrors;
 using KafkaCompatBroker.Mirroring.Points;
 
 namespace KafkaCompatBroker.Simulation.Copies;
@@ -30,7 +32,7 @@ internal sealed class CopyPromises(CopyHistory history)
     }
 
     /// <summary>Holds at every moment.</summary>
-    public void CheckRecords()
+    public void CheckRecords(bool hasSucceeded = false)
     {
         foreach ((string name, ModelLog source, ModelLog copy) in Logs().Where(static each => each.Name != Table.Name))
         {
@@ -40,7 +42,8 @@ internal sealed class CopyPromises(CopyHistory history)
             Require(invented is null || name == PointTopic.Schemas, "a copy has only the source's records", $"{name} {invented}");
         }
 
-        string? erased = Copy.Topics.ContainsKey(Table.Name) ? history.Applications.Table.FindErased(Copy[Table.Name]) : null;
+        bool isVouchedFor = Copy.Topics.GetValueOrDefault(Table.Name) is { } table && (hasSucceeded || !IsFirstCopy(table.Note));
+        string? erased = isVouchedFor ? history.Applications.Table.FindErased(Copy[Table.Name]) : null;
         Require(erased is null, "an erased key stays erased", erased);
     }
 
@@ -48,7 +51,7 @@ internal sealed class CopyPromises(CopyHistory history)
     public void CheckWhole(ModelCommand command)
     {
         CheckWork();
-        CheckRecords();
+        CheckRecords(hasSucceeded: true);
         string? outdated = history.Applications.Table.FindOutdated(Copy[Table.Name]);
         Require(outdated is null, "a table has all its keys", outdated);
         Require(Copy.Groups.Offsets.ContainsKey((Applications.Auditor, new(Applications.Input, 0))), "no group is missing", command);
@@ -92,6 +95,10 @@ internal sealed class CopyPromises(CopyHistory history)
         bool isNamed = command.Names(ModelGroups.Share) || history.Applications.Moved.Contains(Applications.Jobs);
         Require(ShareStart() == Source.Groups.Acknowledged || isNamed, "another lag is named", ModelGroups.Share);
     }
+
+    // A first copy may have an erased key, as long as its note makes every later command compare the keys.
+    private bool IsFirstCopy(MirrorNote? note) => history.IsMirror && note is not null && (note.CompleteAtMs < 0
+        || (history.Has(CopyFeatures.TwoCommands) && note.Detail.StartsWith(MirrorStates.JustCompleteDetail, StringComparison.Ordinal)));
 
     private long ShareStart() => Copy.Groups.Offsets.GetValueOrDefault((ModelGroups.Share, new(Applications.Jobs, 0)));
 

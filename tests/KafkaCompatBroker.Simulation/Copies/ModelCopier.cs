@@ -13,8 +13,9 @@ namespace KafkaCompatBroker.Simulation.Copies;
 /// <param name="objects">The source of a restore; null if the source is a cluster.</param>
 internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null, ObjectSalvage? objects = null) : ICopier
 {
-    // Null for a partition that is never opened again.
     private readonly HashSet<(TopicPartition, long)> _sentBeyondWatermark = [];
+
+    // Null for a partition that is never opened again.
     private readonly Dictionary<PartitionCopy, long?> _dueMs = [];
 
     public long Bytes { get; private set; }

@@ -34,13 +34,17 @@ internal sealed class Table(CopyHistory history)
     public string? FindErased(ModelLog copy) => Last(copy.Committed()).Values.FirstOrDefault(record => record.Value is not null
         && _written.FindLast(each => each.Record.Key == record.Key).Record is { Value: null } last && last.Offset < copy.End)?.Key;
 
-    /// <summary>A key that lacks the value which it had at the end of a copy, although it was not erased later.</summary>
+    /// <summary>
+    /// A key that lacks the value which it had at the end of a copy, although it was not erased later. If a key was erased without a
+    /// trace and then written again, no reader of the source can tell that from an update, so its older value is allowed.
+    /// </summary>
     public string? FindOutdated(ModelLog copy)
     {
         Dictionary<string, ModelRecord> copied = Last(copy.Committed());
         ILookup<bool, ModelRecord> isCopied = _written.ToLookup(each => each.Record.Offset < copy.End, static each => each.Record);
         return Last(isCopied[true]).Values.FirstOrDefault(record => copied.GetValueOrDefault(record.Key)?.Value != record.Value
-            && !isCopied[false].Any(later => later.Key == record.Key && later.Value is null))?.Key;
+            && !isCopied[false].Any(later => later.Key == record.Key
+                && (later.Value is null || (record.Value is null && HasLostTombstones))))?.Key;
     }
 
     private static Dictionary<string, ModelRecord> Last(IEnumerable<ModelRecord> records) =>
