@@ -27,12 +27,15 @@ public sealed class LogDamage
         _appender = appender;
         _compactor = compactor;
         _lost = lost;
+        Tombstones = new(log);
         log.Segments.CheckEpochsBy(new KnownEpochs(log));
         if (IsKnown) Report();
     }
 
     /// <summary>Whether offsets may rightly have no batch: the log is or was compacted, or it is a copy of one with gaps.</summary>
     public bool MayHaveGaps => _log.Config.IsCompacted || _log.Gaps.IsSet;
+
+    public MissedTombstones Tombstones { get; }
 
     public bool IsKnown
     {
@@ -143,7 +146,7 @@ public sealed class LogDamage
 
     /// <summary>
     /// The segments that end at or below the last stable offset, to copy a compacted log anew. The damaged ones come last, so that a copy
-    /// which is interrupted begins again. A damaged active segment is closed first.
+    /// which is interrupted begins again. A damaged or doubted active segment is closed first.
     /// </summary>
     /// <exception cref="IOException">There is no room for a new segment.</exception>
     public List<LocalSegment> ListStableSegments(long nowMs)
@@ -151,7 +154,8 @@ public sealed class LogDamage
         lock (_log.Lock)
         {
             ObjectDisposedException.ThrowIf(_log.IsClosed, _log);
-            if (!_log.Segments.Active.Damage.IsEmpty) _appender.Roll(_log.LogEndOffset, nowMs);
+            Segment active = _log.Segments.Active;
+            if (!active.Damage.IsEmpty || active.BaseOffset < Tombstones.DoubtedEnd) _appender.Roll(_log.LogEndOffset, nowMs);
             Segment[] all = _log.Segments.All.ToArray();
             return [.. all.Zip(all.Skip(1))
                 .Where(pair => pair.Second.BaseOffset > _log.LogStartOffset && pair.Second.BaseOffset <= _log.LastStableOffset)

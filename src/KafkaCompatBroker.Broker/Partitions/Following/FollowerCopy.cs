@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
@@ -60,7 +59,11 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
 
         string? message = null;
         ErrorCode error = Follow(
-            log => batches.IsEmpty ? ErrorCode.None : Append(log, batches, response.LogStartOffset, nowMs, out message),
+            log =>
+            {
+                log.Damage.Tombstones.Inspect(batches.Span, response.HighWatermark, nowMs);
+                return batches.IsEmpty ? ErrorCode.None : Append(log, batches, response.LogStartOffset, nowMs, out message);
+            },
             new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));
         if (error == ErrorCode.None)
         {

@@ -24,7 +24,7 @@ internal sealed class ReplicaRepair(
     /// <summary>Damaged ranges that were wholly replaced by a good copy.</summary>
     public int RepairedCount { get; private set; }
 
-    public bool IsDone => !partition.Log.Damage.IsKnown;
+    public bool IsDone => partition.Log.Damage is { IsKnown: false, Tombstones.DoubtedEnd: null };
 
     /// <summary>Takes the step that is due. The enumeration throws the I/O exceptions of the log; see <see cref="Failed"/>.</summary>
     public IEnumerable<RepairFetch> Attempt()
@@ -32,7 +32,7 @@ internal sealed class ReplicaRepair(
         partition.Log.Damage.Investigate();
         ReplicaReport replica = partition.Report();
         int othersInSync = replica.Assignment.Isr.Count(member => member != brokerId);
-        int? ledEpoch = replica.IsLeader ? replica.Assignment.LeaderEpoch : null;
+        int? ledEpoch = replica.IsLeader && replica.Log.Damage.IsKnown ? replica.Assignment.LeaderEpoch : null;
         RepairAction action = IsDone ? RepairAction.Wait : _schedule.Decide(ledEpoch, othersInSync, replica.InSyncMin, time.MonotonicMs());
         if (action == RepairAction.HandOver)
         {
@@ -55,6 +55,7 @@ internal sealed class ReplicaRepair(
             }
         }
 
+        foreach (RepairFetch fetch in DropErasedKeys(replica)) yield return fetch;
         if (!IsDone) _schedule.BackOff(time.MonotonicMs());
     }
 
@@ -67,6 +68,28 @@ internal sealed class ReplicaRepair(
 
     /// <summary>The repair is done, or the replica is gone.</summary>
     public void End() => withdrawals.Clear(partition.Id, ReplicaFaults.Damaged);
+
+    private static DamagedReplica Describe(ReplicaReport replica)
+    {
+        PartitionLog log = replica.Log;
+        return new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf) { MayHaveGaps = log.Damage.MayHaveGaps };
+    }
+
+    // Only between replicas in sync: the source has then removed no value in favour of one that this log does not have yet.
+    private IEnumerable<RepairFetch> DropErasedKeys(ReplicaReport replica)
+    {
+        PartitionLog log = replica.Log;
+        int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
+        if (log.Damage is not { IsKnown: false, Tombstones.DoubtedEnd: { } end }) yield break;
+        if (sources.Length == 0 || !replica.Assignment.Isr.Contains(brokerId)) yield break;
+        CompactedLogCopy anew = new(partition, log, Describe(replica), time.GetUtcNow().ToUnixTimeMilliseconds());
+        foreach (RepairFetch fetch in anew.Run(new(0, 0, end - 1, end), sources)) yield return fetch;
+        if (anew.Source is { } source) RepairLog.CopiedAfterAbsence(logger, partition.Name, source);
+        else if (anew.MustRetry || anew.Unavailable.Count > 0) yield break;
+        else if (!_schedule.MayGiveUp(sources.Length, unavailable: 0, time.MonotonicMs())) yield break;
+        else RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
+        log.Damage.Tombstones.Clear();
+    }
 
     private IEnumerable<RepairFetch> Repair(SegmentRepair segment, ReplicaReport replica)
     {
@@ -99,8 +122,7 @@ internal sealed class ReplicaRepair(
     private IEnumerable<RepairFetch> Fill(SegmentRepair segment, DamagedRange range, ReplicaReport replica, List<FilledRange> filled)
     {
         PartitionLog log = replica.Log;
-        DamagedReplica local =
-            new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf) { MayHaveGaps = log.Damage.MayHaveGaps };
+        DamagedReplica local = Describe(replica);
         int[] sources = Sources(replica.Assignment);
 
         // Records below the log start offset are deleted, and nothing older depends on the range then.
