@@ -17,7 +17,7 @@ internal sealed class ElectionCounts
     public long Unclean => Interlocked.Read(ref _unclean);
 
     /// <summary>Counts from now on.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
         foreach (Uuid id in changes.ChangedTopics)
         {

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
@@ -16,7 +15,7 @@ internal sealed class MetadataEvents(Func<bool> isActive, ILogger logger)
 {
     private const int ElectionsLoggedMax = 20;
 
-    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
         if (isActive()) Tell(before, after, changes);
     });

@@ -93,12 +93,12 @@ internal sealed class BrokerRole
         MetadataPublisher publisher = cluster.Publisher;
         _strays = new(NodeId, directories.Logs);
         publisher.Subscribe(_strays.Observe);
-        LagKeeper lagKeeper = new(host, node.Timers, node.Time, node.Logger);
+        IsrShrinker isrShrinker = new(host, node.Timers, node.Time, node.Logger);
         node.Services.Add(StartPhase.Bound, BrokerMetrics(groups, cluster, peers));
         node.Services.Add(StartPhase.LogsOpen,
         [
             .. Housekeeping(),
-            NodeService.Of("partitions", () => host.Follow(publisher), host.Stop),
+            NodeService.Of("partitions", () => host.SubscribeTo(publisher), host.Stop),
             NodeService.Of("reports of directories", () => _faults.Start(publisher), _faults.Dispose),
             new("replica fetchers", static () => { }, fetchers.StopAsync)
             {
@@ -106,10 +106,10 @@ internal sealed class BrokerRole
             },
             .. RepairServices(peers, replicaLogger),
             .. TieringServices.Compose(node, directories, host, cluster, creation, peers),
-            NodeService.Of("ISR expiration", lagKeeper.Start, lagKeeper.Stop),
-            NodeService.Of("groups", () => groups.Follow(publisher), groups.Stop),
-            NodeService.Of("share groups", () => shares.Follow(publisher), shares.Stop),
-            NodeService.Of("transactions", () => transactions.Follow(publisher), transactions.Stop),
+            NodeService.Of("ISR expiration", isrShrinker.Start, isrShrinker.Stop),
+            NodeService.Of("groups", () => groups.SubscribeTo(publisher), groups.Stop),
+            NodeService.Of("share groups", () => shares.SubscribeTo(publisher), shares.Stop),
+            NodeService.Of("transactions", () => transactions.SubscribeTo(publisher), transactions.Stop),
         ]);
     }
 
@@ -165,8 +165,8 @@ internal sealed class BrokerRole
         _node.Services.Start(StartPhase.LogsOpen);
 
         Completion alive = new();
-        publisher.Follow(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
-        _lifecycle.Follow(publisher);
+        publisher.Subscribe(image => CompleteIfAlive(alive, image), (_, after, _) => CompleteIfAlive(alive, after));
+        _lifecycle.SubscribeTo(publisher);
         await _lifecycle.UnfenceAsync(token).WithoutHostPool();
         _lifecycle.KeepAlive(Deadlines.Wait(_node.Config.Values.Get(ControllerDefinitions.BrokerHeartbeatIntervalMs)));
         _node.Stops.Add("broker lifecycle", async isClean =>

@@ -9,14 +9,11 @@ using KafkaCompatBroker.Broker.Handlers.Configs;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Membership;
-using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
-using KafkaCompatBroker.Controller;
-using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metrics;
@@ -27,9 +24,7 @@ using KafkaCompatBroker.Node.Doctor;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Quorum;
-using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
@@ -197,7 +192,7 @@ public sealed class BrokerServer : IAsyncDisposable
         MetadataLog metadataLog = QuorumSetup.OpenMetadataLog(context, directories);
         _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
         ClientQuotas quotas = new(_config.Values, timers, _time);
-        quotas.Follow(publisher);
+        quotas.SubscribeTo(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 
         Authorizer authorizer = Authorizer.From(_config.Resolver, publisher, () => metadataLog.InitialHighWatermark, _loggers);
@@ -252,10 +247,10 @@ public sealed class BrokerServer : IAsyncDisposable
         if (_broker is not null)
         {
             await _broker.StartAsync(publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
-            administration.RecentlyFenced.Follow(publisher);
+            administration.RecentlyFenced.SubscribeTo(publisher);
             if (beforeServing is not null) await beforeServing(this, token).WithoutHostPool();
             _listeners.Start(isController: false);
-            _listeners.Follow(publisher);
+            _listeners.SubscribeTo(publisher);
         }
 
         _services.Start(StartPhase.Serving);

@@ -1,8 +1,6 @@
 using KafkaCompatBroker.Broker.Controller;
 using KafkaCompatBroker.Broker.Handlers;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Membership;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Controller;
@@ -46,8 +44,8 @@ internal sealed class ControllerRole
         new QuorumHandlers(shell, cluster, metadataLog, endpoints, quotas, watch).AddTo(controllers);
 
         ElectionCounts elections = new();
-        elections.Follow(publisher);
-        new MetadataEvents(() => shell.IsActive, node.Loggers.CreateLogger<ControllerShell>()).Follow(publisher);
+        elections.SubscribeTo(publisher);
+        new MetadataEvents(() => shell.IsActive, node.Loggers.CreateLogger<ControllerShell>()).SubscribeTo(publisher);
         PeriodicControllerTasks periodicTasks = new(shell, node.Time, node.Config.Values, node.Logger);
         node.Services.Add(StartPhase.QuorumJoined, NodeService.Of("controller", periodicTasks.Start, periodicTasks.Stop) with
         {

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Broker.Image;
-using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
@@ -28,7 +27,6 @@ namespace KafkaCompatBroker.Node;
 internal sealed class NodeListeners(
     BrokerConfig config, NetworkServer network, Func<ListenerConfig, ListenerService> serve, ILogger logger)
 {
-
     private readonly Lock _changing = new();
     private ImmutableDictionary<string, (ListenerConfig Config, TcpListenerLoop Loop)> _open =
         ImmutableDictionary<string, (ListenerConfig, TcpListenerLoop)>.Empty;
@@ -84,7 +82,7 @@ internal sealed class NodeListeners(
     }
 
     /// <summary>From now on, opens and closes broker listeners according to this node's dynamic configs.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(ScheduleUpdate, (before, after, _) =>
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(ScheduleUpdate, (before, after, _) =>
     {
         if (!ReferenceEquals(before.Configs, after.Configs)) ScheduleUpdate(after);
     });

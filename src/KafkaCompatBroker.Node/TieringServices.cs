@@ -46,7 +46,7 @@ internal static class TieringServices
         return [new NodeService("tiered storage", Start, () => tier.DisposeAsync().AsTask()) { Metrics = [new TieringMetrics(tier)] }];
 
         void Start() =>
-            cluster.Publisher.Follow(_ => tier.MetadataChanged(new MetadataChanges()), (_, _, changes) => tier.MetadataChanged(changes));
+            cluster.Publisher.Subscribe(_ => tier.MetadataChanged(new MetadataChanges()), (_, _, changes) => tier.MetadataChanged(changes));
     }
 
     private sealed class TieringHost(

@@ -16,7 +16,7 @@ internal sealed partial class TopicRuleWarnings(ClusterView cluster, ILogger log
     private bool _hasLoggedDefaults;
 
     public NodeService CreateService() =>
-        NodeService.Of("topic rules", () => cluster.Publisher.Follow(Check, (_, image, _) => Check(image)), static () => { });
+        NodeService.Of("topic rules", () => cluster.Publisher.Subscribe(Check, (_, image, _) => Check(image)), static () => { });
 
     private void Check(MetadataImage image)
     {

@@ -16,7 +16,7 @@ internal sealed partial class UnusedSecurity(BrokerConfig config, MetadataPublis
 
     // A controller may start before it has read the ACLs, so they are checked with every image.
     public NodeService CreateService() =>
-        NodeService.Of("unused security", () => publisher.Follow(CheckAtStart, (_, image, _) => CheckAcls(image)), static () => { });
+        NodeService.Of("unused security", () => publisher.Subscribe(CheckAtStart, (_, image, _) => CheckAcls(image)), static () => { });
 
     // Users are checked only at the start, because they are created before a running cluster gets its first SASL listener.
     private void CheckAtStart(MetadataImage image)

@@ -227,7 +227,7 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>Applies the high watermark from the leader's fetch response on a follower.</summary>
     /// <param name="highWatermark">The leader's high watermark.</param>
-    public void Follow(long highWatermark) => MoveHighWatermark(Math.Min(highWatermark, LogEndOffset));
+    public void TakeLeaderHighWatermark(long highWatermark) => MoveHighWatermark(Math.Min(highWatermark, LogEndOffset));
 
     /// <summary>Lowest log start offset of this broker and the followers that are alive: what DeleteRecords waits for.</summary>
     /// <param name="isAlive">Whether a broker is registered and not fenced.</param>

@@ -1,7 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
-using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Image;
@@ -34,7 +33,7 @@ public sealed class BrokerWatch(
     public void Start()
     {
         _isWatching = true;
-        publisher.Follow(
+        publisher.Subscribe(
             image => WatchVoters(image, image.Brokers.Keys), (_, after, changes) => WatchVoters(after, changes.ChangedBrokers));
         _ = FollowLeadershipAsync();
     }

@@ -92,7 +92,7 @@ public sealed class CoordinatorRuntime<TShard> : IDisposable
     /// <summary>
     /// Loads the shards that this broker leads and subscribes to metadata updates. Call it after the partition host has subscribed.
     /// </summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(Assign, Apply);
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(Assign, Apply);
 
     /// <summary>Fails all waiting requests at shutdown, so that clients look for another coordinator.</summary>
     public void Stop()

@@ -20,7 +20,7 @@ public abstract class CoordinatorServices<TShard>(CoordinatorContext context, Pe
     protected TimeSpan RequestTimeout => TimeSpan.FromMilliseconds(context.Cluster.BrokerValues().Get(NetworkDefinitions.RequestTimeoutMs));
 
     /// <summary>Starts the coordinator. Call it after the partition host has subscribed to the publisher.</summary>
-    public void Follow(MetadataPublisher publisher) => _runtime?.Follow(publisher);
+    public void SubscribeTo(MetadataPublisher publisher) => _runtime?.SubscribeTo(publisher);
 
     /// <summary>Fails all waiting requests, so that clients look for the next coordinator.</summary>
     public void Stop()

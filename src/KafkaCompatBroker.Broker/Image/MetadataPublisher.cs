@@ -41,7 +41,7 @@ public sealed class MetadataPublisher
     }
 
     /// <summary>Adds a listener that first processes the newest image; no image is missed between that and its first change.</summary>
-    public void Follow(Action<MetadataImage> begin, MetadataListener listener)
+    public void Subscribe(Action<MetadataImage> begin, MetadataListener listener)
     {
         lock (_publishing)
         {

@@ -15,7 +15,7 @@ public sealed class RecentlyFenced(TimeProvider time)
     /// Call this once the node has caught up. Brokers that are already fenced count as just fenced: they may have been fenced together with
     /// this node.
     /// </summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(Begin, Note);
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(Begin, Note);
 
     public bool Contains(int brokerId) => _fencedAt.TryGetValue(brokerId, out long at) && time.GetElapsedTime(at) < Retention;
 

@@ -136,7 +136,7 @@ public sealed class BrokerLifecycle(
     /// Sends a heartbeat early in three cases: a new controller is active (it only watches brokers it has heard from), another broker's
     /// controlled shutdown or withdrawal waits for this broker to report its metadata offset, or the cordoned directories may have changed.
     /// </summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe((before, after, changes) =>
     {
         if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
             || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))

@@ -465,9 +465,9 @@ public sealed class Partition
     /// <summary>The replica's offsets and latest epoch, for a fetch from the leader. It acknowledges DeleteRecords by the start.</summary>
     internal FollowerPosition Position => new(Log.RecordedStartOffset, Log.LogEndOffset, Log.LatestEpoch);
 
-    /// <inheritdoc cref="PartitionWriter.Follow"/>
-    internal ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
-        _writer.Follow(leaderEpoch, change, leader);
+    /// <inheritdoc cref="PartitionWriter.ChangeAsFollower"/>
+    internal ErrorCode ChangeAsFollower(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
+        _writer.ChangeAsFollower(leaderEpoch, change, leader);
 
     /// <summary>After <see cref="Abandon"/>: returns when nothing writes to the log any more.</summary>
     internal void WaitForWrite() => _writer.WaitForWrite();

@@ -233,7 +233,7 @@ public sealed class PartitionHost(
         _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
 
     /// <summary>Opens every replica of the latest image and subscribes to metadata updates.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(
         image =>
         {
             _incomplete.Confirm(image);

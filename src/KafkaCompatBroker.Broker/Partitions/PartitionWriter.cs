@@ -89,7 +89,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
     /// <param name="leader">The leader's offsets, applied if the change succeeds or fails only for lack of space; may be null.</param>
     /// <returns>FENCED_LEADER_EPOCH if the replica no longer follows in that epoch, or the error of the change.</returns>
     /// <exception cref="IOException">The change threw it.</exception>
-    public ErrorCode Follow(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
+    public ErrorCode ChangeAsFollower(int leaderEpoch, Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader)
     {
         ErrorCode error = ErrorCode.KafkaStorageError;
         ReadyWaits ready = default;
@@ -252,7 +252,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 needsSync = TakeOverLogEnd(leader?.CopiedBytes ?? 0);
             }
 
-            if (leader is { } offsets) Replica.Follow(offsets.HighWatermark);
+            if (leader is { } offsets) Replica.TakeLeaderHighWatermark(offsets.HighWatermark);
             state.PublishOffsets();
             Replica.MoveLogStart(log.LogStartOffset);
             if (Math.Min(leader?.LogStartOffset ?? -1, Replica.HighWatermark) <= log.LogStartOffset) return Replica.TakeReady();

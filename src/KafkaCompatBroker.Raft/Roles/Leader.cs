@@ -75,7 +75,7 @@ internal sealed class Leader : Role
         var recordCount = kraftVersion is null ? 1 : 2;
         var offset = baseOffset + recordCount - 1;
         State.Log.Append(new RaftEntry(baseOffset, recordCount, State.Epoch, default, new VotersChange(offset, voters, kraftVersion)));
-        Replicas.Follow(voters);
+        Replicas.SetVoters(voters);
         // A new voter has had no time to fetch, and a sole voter has not been running this timer.
         _fetchedSinceCheck.Clear();
         _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;

@@ -18,7 +18,7 @@ internal sealed class ReplicaTable
     public ReplicaTable(ReplicaKey local, VoterSet voters)
     {
         _local = local;
-        Follow(voters);
+        SetVoters(voters);
         Of(local).KnowsLeader = true;
     }
 
@@ -59,7 +59,7 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>Applies a new voter set. A replica keeps its progress when it changes between voter and observer.</summary>
-    public void Follow(VoterSet voters)
+    public void SetVoters(VoterSet voters)
     {
         var followed = new SortedDictionary<int, ReplicaProgress>();
         foreach (var voter in voters.Voters)

@@ -94,7 +94,7 @@ internal sealed class BalanceClient(ToolContext context, GivenOptions given) : I
     /// <param name="pending">What is still to happen; null when nothing is.</param>
     /// <param name="wayOut">The arguments of kafka-broker that withdraw the command; null if there are none.</param>
     /// <returns>The last status; null with --no-wait.</returns>
-    public DescribeBalanceResponse? Follow(Func<DescribeBalanceResponse, string?> pending, string? wayOut)
+    public DescribeBalanceResponse? WaitFor(Func<DescribeBalanceResponse, string?> pending, string? wayOut)
     {
         if (given.Has(NoWait.Name))
         {

@@ -78,7 +78,7 @@ internal static class BalanceTool
             return;
         }
 
-        DescribeBalanceResponse? last = client.Follow(status =>
+        DescribeBalanceResponse? last = client.WaitFor(status =>
             (factor is null ? status.IsBalancingOnce : status.ChangingTopics.Intersect(request.Topics).Any())
                 ? $"{BalanceClient.Progress(status)}." : null,
             "balance --cancel");

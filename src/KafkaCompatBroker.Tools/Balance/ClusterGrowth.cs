@@ -70,7 +70,7 @@ internal static class ClusterGrowth
             .ToArray(static topic => topic.Name!);
         if (topics.Length == 0) return true;
         client.Alter(BalanceOperation.ChangeReplicationFactor, new() { Topics = topics, ReplicationFactor = Copies }, needsSizes: true);
-        DescribeBalanceResponse? last = client.Follow(
+        DescribeBalanceResponse? last = client.WaitFor(
             status => status.ChangingTopics.Intersect(topics).Any() ? $"{BalanceClient.Progress(status)}." : null, "balance --cancel");
         if (last is null) return false;
         BalanceTool.RequireFactor(client, topics, Copies);

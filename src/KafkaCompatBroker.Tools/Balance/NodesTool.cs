@@ -78,7 +78,7 @@ internal static class NodesTool
         client.Alter(
             given.Has("until-restart") ? BalanceOperation.MaintenanceUntilRestart : BalanceOperation.Maintenance,
             new() { BrokerId = id, AcceptsUnavoidable = given.Has("accept-unavoidable") });
-        DescribeBalanceResponse? last = client.Follow(
+        DescribeBalanceResponse? last = client.WaitFor(
             status => Find(status, id) switch
             {
                 null or { Intent: (sbyte)NodeIntent.None or (sbyte)NodeIntent.Returning } => throw Ended(id),
@@ -93,7 +93,7 @@ internal static class NodesTool
     {
         client.Alter(BalanceOperation.ResumeNode, new() { BrokerId = id });
         long startedMs = Environment.TickCount64;
-        DescribeBalanceResponse? last = client.Follow(
+        DescribeBalanceResponse? last = client.WaitFor(
             status => Find(status, id) switch
             {
                 null or { Intent: not ((sbyte)NodeIntent.None or (sbyte)NodeIntent.Returning) } => throw Ended(id),
@@ -120,7 +120,7 @@ internal static class NodesTool
         bool isForGood = operation == BalanceOperation.Decommission;
         bool isBroker = Find(client.Describe(), id)?.IsBroker != false;
         client.Alter(operation, new() { BrokerId = id, AcceptsUnavoidable = given.Has("accept-unavoidable") }, needsSizes: true);
-        DescribeBalanceResponse? last = client.Follow(
+        DescribeBalanceResponse? last = client.WaitFor(
             status => Find(status, id) switch
             {
                 null => null,

@@ -44,7 +44,7 @@ internal static class MirrorTool
         return command switch
         {
             "run" =>
-                Follow(context, CopyOptions.Parse("kafka-broker mirror run copies until it is ended.", rest, [.. Copying, Recover, Force])),
+                Mirror(context, CopyOptions.Parse("kafka-broker mirror run copies until it is ended.", rest, [.. Copying, Recover, Force])),
             "promote" =>
                 Promote(context, CopyOptions.Parse("kafka-broker mirror promote ends a mirror without loss.", rest, [.. Copying, Timeout])),
             "verify" => Verify(
@@ -56,7 +56,7 @@ internal static class MirrorTool
         };
     }
 
-    private static int Follow(ToolContext context, GivenOptions given)
+    private static int Mirror(ToolContext context, GivenOptions given)
     {
         if (given.Has(Force.Name) && !given.Has(Recover.Name)) throw given.Missing(Recover.Name);
         using StopSignals signals = new(context.Stop);

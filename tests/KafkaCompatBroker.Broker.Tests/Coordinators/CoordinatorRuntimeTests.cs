@@ -323,7 +323,7 @@ public sealed class CoordinatorRuntimeTests : CoordinatorTests
         Images.Publish(Topic(), Partition(Local, epoch: 0, Local, Other));
         // A request arrives after the partition has seen the new metadata and before the coordinator has.
         Task<long>? between = null;
-        Images.Publisher.Follow(static _ => { }, (_, _, _) => between ??= Runtime is null ? null : CommitAsync("h", 6));
+        Images.Publisher.Subscribe(static _ => { }, (_, _, _) => between ??= Runtime is null ? null : CommitAsync("h", 6));
         await LeadAsync();
         Task<ShardResult<Seen>> kept = SubmitAsync((shard, _, reply) => shard.Keep(reply));
         Task<long> commit = CommitAsync("g", 5);

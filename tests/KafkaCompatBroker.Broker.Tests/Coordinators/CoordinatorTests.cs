@@ -45,7 +45,7 @@ public abstract class CoordinatorTests : IDisposable
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance);
         Host = new PartitionHost(
             ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, TimeProvider.System, NullLogger.Instance);
-        Host.Follow(Images.Publisher);
+        Host.SubscribeTo(Images.Publisher);
     }
 
     public void Dispose()
@@ -61,7 +61,7 @@ public abstract class CoordinatorTests : IDisposable
     private protected void Start()
     {
         Runtime = new CoordinatorRuntime<OffsetsShard>(Options(), Create, Host, Timers, TimeProvider.System, NullLogger.Instance);
-        Runtime.Follow(Images.Publisher);
+        Runtime.SubscribeTo(Images.Publisher);
     }
 
     private protected CoordinatorOptions Options() => new()

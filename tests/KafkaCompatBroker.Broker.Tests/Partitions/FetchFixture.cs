@@ -39,7 +39,7 @@ internal sealed class FetchFixture : TimeProvider, IDisposable
         _host = new PartitionHost(
             ImageSource.Config(string.Join(',', directories)), _logs, static (_, _) => { }, fetchers: null, System, NullLogger.Instance);
         ImageSource images = new();
-        _host.Follow(images.Publisher);
+        _host.SubscribeTo(images.Publisher);
         IEnumerable<PartitionRecord> partitions = Enumerable.Range(0, partitionCount).Select(index => Led(index, [1, .. followers]));
         images.Publish([new TopicRecord { Name = "t", TopicId = TopicId }, .. partitions]);
         Assert.NotSame(Files(0), Files(1));

@@ -30,7 +30,7 @@ public sealed class PartitionHostTests : IDisposable
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance, _ => _files);
         _host = new PartitionHost(
             ImageSource.Config(_directory), _logs, static (_, _) => { }, fetchers: null, TimeProvider.System, NullLogger.Instance);
-        _host.Follow(_images.Publisher);
+        _host.SubscribeTo(_images.Publisher);
     }
 
     public void Dispose()

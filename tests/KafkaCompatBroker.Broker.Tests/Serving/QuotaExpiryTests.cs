@@ -19,7 +19,7 @@ public sealed class QuotaExpiryTests
         ClientQuotas quotas = new(defaults, timers, time);
         ClientQuotaRecord.EntityData everyClient = new() { EntityType = "client-id", EntityName = null };
         images.Publish(new ClientQuotaRecord { Entity = [everyClient], Key = "producer_byte_rate", Value = 1 });
-        quotas.Follow(images.Publisher);
+        quotas.SubscribeTo(images.Publisher);
         object first = UsageOf("first");
         Assert.Same(first, UsageOf("first"));
 

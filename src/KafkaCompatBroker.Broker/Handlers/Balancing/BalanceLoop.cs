@@ -43,7 +43,7 @@ internal sealed class BalanceLoop
         }
     }
 
-    public void Start() => _cluster.Publisher.Follow(Update, (_, after, changes) =>
+    public void Start() => _cluster.Publisher.Subscribe(Update, (_, after, changes) =>
     {
         if (changes.ChangedConfigs.Contains(OwnNotes.Resource) || changes.ChangedConfigs.Contains(ConfigResource.AllBrokers)) Update(after);
     });

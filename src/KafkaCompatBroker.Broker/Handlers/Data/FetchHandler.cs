@@ -66,9 +66,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
     }
 
     private FetcherConnection ConnectionOf(RequestContext context) =>
-        _connections.GetValueOrDefault(context.ConnectionId) ?? Meet(context.ConnectionId, context.Session.Closed);
+        _connections.GetValueOrDefault(context.ConnectionId) ?? AddConnection(context.ConnectionId, context.Session.Closed);
 
-    private FetcherConnection Meet(long connectionId, CancellationToken closed)
+    private FetcherConnection AddConnection(long connectionId, CancellationToken closed)
     {
         FetcherConnection connection = _connections[connectionId] = new(host.LagTimeMaxMs);
         closed.Register(() =>

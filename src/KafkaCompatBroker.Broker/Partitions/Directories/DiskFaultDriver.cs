@@ -67,7 +67,7 @@ internal sealed class DiskFaultDriver : IDisposable
             _host.Fetchers?.Relocate(partition);
             Assign([partition.Id]);
         };
-        publisher.Follow(image => Assign(_requests.FindMisplaced(image, image, image.TopicsById.Keys)), OnMetadata);
+        publisher.Subscribe(image => Assign(_requests.FindMisplaced(image, image, image.TopicsById.Keys)), OnMetadata);
         if (_host.Withdrawals.NeedsReview) OnFaults([]);
         else Report();
     }

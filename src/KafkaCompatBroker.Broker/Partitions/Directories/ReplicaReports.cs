@@ -36,7 +36,7 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
     /// <summary>The directory that the metadata should have for a replica; null if it has no log, or its directory has no id.</summary>
     public Uuid? DirectoryOf(TopicIdPartition id)
     {
-        if (host.Withdrawals.IsWanted(id)) return Uuid.LostDirectory;
+        if (host.Withdrawals.ShouldLeaveIsr(id)) return Uuid.LostDirectory;
         Uuid directory = Find(id.TopicId, id.Partition) is { } replica ? logs.DirectoryOf(replica.Log).Id : Uuid.Zero;
         return directory == Uuid.Zero ? null : directory;
     }

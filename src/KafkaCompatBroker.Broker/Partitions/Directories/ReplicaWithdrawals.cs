@@ -69,7 +69,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     }
 
     /// <summary>Whether a replica should be out of the ISR now.</summary>
-    public bool IsWanted(TopicIdPartition id)
+    public bool ShouldLeaveIsr(TopicIdPartition id)
     {
         lock (_lock) return _replicas.GetValueOrDefault(id) is { IsWanted: true };
     }

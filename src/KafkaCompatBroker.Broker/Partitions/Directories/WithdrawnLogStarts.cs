@@ -55,7 +55,7 @@ internal sealed class WithdrawnLogStarts(PartitionHost host, IBrokerConnections 
             if (start < 0 || end < 0) continue;
             try
             {
-                partition.Follow(leaderEpoch, log => partition.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None);
+                partition.ChangeAsFollower(leaderEpoch, log => partition.IsWithdrawn ? DeleteBefore(log, start, end) : ErrorCode.None);
             }
             catch (Exception cause) when (cause is IOException or ObjectDisposedException)
             {

@@ -58,7 +58,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         }
 
         string? message = null;
-        ErrorCode error = Follow(
+        ErrorCode error = ChangeAsFollower(
             log =>
             {
                 log.Damage.Tombstones.Inspect(batches.Span, response.HighWatermark, nowMs);
@@ -82,7 +82,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// The same errors as <see cref="Append"/>; OFFSET_OUT_OF_RANGE if nothing was truncated although the leader reported a divergence.
     /// </returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => Follow(log =>
+    public ErrorCode TruncateTo(int epoch, long endOffset, long nowMs) => ChangeAsFollower(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         EpochStart own = log.OffsetForEpoch(epoch);
@@ -94,7 +94,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     /// <summary>Truncates or resets the log so that its end offset is within the leader's range of offsets.</summary>
     /// <returns>The same errors as <see cref="TruncateTo"/>.</returns>
     /// <exception cref="StorageException">The log directory has failed and is fenced now.</exception>
-    public ErrorCode TruncateToLeaderRange(long leaderStartOffset, long leaderEndOffset, long nowMs) => Follow(log =>
+    public ErrorCode TruncateToLeaderRange(long leaderStartOffset, long leaderEndOffset, long nowMs) => ChangeAsFollower(log =>
     {
         FollowerPosition before = new(log.LogStartOffset, log.LogEndOffset, log.LatestEpoch);
         long end = FollowerTruncation.EndInside(before, leaderStartOffset, leaderEndOffset, out bool truncatesFully);
@@ -135,7 +135,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
             }
 
             long end = start.Head?.NextOffset ?? start.LogStartOffset;
-            return Follow(Restart, new LeaderOffsets(end, start.LogStartOffset, CopiedBytes: 0)) == ErrorCode.None;
+            return ChangeAsFollower(Restart, new LeaderOffsets(end, start.LogStartOffset, CopiedBytes: 0)) == ErrorCode.None;
 
             ErrorCode Restart(PartitionLog log)
             {
@@ -151,8 +151,8 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
         }
     }
 
-    private ErrorCode Follow(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
-        Partition.Follow(LeaderEpoch, log => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log), leader);
+    private ErrorCode ChangeAsFollower(Func<PartitionLog, ErrorCode> change, LeaderOffsets? leader = null) =>
+        Partition.ChangeAsFollower(LeaderEpoch, log => _isRetired ? ErrorCode.FencedLeaderEpoch : change(log), leader);
 
     private static ErrorCode Append(PartitionLog log, ReadOnlyMemory<byte> batches, long leaderStartOffset, long nowMs, out string? reason)
     {

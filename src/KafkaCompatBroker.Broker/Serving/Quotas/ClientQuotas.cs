@@ -40,7 +40,7 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
         _usages.Where(entry => NowMs - entry.Value.LastUsedMs is >= 0 and < ForgottenAfterMs);
 
     /// <summary>Applies the quotas of the newest image and of every later one.</summary>
-    public void Follow(MetadataPublisher publisher) => publisher.Follow(TakeOver, (before, after, _) =>
+    public void SubscribeTo(MetadataPublisher publisher) => publisher.Subscribe(TakeOver, (before, after, _) =>
     {
         if (!ReferenceEquals(before.ClientQuotas, after.ClientQuotas)) TakeOver(after);
     });

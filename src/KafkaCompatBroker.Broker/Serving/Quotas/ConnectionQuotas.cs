@@ -18,7 +18,7 @@ public sealed class ConnectionQuotas(BrokerConfig config, MetadataPublisher publ
     private readonly Lock _changing = new();
     private volatile MetadataImage _newest = MetadataImage.Empty;
 
-    public void Start() => publisher.Follow(static _ => { }, (before, after, _) =>
+    public void Start() => publisher.Subscribe(static _ => { }, (before, after, _) =>
     {
         if (ReferenceEquals(before.Configs, after.Configs) && ReferenceEquals(before.ClientQuotas, after.ClientQuotas)) return;
         _newest = after;

@@ -144,7 +144,7 @@ internal sealed class BrokerProcess : Actor
         Logs.BeginRun(Epoch);
         while (_publisher.Image.Offset < Epoch) await SleepAsync(20);
         strays.SetAside(_publisher.Image);
-        Host.Follow(_publisher);
+        Host.SubscribeTo(_publisher);
         Faults.Start(_publisher);
         _hasReplicas = true;
         if (History.Swarm.FlipsBits || History.Swarm.LosesLogs) Spawn(new ReplicaRepairer(this).RunAsync);

@@ -1,11 +1,10 @@
-
 using KafkaCompatBroker.Broker.Timing;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>Shrinks the ISRs that have lagging followers, every half of replica.lag.time.max.ms.</summary>
-internal sealed class LagKeeper(PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
+internal sealed class IsrShrinker(PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
     : PeriodicWork(timers, time, logger)
 {
     protected override long IntervalMs => Math.Max(1, host.LagTimeMaxMs / 2);
