@@ -34,6 +34,7 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     private const long BackoffMsMax = 10_000;
 
     private (int LeaderEpoch, long SinceMs)? _handOver;
+    private int? _othersInSync;
     private long? _lackingSinceMs;
     private long? _unreadableSinceMs;
     private long _backoffMs = FirstBackoffMs;
@@ -46,6 +47,10 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     /// <param name="nowMs">The time.</param>
     public RepairAction Decide(int? ledEpoch, int othersInSync, int inSyncRequired, long nowMs)
     {
+        // Consumers may be waiting, and the replica that has returned may be the one that the repair has waited for.
+        if (othersInSync > _othersInSync) (_retryMs, _backoffMs) = (long.MinValue, FirstBackoffMs);
+        _othersInSync = othersInSync;
+
         // Only once, or replicas with the same damage would pass the leadership around; and not if producers would be refused for it.
         if (ledEpoch is { } epoch && othersInSync >= Math.Max(1, inSyncRequired))
         {
@@ -85,6 +90,7 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     public void BackOff(long nowMs)
     {
         _retryMs = nowMs + _backoffMs;
+        if (_lackingSinceMs + ConfirmationMs is { } confirmedMs && confirmedMs > nowMs) _retryMs = Math.Min(_retryMs, confirmedMs);
         _backoffMs = Math.Min(2 * _backoffMs, BackoffMsMax);
     }
 }

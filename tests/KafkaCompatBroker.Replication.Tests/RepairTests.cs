@@ -155,6 +155,20 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void After_a_long_wait_a_repair_goes_on_when_a_replica_returns_and_confirms_a_lack_without_backing_off()
+    {
+        RepairSchedule schedule = new(startedMs: 0, timeoutMs: -1);
+        Assert.Equal(RepairAction.Repair, schedule.Decide(null, othersInSync: 1, 1, nowMs: 0));
+        for (int attempt = 0; attempt < 10; attempt++) schedule.BackOff(nowMs: 0);
+        Assert.Equal(RepairAction.Wait, schedule.Decide(null, othersInSync: 1, 1, nowMs: 100));
+
+        Assert.Equal(RepairAction.Repair, schedule.Decide(null, othersInSync: 2, 1, nowMs: 100));
+        Assert.False(schedule.MayGiveUp(otherReplicas: 2, unavailable: 0, nowMs: 100));
+        for (int attempt = 0; attempt < 10; attempt++) schedule.BackOff(nowMs: 100);
+        Assert.Equal(RepairAction.Repair, schedule.Decide(null, othersInSync: 2, 1, nowMs: 3_100));
+    }
+
+    [Fact]
     public void A_leader_gives_up_leadership_once_and_only_if_producers_can_continue()
     {
         RepairSchedule schedule = new(startedMs: 0, timeoutMs: -1);
