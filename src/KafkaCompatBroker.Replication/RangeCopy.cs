@@ -35,6 +35,9 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
     /// <summary>The next offset that is needed.</summary>
     public long Offset => Math.Max(_copiedTo, replica.LogStartOffset);
 
+    /// <summary>Set if nothing is stored, so that the range may begin inside a batch.</summary>
+    public bool IsProbe { get; init; }
+
     /// <summary>Whether every offset was copied or given up.</summary>
     public bool IsDone => Offset >= nextOffset;
 
@@ -126,7 +129,7 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
             }
 
             _offered = batch.NextOffset;
-            if (batch.BaseOffset < _copiedTo || batch.NextOffset > nextOffset) break;
+            if ((batch.BaseOffset < _copiedTo && !IsProbe) || batch.NextOffset > nextOffset) break;
             if (!IsSameHistory(batch, response.HighWatermark)) return response.HighWatermark >= batch.NextOffset;
 
             // The cleaner may have removed an aborted transaction here, with its entry in the index: its records would look committed.

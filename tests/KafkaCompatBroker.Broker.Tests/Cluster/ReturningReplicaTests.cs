@@ -64,7 +64,9 @@ public sealed class ReturningReplicaTests
     private async Task WriteAsync(TestClient client, string key, byte[]? value)
     {
         RecordBatchBuilder batch = new(new());
-        batch.Append(_timestampMs += 10, Encoding.UTF8.GetBytes(key), value);
+
+        // With two records, the last offset of a segment lies inside a batch.
+        for (int count = 0; count < 2; count++) batch.Append(_timestampMs += 10, Encoding.UTF8.GetBytes(key), value);
         ProduceRequest request = new() { Acks = -1, TimeoutMs = 30_000 };
         request.TopicData = [new() { Name = Topic, PartitionData = [new() { Records = batch.Build() }] }];
         await UntilAsync(

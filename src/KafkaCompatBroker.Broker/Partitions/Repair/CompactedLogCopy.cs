@@ -53,7 +53,7 @@ internal sealed class CompactedLogCopy(Partition partition, PartitionLog log, Da
 
     private IEnumerable<RepairFetch> Fetch(int source, long firstOffset, long nextOffset, SegmentRepair? into)
     {
-        RangeCopy copy = new(firstOffset, nextOffset, local, [source]);
+        RangeCopy copy = new(firstOffset, nextOffset, local, [source]) { IsProbe = into is null };
         while (_hasAll && !copy.IsDone && copy.Source is not null)
         {
             RepairFetch fetch = new(source, partition, copy.Offset, readsCommitted: true);

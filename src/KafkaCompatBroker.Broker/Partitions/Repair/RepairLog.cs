@@ -13,12 +13,12 @@ internal static partial class RepairLog
         + "broker {BrokerId}, which may have compacted it differently")]
     public static partial void CopiedAnew(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
 
-    [LoggerMessage(288, LogLevel.Information, "Copied {Partition} anew from broker {BrokerId}: this replica was behind for longer than "
-        + "delete.retention.ms, and may have missed tombstones")]
+    [LoggerMessage(288, LogLevel.Information, "Copied {Partition} anew from broker {BrokerId}: its newest record here was older than "
+        + "delete.retention.ms, so it may have missed tombstones")]
     public static partial void CopiedAfterAbsence(ILogger logger, TopicPartition partition, int brokerId);
 
-    [LoggerMessage(289, LogLevel.Warning, "{Partition} may have erased keys below offset {Offset}: this replica was behind for longer than "
-        + "delete.retention.ms, and no other has the whole log. Erase such keys again")]
+    [LoggerMessage(289, LogLevel.Warning, "{Partition} may have erased keys below offset {Offset}, and could not be copied anew: a "
+        + "transaction stays open, or no replica in sync has the whole log. Run kafka-transactions.sh find-hanging; erase the keys again")]
     public static partial void MayHaveErasedKeys(ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(281, LogLevel.Error, "Offsets {FirstOffset} to {LastOffset} of {Partition} are lost: they were damaged and no replica "

@@ -24,7 +24,7 @@ internal sealed class ReplicaRepair(
     /// <summary>Damaged ranges that were wholly replaced by a good copy.</summary>
     public int RepairedCount { get; private set; }
 
-    public bool IsDone => partition.Log.Damage is { IsKnown: false, Tombstones.DoubtedEnd: null };
+    public bool IsDone => !partition.Log.Damage.NeedsRepair;
 
     /// <summary>Takes the step that is due. The enumeration throws the I/O exceptions of the log; see <see cref="Failed"/>.</summary>
     public IEnumerable<RepairFetch> Attempt()
@@ -32,7 +32,7 @@ internal sealed class ReplicaRepair(
         partition.Log.Damage.Investigate();
         ReplicaReport replica = partition.Report();
         int othersInSync = replica.Assignment.Isr.Count(member => member != brokerId);
-        int? ledEpoch = replica.IsLeader && replica.Log.Damage.IsKnown ? replica.Assignment.LeaderEpoch : null;
+        int? ledEpoch = replica.IsLeader ? replica.Assignment.LeaderEpoch : null;
         RepairAction action = IsDone ? RepairAction.Wait : _schedule.Decide(ledEpoch, othersInSync, replica.InSyncMin, time.MonotonicMs());
         if (action == RepairAction.HandOver)
         {
@@ -81,12 +81,11 @@ internal sealed class ReplicaRepair(
         PartitionLog log = replica.Log;
         int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
         if (log.Damage is not { IsKnown: false, Tombstones.DoubtedEnd: { } end }) yield break;
-        if (sources.Length == 0 || !replica.Assignment.Isr.Contains(brokerId)) yield break;
+        if (!replica.Assignment.Isr.Contains(brokerId)) yield break;
         CompactedLogCopy anew = new(partition, log, Describe(replica), time.GetUtcNow().ToUnixTimeMilliseconds());
         foreach (RepairFetch fetch in anew.Run(new(0, 0, end - 1, end), sources)) yield return fetch;
         if (anew.Source is { } source) RepairLog.CopiedAfterAbsence(logger, partition.Name, source);
-        else if (anew.MustRetry || anew.Unavailable.Count > 0) yield break;
-        else if (!_schedule.MayGiveUp(sources.Length, unavailable: 0, time.MonotonicMs())) yield break;
+        else if (!_schedule.HasCopyFailedForGood(time.MonotonicMs())) yield break;
         else RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
         log.Damage.Tombstones.Clear();
     }
