@@ -384,6 +384,9 @@ internal sealed class LogRecovery
     private long Recover(long[] baseOffsets, int first, long logStartOffset, long flushedEnd, RecoveredPrefix? prefix)
     {
         long start = baseOffsets[first];
+
+        // The check of a recovery state may have opened one of them.
+        foreach (Segment later in _segments.All[(first + 1)..]) later.Dispose();
         _segments.Replace(_segments.All[..(first + 1)].ToArray());
         RebuildBefore(start, logStartOffset);
         if (prefix is null) _stateFile.DeleteIfAbove(0);
