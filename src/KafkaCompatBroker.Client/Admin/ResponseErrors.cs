@@ -19,4 +19,9 @@ public sealed class ResponseErrors : IErrorCounts
     {
         if (_first.Code == ErrorCode.None) _first = (code, message);
     }
+
+    void IErrorCounts.AddSecondary(ErrorCode code)
+    {
+        // It does not mean that the request has failed.
+    }
 }

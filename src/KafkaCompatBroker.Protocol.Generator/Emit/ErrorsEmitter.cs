@@ -20,7 +20,7 @@ internal static class ErrorsEmitter
                 code.Line("none++;");
                 code.Close();
                 code.Open("else");
-                code.Line($"errors.Add({field.Name}, {MessageOf(item, field)});");
+                code.Line(CountOf(item, field));
                 code.Close();
                 code.Line();
             }
@@ -48,14 +48,18 @@ internal static class ErrorsEmitter
         return false;
     }
 
-    private static string MessageOf(StructSpec item, FieldSpec error)
+    private static string CountOf(StructSpec item, FieldSpec error) =>
+        error.Name != "ErrorCode" && HasField(item, "ErrorCode") ? $"errors.AddSecondary({error.Name});"
+        : $"errors.Add({error.Name}, {(HasField(item, "ErrorMessage") ? "ErrorMessage" : "null")});";
+
+    private static bool HasField(StructSpec item, string name)
     {
         foreach (FieldSpec field in item.Fields)
         {
-            if (error.Name == "ErrorCode" && field.Name == "ErrorMessage") return field.Name;
+            if (field.Name == name) return true;
         }
 
-        return "null";
+        return false;
     }
 
     private static void EmitPart(CodeWriter code, FieldSpec field)

@@ -60,4 +60,7 @@ public interface IErrorResponse : IMessage
 public interface IErrorCounts
 {
     void Add(ErrorCode code, string? message);
+
+    /// <summary>A further code beside a part's own, such as why the properties of a created topic are not returned.</summary>
+    void AddSecondary(ErrorCode code) => Add(code, null);
 }
