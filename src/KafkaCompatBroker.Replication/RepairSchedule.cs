@@ -89,7 +89,7 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     public bool IsUnreadableForGood(long nowMs)
         => nowMs - (_unreadableSinceMs ??= nowMs) >= (timeoutMs >= 0 ? Math.Min(timeoutMs, UnreadableMsMin) : UnreadableMsMin);
 
-    /// <summary>Call it when a log that may have missed tombstones could not be copied anew.</summary>
+    /// <summary>Call it before each attempt to copy a log that may have missed tombstones.</summary>
     public bool HasCopyFailedForGood(long nowMs) => nowMs - (_copyFailsSinceMs ??= nowMs) >= CopyFailsMsMax;
 
     /// <summary>An attempt has left damage behind.</summary>

@@ -17,8 +17,8 @@ internal static partial class RepairLog
         + "delete.retention.ms, so it may have missed tombstones")]
     public static partial void CopiedAfterAbsence(ILogger logger, TopicPartition partition, int brokerId);
 
-    [LoggerMessage(289, LogLevel.Warning, "{Partition} may have erased keys below offset {Offset}, and could not be copied anew: a "
-        + "transaction stays open, or no replica in sync has the whole log. Run kafka-transactions.sh find-hanging; erase the keys again")]
+    [LoggerMessage(289, LogLevel.Warning, "{Partition} may still hold deleted keys below offset {Offset}, and could not be copied anew. "
+        + "Look for a full disk, a hanging transaction or a replica that is down, and write the tombstones again")]
     public static partial void MayHaveErasedKeys(ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(281, LogLevel.Error, "Offsets {FirstOffset} to {LastOffset} of {Partition} are lost: they were damaged and no replica "

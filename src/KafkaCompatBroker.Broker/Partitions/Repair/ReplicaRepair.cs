@@ -79,14 +79,22 @@ internal sealed class ReplicaRepair(
     private IEnumerable<RepairFetch> DropErasedKeys(ReplicaReport replica)
     {
         PartitionLog log = replica.Log;
-        int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
         if (log.Damage is not { IsKnown: false, Tombstones.DoubtedEnd: { } end }) yield break;
         if (!replica.Assignment.Isr.Contains(brokerId)) yield break;
+
+        // Checked before the attempt, which throws on a full disk. The cleaner must not wait for ever then.
+        if (_schedule.HasCopyFailedForGood(time.MonotonicMs()))
+        {
+            RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
+            log.Damage.Tombstones.Clear();
+            yield break;
+        }
+
+        int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
         CompactedLogCopy anew = new(partition, log, Describe(replica), time.GetUtcNow().ToUnixTimeMilliseconds());
         foreach (RepairFetch fetch in anew.Run(new(0, 0, end - 1, end), sources)) yield return fetch;
-        if (anew.Source is { } source) RepairLog.CopiedAfterAbsence(logger, partition.Name, source);
-        else if (!_schedule.HasCopyFailedForGood(time.MonotonicMs())) yield break;
-        else RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
+        if (anew.Source is not { } source) yield break;
+        RepairLog.CopiedAfterAbsence(logger, partition.Name, source);
         log.Damage.Tombstones.Clear();
     }
 
