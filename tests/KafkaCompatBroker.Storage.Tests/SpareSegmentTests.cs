@@ -144,10 +144,12 @@ public sealed class SpareSegmentTests : IDisposable
 
     private sealed class PreallocationFactAttribute : FactAttribute
     {
+        private const string Unsupported = "Segments are preallocated only on ext4 and XFS, and this clone is on another file system.";
+
         public PreallocationFactAttribute()
         {
             string path = Path.Combine(AppContext.BaseDirectory, $"spare-{Guid.NewGuid():N}");
-            if (!TestFileStores.Open(AppContext.BaseDirectory).TryPreallocate(path, 1)) Skip = "Needs a clone on ext4 or XFS.";
+            if (!TestFileStores.Open(AppContext.BaseDirectory).TryPreallocate(path, 1)) Skip = Unsupported;
             File.Delete(path);
         }
     }

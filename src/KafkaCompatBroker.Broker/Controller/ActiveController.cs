@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -50,6 +51,5 @@ public sealed class ActiveController(
     /// <summary>Sends DescribeQuorum to the quorum leader, which is another node.</summary>
     /// <exception cref="TimeoutException">There is no leader, or it could not be reached.</exception>
     public Task<DescribeQuorumResponse> DescribeQuorumAsync() => requests.CallAsync<DescribeQuorumRequest, DescribeQuorumResponse>(
-        static () => new() { Topics = [new() { TopicName = TopicName.ClusterMetadata, Partitions = [new()] }] },
-        null, static response => response.ErrorCode, heartbeatTimeout, CancellationToken.None);
+        PartitionRequests.DescribeQuorum, null, static response => response.ErrorCode, heartbeatTimeout, CancellationToken.None);
 }

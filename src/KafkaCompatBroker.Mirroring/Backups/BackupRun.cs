@@ -50,6 +50,8 @@ public sealed class BackupRun(ICluster cluster, IBackupStore store, CopyReport r
         {
             // A comparison takes as long as the first pass, so one after each pass would let the source run ahead again.
             if (!pass.NeedsAnotherPass || passes == PassesMax) point = pass.CompareKeys(point);
+
+            // An erased key that the comparison has found needs another pass.
             if (!pass.NeedsAnotherPass || passes == PassesMax) break;
             read = ReadPoint(pattern, afterMs, point, previous);
             point = pass.Run(read, point);

@@ -64,7 +64,7 @@ public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
     /// <summary>Set by the command when the copy has first had all of a point.</summary>
     public bool HasCaughtUp { get; set; }
 
-    /// <summary>Whether another command may have passed gaps in that way, so that what it has appended needs a comparison too.</summary>
+    /// <summary>Whether another command may have passed gaps without comparing keys, so that its appends need a comparison.</summary>
     public bool ChecksOtherAppends { get; set; }
 
     /// <summary>Whether the copy has passed a gap that may have hidden a tombstone, and no comparison has covered it.</summary>

@@ -149,7 +149,7 @@ public sealed class LogDamage
 
     /// <summary>
     /// The segments that end at or below the last stable offset, to copy a compacted log anew. The damaged ones come last, so that a copy
-    /// which is interrupted begins again. A damaged or doubted active segment is closed first.
+    /// which is interrupted begins again. An active segment that needs the copy is closed first.
     /// </summary>
     /// <exception cref="IOException">There is no room for a new segment.</exception>
     public List<LocalSegment> ListStableSegments(long nowMs)

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -13,7 +14,7 @@ namespace KafkaCompatBroker.Tools.Groups;
 internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, GivenOptions Given, string Kind)
 {
     public const string Consumer = "consumer";
-    public const string Share = "share";
+    public const string Share = GroupDescription.Share;
     public const string Streams = "streams";
 
     public static readonly string[] Actions = ["list", "describe", "delete", "reset-offsets", "delete-offsets"];

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 
 namespace KafkaCompatBroker.WebConsole.Cluster;
@@ -11,7 +12,7 @@ internal sealed record GroupPosition(LedPartition Partition, long Committed, Off
 /// <summary>A group as its coordinator lists it, with its offsets in the topics that the user may describe.</summary>
 internal sealed record GroupSummary(string Name, string Type, string State, int Coordinator, IReadOnlyList<GroupPosition> Positions)
 {
-    public const string Share = "share";
+    public const string Share = GroupDescription.Share;
 
     public long? Lag { get; } = Positions.Count == 0 ? null : Positions.Total(static position => position.Lag);
 
