@@ -39,6 +39,9 @@ public sealed class CopyHistoryTests(ITestOutputHelper output)
     [Fact]
     public void A_key_erased_during_the_first_copy_stays_erased() => Assert.Null(CopySimulator.FirstViolation(116_056, 116_057));
 
+    [Fact]
+    public void An_incomplete_partition_that_was_copied_anew_skips_no_work() => Assert.Null(CopySimulator.FirstViolation(126_183, 126_184));
+
     [Theory]
     [MemberData(nameof(Names))]
     public void A_bug_in_a_decision_is_caught(string name)

@@ -42,6 +42,10 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
 
     /// <summary>Whether a topic has all that an earlier point needs of it. A point that does not know it was made before it.</summary>
     private static bool Had(Point earlier, PointTopic topic) => earlier.Topics.FirstOrDefault(each => each.Name == topic.Name) is { } then
-        ? then.IsComplete() && then.Partitions.Zip(topic.Partitions).All(static each => each.First.End <= each.Second.End)
+        ? then.IsComplete() && then.Partitions.Zip(topic.Partitions).All(static each => Covers(each.Second, each.First))
         : earlier.FormerTopics?.Any(former => former.IsLeftOut && former.Name == topic.Name) != true;
+
+    // A partition that was copied anew may begin after records that were purged during the backup, whose results the point lacks too.
+    private static bool Covers(PointPartition restored, PointPartition earlier) =>
+        earlier.End <= restored.End && !(restored is { IsReplaced: true, Problem: not null } && restored.Start > earlier.Start);
 }
