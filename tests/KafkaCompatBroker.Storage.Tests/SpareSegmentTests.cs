@@ -144,7 +144,7 @@ public sealed class SpareSegmentTests : IDisposable
 
     private sealed class PreallocationFactAttribute : FactAttribute
     {
-        private const string Unsupported = "Segments are preallocated only on ext4 and XFS, and this clone is on another file system.";
+        private const string Unsupported = "Segments are preallocated only on ext4 and XFS, and not under the file rules of Windows.";
 
         public PreallocationFactAttribute()
         {
