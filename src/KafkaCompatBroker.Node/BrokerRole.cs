@@ -93,7 +93,6 @@ internal sealed class BrokerRole
         MetadataPublisher publisher = cluster.Publisher;
         _strays = new(NodeId, directories.Logs);
         publisher.Subscribe(_strays.Observe);
-        IsrShrinker isrShrinker = new(host, node.Timers, node.Time, node.Logger);
         node.Services.Add(StartPhase.Bound, BrokerMetrics(groups, cluster, peers));
         node.Services.Add(StartPhase.LogsOpen,
         [
@@ -106,7 +105,7 @@ internal sealed class BrokerRole
             },
             .. RepairServices(peers, replicaLogger),
             .. TieringServices.Compose(node, directories, host, cluster, creation, peers),
-            NodeService.Of("ISR expiration", isrShrinker.Start, isrShrinker.Stop),
+            Periodic("ISR expiration", Math.Max(1, host.LagTimeMaxMs / 2), ShrinkIsrs),
             NodeService.Of("groups", () => groups.SubscribeTo(publisher), groups.Stop),
             NodeService.Of("share groups", () => shares.SubscribeTo(publisher), shares.Stop),
             NodeService.Of("transactions", () => transactions.SubscribeTo(publisher), transactions.Stop),
@@ -222,8 +221,7 @@ internal sealed class BrokerRole
         LogStore logs = _directories.Logs;
         foreach (LogDirectory directory in logs.Directories)
         {
-            LogKeeper keeper = new(logs, directory, _host, _node.Timers, _node.Time, _node.Logger);
-            yield return NodeService.Of("log housekeeping", keeper.Start, keeper.Stop);
+            yield return Periodic("log housekeeping", LogKeeper.IntervalMs, new LogKeeper(logs, directory, _host).Run);
         }
 
         // The cleaner stops when the logs are closed.
@@ -236,14 +234,29 @@ internal sealed class BrokerRole
     private NodeService[] RepairServices(PeerListener listener, ILogger logger)
     {
         LogStore logs = _directories.Logs;
-        LogScrubs scrubs = new(logs, _node.Config, _node.Timers, _node.Time, logger);
+        LogScrubs scrubs = new(logs, _node.Config, _node.Time);
         PeerConnections peers = new(listener, $"broker-{NodeId}-repair", () => _host.Image);
         ReplicaRepairs repairs = new(_host, logs, peers, _node.Config.Damage.RepairTimeoutMs, _node.Time, logger);
         return
         [
             NodeService.Of("repairs", repairs.Start, repairs.Dispose) with { Metrics = [new DamageMetrics(logs, scrubs, repairs)] },
-            NodeService.Of("scrub", scrubs.Start, scrubs.Dispose),
+            NodeService.Of("scrub", static () => { }, scrubs.Dispose),
+            Periodic("scrub schedule", scrubs.IntervalMs, _ => scrubs.Run()),
         ];
+    }
+
+    private NodeService Periodic(string name, long intervalMs, Action<long> run)
+    {
+        TimeSpan interval = Deadlines.Wait(intervalMs);
+        RepeatedWork work = RepeatedWork.Every(
+            interval, () => run(_node.Time.GetUtcNow().ToUnixTimeMilliseconds()),
+            cause => BrokerLog.PeriodicWorkFailed(_node.Logger, cause, name), _node.Time);
+        return new(name, () => work.Start(interval), work.StopAsync);
+    }
+
+    private void ShrinkIsrs(long nowMs)
+    {
+        foreach (Partition partition in _host.Partitions) partition.MaybeShrinkIsr(nowMs);
     }
 
     private void CompleteIfAlive(Completion alive, MetadataImage image)

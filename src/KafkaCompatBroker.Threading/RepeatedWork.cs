@@ -2,7 +2,7 @@ namespace KafkaCompatBroker.Threading;
 
 /// <summary>Repeats asynchronous work for as long as it is needed. Rounds never overlap, and otherwise there is no timer.</summary>
 /// <param name="isNeeded">Asked before each round, under a lock. Call <see cref="Start"/> after it has become true.</param>
-/// <param name="roundAsync">Does one round and returns the pause before the next. It must handle its own failures.</param>
+/// <param name="roundAsync">Does one round and returns the pause before the next. Without <see cref="Failed"/>, it must not throw.</param>
 /// <param name="time">The clock.</param>
 public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Task<TimeSpan>> roundAsync, TimeProvider time)
 {
@@ -11,20 +11,46 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stopping = new();
-    private TaskCompletionSource _hurried = new();
+
+    // Completes when the current pause ends, or during a round the next one.
+    private TaskCompletionSource _pauseEnd = new();
     private Task? _running;
     private bool _isHurried;
     private bool _isStopped;
 
-    /// <summary>Starts work on another thread than the caller's. A simulation, which has one thread, makes it a later event.</summary>
-    public Func<Func<Task>, Task> Run { get; init; } = static work => Workers.Run(work);
+    /// <summary>Starts work in place of a worker. A simulation, which has one thread, makes it a later event.</summary>
+    public Func<Func<Task>, Task>? Run { get; init; }
+
+    /// <summary>Takes the exception of a round, and returns the pause before the next.</summary>
+    public Func<Exception, TimeSpan>? Failed { get; init; }
+
+    /// <summary>Work that is always needed and may block. A failure is reported, and repeated failures back off.</summary>
+    public static RepeatedWork Every(
+        TimeSpan interval, Action round, Action<Exception> report, TimeProvider time, Func<Func<Task>, Task>? run = null)
+    {
+        RetryPause backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
+        return new(static () => true, RoundAsync, time) { Failed = BackOff, Run = run };
+
+        Task<TimeSpan> RoundAsync(CancellationToken _)
+        {
+            round();
+            backoff.Reset();
+            return Task.FromResult(interval);
+        }
+
+        TimeSpan BackOff(Exception cause)
+        {
+            report(cause);
+            return TimeSpan.FromTicks(Math.Max(interval.Ticks, backoff.Next().Ticks));
+        }
+    }
 
     /// <summary>Begins the rounds after a pause, unless they are running.</summary>
     public void Start(TimeSpan firstPause = default)
     {
         lock (_lock)
         {
-            if (!_isStopped) _running ??= Run(() => RepeatAsync(firstPause, _stopping.Token));
+            if (!_isStopped) _running ??= RunApart(() => RepeatAsync(firstPause, _stopping.Token));
         }
     }
 
@@ -35,8 +61,8 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
         {
             if (_isHurried) return;
             _isHurried = true;
-            TaskCompletionSource hurried = _hurried;
-            _ = Run(() => Task.FromResult(hurried.TrySetResult()));
+            TaskCompletionSource pauseEnd = _pauseEnd;
+            _ = RunApart(() => Task.FromResult(pauseEnd.TrySetResult()));
         }
     }
 
@@ -54,21 +80,39 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
         await running.SuppressThrowing();
     }
 
+    private Task RunApart(Func<Task> work) => Run?.Invoke(work) ?? Workers.Run(work);
+
     private async Task RepeatAsync(TimeSpan pause, CancellationToken token)
     {
         while (true)
         {
-            await _hurried.Task.WaitAsync(pause < PauseMax ? pause : PauseMax, time, token).SuppressThrowing();
+            await PauseAsync(pause < PauseMax ? pause : PauseMax, token).WithoutHostPool();
             if (!BeginRound()) return;
-            pause = await roundAsync(token).WithoutHostPool();
+            try
+            {
+                pause = await roundAsync(token).WithoutHostPool();
+            }
+            catch (Exception cause) when (Failed is not null)
+            {
+                pause = Failed(cause);
+            }
         }
+    }
+
+    // A wait with a timeout would end every pause with an exception and its stack trace.
+    private async Task PauseAsync(TimeSpan pause, CancellationToken token)
+    {
+        TaskCompletionSource end = _pauseEnd;
+        if (pause == TimeSpan.Zero || end.Task.IsCompleted) return;
+        using ITimer timer = time.CreateTimer(_ => end.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
+        await end.Task.WaitAsync(token).SuppressThrowing();
     }
 
     private bool BeginRound()
     {
         lock (_lock)
         {
-            if (_isHurried) (_isHurried, _hurried) = (false, new());
+            (_isHurried, _pauseEnd) = (false, new());
             if (!_isStopped && isNeeded()) return true;
             _running = null;
             return false;

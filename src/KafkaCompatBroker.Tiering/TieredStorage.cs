@@ -20,12 +20,11 @@ public sealed class TieredStorage : IAsyncDisposable
     private readonly UpkeepServices _services;
     private readonly DownloadCache _cache;
     private readonly DeletedTopics _deletedTopics;
-    private readonly RecurringWork _topicDeletion;
+    private readonly TieringTask _topicDeletion;
     private readonly UnownedObjects _unowned;
-    private readonly RecurringWork _unownedSearch;
+    private readonly TieringTask _unownedSearch;
     private readonly ConcurrentDictionary<IHostedReplica, TieredPartition> _partitions = new();
-    private readonly Lock _ticking = new();
-    private readonly ITimer _timer;
+    private readonly RepeatedWork _rounds;
     private TieredPartition[] _inOrder = [];
     private long _refreshDueMs;
     private int _hasChanged = 1;
@@ -41,13 +40,13 @@ public sealed class TieredStorage : IAsyncDisposable
         StoreMarker marker = new(context, metadata);
         _services = new UpkeepServices(context, metadata, marker, new LogRestore(context, metadata, marker, _stopping.Token));
         _deletedTopics = new DeletedTopics(_services);
-        _topicDeletion = new RecurringWork(
-            context, "delete the remote segments of deleted topics", new TopicPartition(RemoteLogRecords.Topic, 0),
-                _deletedTopics.RunAsync);
+        TopicPartition all = new(RemoteLogRecords.Topic, 0);
+        _topicDeletion = new(context, "delete the remote segments of deleted topics", all, _deletedTopics.RunAsync);
         _unowned = new UnownedObjects(context, marker);
-        _unownedSearch = new RecurringWork(
-            context, "search for objects of unknown topics", new TopicPartition(RemoteLogRecords.Topic, 0), _unowned.RunAsync);
-        _timer = context.Time.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _unownedSearch = new(context, "search for objects of unknown topics", all, _unowned.RunAsync);
+        TimeSpan tick = TimeSpan.FromMilliseconds(Math.Min(context.Options.IntervalMs, TickMsMax));
+        _rounds = RepeatedWork.Every(
+            tick, Tick, cause => TieringLog.Unexpected(context.Logger, cause, "start tasks", all), context.Time, context.Run);
     }
 
     public RemoteReads Reads { get; }
@@ -88,24 +87,19 @@ public sealed class TieredStorage : IAsyncDisposable
         }
 
         Volatile.Write(ref _hasChanged, 1);
-        _timer.Change(TimeSpan.Zero, TimeSpan.FromMilliseconds(Math.Min(_context.Options.IntervalMs, TickMsMax)));
+        _rounds.Hurry();
+        _rounds.Start();
     }
 
     /// <summary>Ends all work without waiting for the store. The next leader repeats or removes what was interrupted.</summary>
     public async ValueTask DisposeAsync()
     {
-        Task stopped;
-        lock (_ticking)
-        {
-            _timer.Dispose();
-            _stopping.Cancel();
-            _topicDeletion.Cancel();
-            _unownedSearch.Cancel();
-            stopped = Task.WhenAll(
-                [_topicDeletion.Running, _unownedSearch.Running, .. _inOrder.Select(static partition => partition.StopAsync())]);
-        }
-
-        await stopped.WithoutHostPool();
+        await _rounds.StopAsync().WithoutHostPool();
+        _stopping.Cancel();
+        _topicDeletion.Cancel();
+        _unownedSearch.Cancel();
+        await Task.WhenAll([_topicDeletion.Running, _unownedSearch.Running, .. _inOrder.Select(static each => each.StopAsync())])
+            .WithoutHostPool();
 
         // The work may end on a thread of a log directory, which must not be the one that closes the directory.
         await Workers.Switch();
@@ -113,20 +107,12 @@ public sealed class TieredStorage : IAsyncDisposable
 
     private void Tick()
     {
-        if (!_ticking.TryEnter()) return;
-        try
-        {
-            // A broker that is starting or stopping would only find metadata partitions without a leader.
-            if (_stopping.IsCancellationRequested || !_context.Host.Image.IsActive(_context.Host.BrokerId)) return;
-            if (Interlocked.Exchange(ref _hasChanged, 0) == 1 || _context.MonotonicMs >= _refreshDueMs) Refresh();
-            foreach (TieredPartition partition in _inOrder) partition.Tick();
-            _topicDeletion.StartIfDue();
-            _unownedSearch.StartIfDue();
-        }
-        finally
-        {
-            _ticking.Exit();
-        }
+        // A broker that is starting or stopping would only find metadata partitions without a leader.
+        if (!_context.Host.Image.IsActive(_context.Host.BrokerId)) return;
+        if (Interlocked.Exchange(ref _hasChanged, 0) == 1 || _context.MonotonicMs >= _refreshDueMs) Refresh();
+        foreach (TieredPartition partition in _inOrder) partition.Tick();
+        _topicDeletion.StartIfDue();
+        _unownedSearch.StartIfDue();
     }
 
     // Also runs without a change of the metadata, for replicas that could not be opened at first.

@@ -11,6 +11,9 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
 {
     public TieringCounts Counts { get; } = new();
 
+    /// <summary>For simulations: see <see cref="RepeatedWork.Run"/>.</summary>
+    public Func<Func<Task>, Task>? Run { get; init; }
+
     internal FailureReports Failures { get; } = new(Logger);
 
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -40,6 +40,27 @@ public sealed class RepeatedWorkTests
         Assert.Equal(2, _rounds);
     }
 
+    [Fact]
+    public async Task Failed_work_is_reported_and_retried()
+    {
+        List<Exception> reported = [];
+        RepeatedWork work = RepeatedWork.Every(
+            TimeSpan.FromMilliseconds(1), () => Assert.NotEqual(1, Interlocked.Increment(ref _rounds)), reported.Add, TimeProvider.System);
+        work.Start();
+        await UntilAsync(() => Volatile.Read(ref _rounds) > 1);
+        await work.StopAsync();
+        Assert.Single(reported);
+    }
+
+    [Fact]
+    public void Backoff_grows_until_it_is_reset()
+    {
+        RetryPause pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(5));
+        Assert.Equal([1, 2, 4, 5, 5], Enumerable.Range(0, 5).Select(_ => pause.Next().TotalSeconds));
+        pause.Reset();
+        Assert.Equal(1, pause.Next().TotalSeconds);
+    }
+
     private Func<CancellationToken, Task<TimeSpan>> Round(TimeSpan pause) => _ =>
     {
         Interlocked.Increment(ref _rounds);

@@ -53,23 +53,22 @@ internal sealed class PeriodicControllerTasks
         void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, int writesMax = WritesMax)
         {
             TimeSpan interval = Deadlines.Wait(intervalMs);
-            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time), interval));
+            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time) { Failed = Report }, interval));
 
             async Task<TimeSpan> RunAsync(CancellationToken stopping)
             {
-                try
+                for (int writes = 0; writes < writesMax && controller.IsActive && !stopping.IsCancellationRequested; writes++)
                 {
-                    for (int writes = 0; writes < writesMax && controller.IsActive && !stopping.IsCancellationRequested; writes++)
-                    {
-                        if (!await WriteAsync(controller, due).WithoutHostPool()) break;
-                    }
-                }
-                catch (Exception cause) when (cause is not OutOfMemoryException)
-                {
-                    // Leadership was lost, or the error is unexpected. The next run retries.
-                    BrokerLog.ControllerTaskFailed(logger, cause.Message);
+                    if (!await WriteAsync(controller, due).WithoutHostPool()) break;
                 }
 
+                return interval;
+            }
+
+            TimeSpan Report(Exception cause)
+            {
+                // Leadership was lost, or the error is unexpected. The next run retries.
+                BrokerLog.ControllerTaskFailed(logger, cause.Message);
                 return interval;
             }
         }

@@ -1,31 +1,21 @@
-using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Threading;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
 /// <summary>Runs the periodic tasks of one directory's logs once a second, and retries opening offline replicas.</summary>
-internal sealed class LogKeeper(
-    LogStore logs, LogDirectory directory, PartitionHost host, TimerQueue timers, TimeProvider time, ILogger logger)
-    : PeriodicWork(timers, time, logger)
+internal sealed class LogKeeper(LogStore logs, LogDirectory directory, PartitionHost host)
 {
     private readonly RetryPause _pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
     private double _backoffSeconds;
 
-    protected override long IntervalMs => 1000;
+    public static long IntervalMs => 1000;
 
-    protected override void Run(long nowMs)
+    public void Run(long nowMs)
     {
         logs.Tick(directory, nowMs);
         if (--_backoffSeconds > 0) return;
-        if (host.OpenOffline())
-        {
-            _pause.Reset();
-        }
-        else
-        {
-            _backoffSeconds = _pause.Next().TotalSeconds;
-        }
+        if (host.OpenOffline()) _pause.Reset();
+        else _backoffSeconds = _pause.Next().TotalSeconds;
     }
 }

@@ -16,8 +16,8 @@ internal sealed class TieredPartition
 {
     private readonly UpkeepServices _services;
     private readonly IHostedReplica _replica;
-    private readonly RecurringWork _copying;
-    private readonly RecurringWork _expiring;
+    private readonly TieringTask _copying;
+    private readonly TieringTask _expiring;
     private (PartitionLog? Log, ReplicaRole Role, bool IsTiered, bool IsCopyDisabled) _seen;
     private int _seenTruncations;
     private bool _inheritsCompaction;
@@ -27,8 +27,8 @@ internal sealed class TieredPartition
     {
         _services = services;
         _replica = replica;
-        _copying = new RecurringWork(services.Context, "copy segments", Name, CopyAsync);
-        _expiring = new RecurringWork(services.Context, SegmentDeleter.Work, Name, ExpireAsync);
+        _copying = new TieringTask(services.Context, "copy segments", Name, CopyAsync);
+        _expiring = new TieringTask(services.Context, SegmentDeleter.Work, Name, ExpireAsync);
     }
 
     public TopicPartition Name => _replica.Log.TopicPartition;

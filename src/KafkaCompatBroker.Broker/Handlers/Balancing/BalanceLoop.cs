@@ -25,21 +25,13 @@ internal sealed class BalanceLoop
     public BalanceLoop(ClusterView cluster, Func<CancellationToken, Task<TimeSpan>> runAsync, TimeProvider time, ILogger logger)
     {
         _cluster = cluster;
-        _rounds = new RepeatedWork(() => _isInUse, TryRunAsync, time);
+        _rounds = new RepeatedWork(() => _isInUse, token => runAsync(token).WaitAsync(token), time) { Failed = Report };
 
-        async Task<TimeSpan> TryRunAsync(CancellationToken token)
+        TimeSpan Report(Exception cause)
         {
-            try
-            {
-                return await runAsync(token).WaitAsync(token).WithoutHostPool();
-            }
-            catch (Exception cause) when (cause is not OutOfMemoryException)
-            {
-                // A change of the active controller is expected; the next round finds the new one.
-                bool isExpected = cause is NotLeaderException or TimeoutException or OperationCanceledException;
-                if (!isExpected) BalancerLog.RoundFailed(logger, cause);
-                return FailurePause;
-            }
+            // A change of the active controller is expected; the next round finds the new one.
+            if (cause is not (NotLeaderException or TimeoutException or OperationCanceledException)) BalancerLog.RoundFailed(logger, cause);
+            return FailurePause;
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class DiskFaultDriver : IDisposable
     private readonly IActiveController _controller;
     private readonly Func<long> _brokerEpoch;
     private readonly TimeProvider _time;
-    private readonly Func<Func<Task>, Task> _run;
+    private readonly Func<Func<Task>, Task>? _run;
     private readonly ReplicaReports _observer;
     private readonly RepeatedWork _reports;
     private readonly RepeatedWork _assignments;
@@ -41,7 +41,7 @@ internal sealed class DiskFaultDriver : IDisposable
         Func<Func<Task>, Task>? run = null)
     {
         (_host, _logs, _controller, _brokerEpoch, _time) = (host, logs, controller, brokerEpoch, time);
-        _run = run ?? (static work => Workers.Run(work));
+        _run = run;
         _observer = new(host, logs);
         _requests = new(host.BrokerId, _observer.DirectoryOf);
         _reports = new(() => _mayReport, ReportAsync, time) { Run = _run };

@@ -1,14 +1,11 @@
-using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Scrubbing;
-using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>Starts the scrub of each log directory when it is due.</summary>
-internal sealed class LogScrubs(LogStore logs, BrokerConfig config, TimerQueue timers, TimeProvider time, ILogger logger)
-    : PeriodicWork(timers, time, logger), IDisposable
+internal sealed class LogScrubs(LogStore logs, BrokerConfig config, TimeProvider time) : IDisposable
 {
     private const long IntervalMsMax = 60_000;
 
@@ -20,15 +17,14 @@ internal sealed class LogScrubs(LogStore logs, BrokerConfig config, TimerQueue t
            select new DirectoryScrub(logs, directory, new(config.Damage.ScrubPeriodMs, config.Damage.ScrubBytesPerSecondMax), time),
     ];
 
-    protected override long IntervalMs { get; } = Math.Clamp(config.Damage.ScrubPeriodMs, 100, IntervalMsMax);
+    public long IntervalMs { get; } = Math.Clamp(config.Damage.ScrubPeriodMs, 100, IntervalMsMax);
 
     public void Dispose()
     {
-        Stop();
         foreach (DirectoryScrub scrub in Directories) scrub.Dispose();
     }
 
-    protected override void Run(long nowMs)
+    public void Run()
     {
         foreach (DirectoryScrub scrub in Directories) scrub.Tick();
     }

@@ -3,12 +3,11 @@ using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
-/// <summary>One kind of background work for one partition. Runs never overlap, and a failed one is retried with a growing pause.</summary>
-/// <param name="context">The clock and the log of failures.</param>
-/// <param name="name">What it does, for the log.</param>
-/// <param name="partition">The partition.</param>
-/// <param name="run">Does the work.</param>
-internal sealed class RecurringWork(TieringContext context, string name, TopicPartition partition, Func<CancellationToken, Task> run)
+/// <summary>
+/// One kind of background work for one partition: when it is due, and how its last run ended. It has no timer, because a broker has
+/// thousands of them: the rounds of <see cref="TieredStorage"/> start those that are due. A failed run is retried with a growing pause.
+/// </summary>
+internal sealed class TieringTask(TieringContext context, string name, TopicPartition partition, Func<CancellationToken, Task> run)
 {
     private readonly RetryPause _pause = new(TimeSpan.FromMilliseconds(100), IntervalOf(context));
 
