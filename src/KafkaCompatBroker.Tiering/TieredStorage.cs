@@ -71,7 +71,7 @@ public sealed class TieredStorage : IAsyncDisposable
             await feed.CatchUpAsync(_stopping.Token).WaitAsync(TimeSpan.FromSeconds(2), _context.Time).WithoutHostPool();
             return feed.Query(id, static segments => segments.CopiedBytes);
         }
-        catch (Exception cause) when (cause is OperationCanceledException || FailureReports.IsExpected(cause))
+        catch (Exception cause) when (cause is OperationCanceledException || TieringContext.IsExpected(cause))
         {
             return null;
         }

@@ -1,7 +1,11 @@
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Segments;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering.Catalog;
+using KafkaCompatBroker.Tiering.Metadata;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Tiering;
@@ -14,11 +18,29 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     /// <summary>For simulations: see <see cref="RepeatedWork.Run"/>.</summary>
     public Func<Func<Task>, Task>? Run { get; init; }
 
-    internal FailureReports Failures { get; } = new(Logger);
+    /// <summary>An outage is logged once, however many partitions and retries it affects, and so is its end.</summary>
+    internal RepeatedFailures Failures { get; } = new(Time, intervalMs: long.MaxValue);
 
     internal long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     internal long MonotonicMs => Time.MonotonicMs();
+
+    /// <summary>Whether a store, a disk or another broker caused the exception, rather than a bug.</summary>
+    internal static bool IsExpected(Exception cause) =>
+        RequestFailures.IsNoResponse(cause) || cause is UnauthorizedAccessException or RecordFormatException;
+
+    internal void Failed(string work, TopicPartition partition, Exception cause)
+    {
+        if (cause is OperationCanceledException or MetadataUnavailableException { IsBrief: true }) return;
+        if (!Failures.ShouldLog(work, $"{cause.GetType()} {(cause as ObjectStoreException)?.Error}", partition)) return;
+        if (IsExpected(cause)) TieringLog.Failed(Logger, work, partition, cause.Message);
+        else TieringLog.Unexpected(Logger, cause, work, partition);
+    }
+
+    internal void Succeeded(string work, TopicPartition partition)
+    {
+        if (Failures.Forget(partition, work)) TieringLog.Recovered(Logger, work);
+    }
 
     /// <summary>Whether the store has a segment's log to its last byte. The result is noted in the segment.</summary>
     internal async Task<bool> IsStoredAsync(RemoteSegmentKey key, RemoteSegment segment, CancellationToken cancellation)

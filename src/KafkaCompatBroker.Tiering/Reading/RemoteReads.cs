@@ -94,11 +94,11 @@ public sealed class RemoteReads
         if (reading.IsCanceled) return (ErrorCode.RequestTimedOut, default);
         if (cause is null)
         {
-            _context.Failures.Succeeded(Work, log.TopicPartition);
+            _context.Succeeded(Work, log.TopicPartition);
             return (ErrorCode.None, reading.Result);
         }
 
-        _context.Failures.Failed(Work, log.TopicPartition, cause);
+        _context.Failed(Work, log.TopicPartition, cause);
         return (ErrorOf(cause), default);
     }
 

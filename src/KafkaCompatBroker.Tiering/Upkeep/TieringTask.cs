@@ -37,8 +37,8 @@ internal sealed class TieringTask(TieringContext context, string name, TopicPart
         Task work = run(cancellation);
         await work.SuppressThrowing();
         Exception? cause = work.Exception?.InnerException;
-        if (cause is not null) context.Failures.Failed(name, partition, cause);
-        else if (work.IsCompletedSuccessfully) context.Failures.Succeeded(name, partition);
+        if (cause is not null) context.Failed(name, partition, cause);
+        else if (work.IsCompletedSuccessfully) context.Succeeded(name, partition);
         LastError = cause is OperationCanceledException or Metadata.MetadataUnavailableException { IsBrief: true } ? null : cause?.Message;
         if (work.IsCompletedSuccessfully) _pause.Reset();
         _dueMs = context.MonotonicMs + (long)(work.IsCompletedSuccessfully ? IntervalOf(context) : _pause.Next()).TotalMilliseconds;

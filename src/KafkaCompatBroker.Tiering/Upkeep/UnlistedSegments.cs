@@ -35,7 +35,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
             if (isLossLikely) await marker.RequireAsync(mayBeNew: true, cancellation).WithoutHostPool();
             unlisted = await ListAsync(cancellation).WithoutHostPool();
         }
-        catch (Exception cause) when (FailureReports.IsExpected(cause))
+        catch (Exception cause) when (TieringContext.IsExpected(cause))
         {
             if (isLossLikely) throw new IOException($"The log is new and offline until the store can be searched. {cause.Message}", cause);
             TieringLog.StartedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
@@ -66,7 +66,7 @@ internal sealed class UnlistedSegments(TieringContext context, StoreMarker marke
         {
             await WithTimeoutAsync(SearchAsync, cancellation).WithoutHostPool();
         }
-        catch (Exception cause) when (FailureReports.IsExpected(cause))
+        catch (Exception cause) when (TieringContext.IsExpected(cause))
         {
             TieringLog.ContinuedUnchecked(context.Logger, Log.TopicPartition, Log.LogEndOffset, cause.Message);
             return [];
