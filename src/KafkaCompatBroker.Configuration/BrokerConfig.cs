@@ -177,7 +177,7 @@ public sealed record BrokerConfig
         SendBufferBytes = SocketBuffer(NetworkDefinitions.SocketSendBufferBytes),
         ReceiveBufferBytes = SocketBuffer(NetworkDefinitions.SocketReceiveBufferBytes),
         RequestMemoryBytesMax = GivenRequestMemoryBytes ?? ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax),
-        RequestOverdraftBytes = GivenRequestMemoryBytes is null
+        RequestReserveBytes = GivenRequestMemoryBytes is null
             ? Usual.RequestMemoryBytesMax - ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax) : 0,
         UnreadBytesMax = ProcessLimits.FitMemory(Usual.UnreadBytesMax),
     };

@@ -61,7 +61,7 @@ public sealed record NetworkOptions
     /// How far one frame at a time may exceed <see cref="RequestMemoryBytesMax"/>. Without it, half-read frames could fill a small budget
     /// and wait for each other, and a frame larger than the budget could never be read.
     /// </summary>
-    public long RequestOverdraftBytes { get; init; }
+    public long RequestReserveBytes { get; init; }
 
     /// <summary>Reading stops when one connection has this many requests without a response.</summary>
     public int RequestsInFlightMax { get; init; } = 128;

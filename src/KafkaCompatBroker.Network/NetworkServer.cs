@@ -48,7 +48,7 @@ public sealed class NetworkServer : IAsyncDisposable
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
         _timer = time.CreateTimer(static server => ((NetworkServer)server!).CheckConnections(), this, interval, interval);
 
-        MemoryBudget NewBudget() => new(options.RequestMemoryBytesMax, options.RequestOverdraftBytes);
+        MemoryBudget NewBudget() => new(options.RequestMemoryBytesMax, options.RequestReserveBytes);
     }
 
     public IReadOnlyList<TcpListenerLoop> Listeners => ListenersNow();

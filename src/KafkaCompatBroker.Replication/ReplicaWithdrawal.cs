@@ -35,13 +35,13 @@ public sealed class ReplicaWithdrawal
     public ReplicaFaults Faults { get; private set; }
 
     /// <summary>Whether the replica should be out of the ISR now.</summary>
-    public bool IsWanted { get; private set; }
+    public bool ShouldLeaveIsr { get; private set; }
 
     /// <summary>Whether the replica led at the last decision.</summary>
     public bool IsLeader { get; private set; }
 
     /// <summary>Whether this object holds no state that is still needed.</summary>
-    public bool CanBeDiscarded => Faults == ReplicaFaults.None && !IsWanted;
+    public bool CanBeDiscarded => Faults == ReplicaFaults.None && !ShouldLeaveIsr;
 
     /// <summary>Adds faults.</summary>
     /// <param name="faults">The faults.</param>
@@ -51,10 +51,10 @@ public sealed class ReplicaWithdrawal
     /// <param name="faults">The faults.</param>
     public void Clear(ReplicaFaults faults) => Faults &= ~faults;
 
-    /// <summary>Updates <see cref="IsWanted"/>.</summary>
+    /// <summary>Updates <see cref="ShouldLeaveIsr"/>.</summary>
     /// <param name="facts">The state of the partition.</param>
     /// <param name="nowMs">The time.</param>
-    /// <returns>True when <see cref="IsWanted"/> changed.</returns>
+    /// <returns>True when <see cref="ShouldLeaveIsr"/> changed.</returns>
     public bool Decide(in WithdrawalFacts facts, long nowMs)
     {
         IsLeader = facts.IsLeader;
@@ -62,22 +62,22 @@ public sealed class ReplicaWithdrawal
 
         // A damaged replica still takes records. It leaves only where there is no other way to hand over.
         bool hasReason = (facts.IsCheckedByController ? Faults & ~ReplicaFaults.Damaged : Faults) != ReplicaFaults.None;
-        if (!IsWanted)
+        if (!ShouldLeaveIsr)
         {
             // Without a check, all replicas could leave at the same moment. That cannot happen if only the leader may leave, and does no
             // harm if min.insync.replicas keeps a single replica from acknowledging.
             bool isSafe = facts.IsCheckedByController || facts.IsLeader || facts.InSyncRequired > 1;
-            IsWanted = hasReason && isSafe && facts.OthersWriting >= required && nowMs >= _withdrawsFromMs;
-            if (IsWanted && facts.OthersInSync < required)
+            ShouldLeaveIsr = hasReason && isSafe && facts.OthersWriting >= required && nowMs >= _withdrawsFromMs;
+            if (ShouldLeaveIsr && facts.OthersInSync < required)
             {
                 throw new InvalidOperationException($"A replica would withdraw although too few others are in sync: {facts}.");
             }
 
-            return IsWanted;
+            return ShouldLeaveIsr;
         }
 
         if (hasReason && facts.OthersInSync >= required) return false;
-        IsWanted = false;
+        ShouldLeaveIsr = false;
         if (hasReason) _withdrawsFromMs = nowMs + PauseAfterForcedReturnMs;
         return true;
     }
@@ -86,7 +86,7 @@ public sealed class ReplicaWithdrawal
     /// <param name="nowMs">The time.</param>
     public void Refused(long nowMs)
     {
-        IsWanted = false;
+        ShouldLeaveIsr = false;
         _withdrawsFromMs = nowMs + _backoffMs;
         _backoffMs = Math.Min(2 * _backoffMs, BackoffMsMax);
     }

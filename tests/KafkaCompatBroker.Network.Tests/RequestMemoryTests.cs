@@ -15,7 +15,7 @@ public class RequestMemoryTests
     {
         await using var server = new TestServer(
             static (connection, frame) => TestServer.Echo(connection, frame[..1]),
-            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes, RequestOverdraftBytes = 8 * BudgetBytes, WatchIntervalMs = 10 });
+            new NetworkOptions { RequestMemoryBytesMax = BudgetBytes, RequestReserveBytes = 8 * BudgetBytes, WatchIntervalMs = 10 });
         byte[] frame = RawClient.Frame(new byte[frameBytes]);
         using var halfSent = new Barrier(connections);
 
@@ -61,9 +61,9 @@ public class RequestMemoryTests
     [Fact]
     public void A_frame_beyond_the_budget_leaves_the_budget_to_the_others()
     {
-        var budget = new MemoryBudget(256, overdraftBytes: 4096);
+        var budget = new MemoryBudget(256, reserveBytes: 4096);
         ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
-        Assert.True(ReceiveBuffer.Rent(16, budget).TryRentLarger(1000, budget)!.IsOverdraft);
+        Assert.True(ReceiveBuffer.Rent(16, budget).TryRentLarger(1000, budget)!.IsFromReserve);
 
         Assert.NotNull(other.TryRentLarger(128, budget));
         Assert.Null(other.TryRentLarger(128, budget));
@@ -72,7 +72,7 @@ public class RequestMemoryTests
     [Fact]
     public void One_frame_at_a_time_exceeds_the_budget()
     {
-        var budget = new MemoryBudget(0, overdraftBytes: 1024);
+        var budget = new MemoryBudget(0, reserveBytes: 1024);
         ReceiveBuffer one = ReceiveBuffer.Rent(16, budget);
         ReceiveBuffer other = ReceiveBuffer.Rent(16, budget);
 

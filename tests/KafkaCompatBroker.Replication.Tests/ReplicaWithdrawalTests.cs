@@ -23,7 +23,7 @@ public sealed class ReplicaWithdrawalTests
         _replica.Report(faults);
 
         Assert.Equal(withdraws, _replica.Decide(OfThree with { OthersWriting = writing, InSyncRequired = minimum }, nowMs: 0));
-        Assert.Equal(withdraws, _replica.IsWanted);
+        Assert.Equal(withdraws, _replica.ShouldLeaveIsr);
     }
 
     [Theory]
@@ -51,7 +51,7 @@ public sealed class ReplicaWithdrawalTests
 
         _replica.Clear(ReplicaFaults.DiskStalled);
         Assert.True(_replica.Decide(OfThree, nowMs: 3_600_000));
-        Assert.False(_replica.IsWanted);
+        Assert.False(_replica.ShouldLeaveIsr);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class ReplicaWithdrawalTests
         _replica.Decide(OfThree, nowMs: 0);
 
         Assert.True(_replica.Decide(OfThree with { OthersInSync = 1, OthersWriting = 1 }, nowMs: 10));
-        Assert.False(_replica.IsWanted);
+        Assert.False(_replica.ShouldLeaveIsr);
         Assert.False(_replica.Decide(OfThree, nowMs: 59_000));
         Assert.True(_replica.Decide(OfThree, nowMs: 61_000));
     }

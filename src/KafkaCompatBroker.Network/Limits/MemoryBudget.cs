@@ -7,34 +7,36 @@ namespace KafkaCompatBroker.Network.Limits;
 /// Receive memory of all connections. A connection that wants a large buffer when none is left stops reading and is woken, oldest
 /// first, when memory returns: back-pressure instead of allocation.
 /// </summary>
-internal sealed class MemoryBudget(long bytesMax, long overdraftBytes = 0)
+internal sealed class MemoryBudget(long bytesMax, long reserveBytes = 0)
 {
     private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
     private long _used;
-    private long _overdrawn;
-    private int _overdrafts;
+
+    // The size and the number of the buffers from the reserve, which lets one connection finish its frame when the budget is used up.
+    private long _reserveUsed;
+    private int _reserveBuffers;
 
     public long UsedBytes => Volatile.Read(ref _used);
 
     public bool HasWaiters => !_waiting.IsEmpty;
 
-    /// <summary>An overdraft does not count here: its sender may be slow, and all others would wait for it.</summary>
-    public bool TryTake(long bytes) => TryTake(bytes, bytesMax + Volatile.Read(ref _overdrawn));
+    /// <summary>The reserve does not count here: its user may be slow, and all others would wait for it.</summary>
+    public bool TryTake(long bytes) => TryTake(bytes, bytesMax + Volatile.Read(ref _reserveUsed));
 
-    /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="EndOverdraft"/> must follow.</summary>
-    public bool TryOverdraw(long bytes, bool hasOverdraft)
+    /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="ReleaseReserve"/> must follow.</summary>
+    public bool TryUseReserve(long bytes, bool hasReserve)
     {
-        if ((Interlocked.Increment(ref _overdrafts) == 1 || hasOverdraft) && TryTake(bytes, bytesMax + overdraftBytes)) return true;
-        EndOverdraft(0);
+        if ((Interlocked.Increment(ref _reserveBuffers) == 1 || hasReserve) && TryTake(bytes, bytesMax + reserveBytes)) return true;
+        ReleaseReserve(0);
         return false;
     }
 
-    public void BeginOverdraft(long bytes) => Interlocked.Add(ref _overdrawn, bytes);
+    public void CountReserve(long bytes) => Interlocked.Add(ref _reserveUsed, bytes);
 
-    public void EndOverdraft(long bytes)
+    public void ReleaseReserve(long bytes)
     {
-        Interlocked.Add(ref _overdrawn, -bytes);
-        Interlocked.Decrement(ref _overdrafts);
+        Interlocked.Add(ref _reserveUsed, -bytes);
+        Interlocked.Decrement(ref _reserveBuffers);
     }
 
     private bool TryTake(long bytes, long limit)

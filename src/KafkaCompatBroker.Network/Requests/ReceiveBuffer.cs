@@ -21,7 +21,7 @@ internal sealed class ReceiveBuffer
     public byte[] Bytes { get; }
 
     /// <summary>Whether it was taken beyond the budget.</summary>
-    public bool IsOverdraft { get; private init; }
+    public bool IsFromReserve { get; private init; }
 
     /// <summary>No slot references the bytes, so they may be moved or overwritten.</summary>
     public bool IsExclusive => Volatile.Read(ref _references) == 1;
@@ -36,19 +36,19 @@ internal sealed class ReceiveBuffer
     /// <summary>The successor of this buffer; null when the budget is used up.</summary>
     public ReceiveBuffer? TryRentLarger(int bytes, MemoryBudget budget)
     {
-        bool isOverdraft = !budget.TryTake(bytes);
-        if (isOverdraft && !budget.TryOverdraw(bytes, IsOverdraft)) return null;
+        bool isFromReserve = !budget.TryTake(bytes);
+        if (isFromReserve && !budget.TryUseReserve(bytes, IsFromReserve)) return null;
         try
         {
             byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
             budget.Take(array.Length - bytes);
-            if (isOverdraft) budget.BeginOverdraft(array.Length);
-            return new ReceiveBuffer(array, budget) { IsOverdraft = isOverdraft };
+            if (isFromReserve) budget.CountReserve(array.Length);
+            return new ReceiveBuffer(array, budget) { IsFromReserve = isFromReserve };
         }
         catch (OutOfMemoryException)
         {
             // A frame that the heap cannot hold costs only its own connection.
-            if (isOverdraft) budget.EndOverdraft(0);
+            if (isFromReserve) budget.ReleaseReserve(0);
             budget.Give(bytes);
             throw;
         }
@@ -60,7 +60,7 @@ internal sealed class ReceiveBuffer
     {
         if (Interlocked.Decrement(ref _references) != 0) return;
         ArrayPool<byte>.Shared.Return(Bytes);
-        if (IsOverdraft) _budget.EndOverdraft(Bytes.Length);
+        if (IsFromReserve) _budget.ReleaseReserve(Bytes.Length);
         _budget.Give(Bytes.Length);
     }
 }

@@ -71,7 +71,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     /// <summary>Whether a replica should be out of the ISR now.</summary>
     public bool ShouldLeaveIsr(TopicIdPartition id)
     {
-        lock (_lock) return _replicas.GetValueOrDefault(id) is { IsWanted: true };
+        lock (_lock) return _replicas.GetValueOrDefault(id) is { ShouldLeaveIsr: true };
     }
 
     /// <summary>Re-evaluates every replica. Called after a metadata change, and about once a second.</summary>
@@ -108,7 +108,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             foreach ((TopicIdPartition id, ReplicaWithdrawal replica) in _replicas)
             {
                 if (image.Topic(id.TopicId)?.Partition(id.Partition) is not { } placement) continue;
-                if (replica.IsWanted && placement.Isr.Contains(host.BrokerId)) return true;
+                if (replica.ShouldLeaveIsr && placement.Isr.Contains(host.BrokerId)) return true;
                 if (placement.Leader == host.BrokerId && EarlyLeave.WritingOthers(image, placement, host.BrokerId).Length > 0) return true;
             }
 
@@ -132,7 +132,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
         Partition? partition = Find(id);
         lock (_lock)
         {
-            if (_replicas.GetValueOrDefault(id) is { IsWanted: true } replica && partition is { IsWithdrawn: false })
+            if (_replicas.GetValueOrDefault(id) is { ShouldLeaveIsr: true } replica && partition is { IsWithdrawn: false })
             {
                 partition.IsWithdrawn = true;
                 WithdrawalLog.Withdrawn(logger, partition.Name, host.BrokerId, replica.Faults);
@@ -147,7 +147,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
     {
         lock (_lock)
         {
-            if (_replicas.GetValueOrDefault(id) is not { IsWanted: true } replica) return;
+            if (_replicas.GetValueOrDefault(id) is not { ShouldLeaveIsr: true } replica) return;
             replica.Refused(NowMs);
             Returned(id, replica);
         }
@@ -195,7 +195,7 @@ public sealed class ReplicaWithdrawals(PartitionHost host, TimeProvider time, IL
             InSyncRequired: Find(id)?.Report().InSyncMin ?? 1,
             IsCheckedByController: host.DoesControllerAcceptReports());
         if (!replica.Decide(facts, nowMs)) return false;
-        if (!replica.IsWanted) Returned(id, replica);
+        if (!replica.ShouldLeaveIsr) Returned(id, replica);
         return true;
     }
 
