@@ -105,7 +105,7 @@ public sealed class LogDirectory : IDisposable
     }
 
     /// <summary>Keeps the description of a deleted topic that has offsets of groups. It waits for the disk.</summary>
-    public void KeepOffsets(DescribeDeletedResponse.TopicData topic) => Attempt("keep offsets", () => Kept.AddOffsets(topic));
+    public void KeepOffsets(DeletedTopicFile.TopicData topic) => Attempt("keep offsets", () => Kept.AddOffsets(topic));
 
     /// <summary>Deletes what is kept of a deleted topic; false if the directory has failed. It waits for the disk.</summary>
     public bool DiscardDeleted(Uuid topicId) => Attempt("discard deleted topic", () => Kept.Discard(topicId));

@@ -291,7 +291,7 @@ public sealed class LogStore : IDisposable
     /// <summary>Takes a log out of service: its directory is renamed at once and removed after file.delete.delay.ms.</summary>
     /// <param name="topicPartition">The log.</param>
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
-    public void Delete(TopicPartition topicPartition, DescribeDeletedResponse.TopicData? keptAs = null)
+    public void Delete(TopicPartition topicPartition, DeletedTopicFile.TopicData? keptAs = null)
     {
         Futures.Drop(topicPartition);
         if (_logs.TryRemove(topicPartition, out PartitionLog? log))

@@ -68,6 +68,28 @@ public sealed class DeletedTopicTests : IDisposable
     }
 
     [Fact]
+    public void Descriptions_of_storage_format_3_are_read_and_written_with_the_same_bytes()
+    {
+        const string Head = "AAAAAAAAAAKJq8UrU3lO1aKPK3qHgrCTAnQAAAAAAAABAAAAAQAAAaLFCT";
+        var log = Read("35AAABosVALHkCDXJldGVudGlvbi5tcwMtMQACAAAAAAAAAAAAAAAAAAAAAAAAAAMAAAAAAAAAAwAAAAAAAAAAAAAAVQAAAQAAZb6W0w==");
+        var offsets = Read("3+AAABosVALH4CDXJldGVudGlvbi5tcwMtMQABAgJnAAAAAAAAAAAAAAACAQAAAE373VM=");
+
+        Assert.Equal(("t", KeepMs, "retention.ms"), (log.Name, log.DeadlineMs - log.DeletedAtMs, log.Configs[0].Name));
+        Assert.Equal((0, 3, 85), (log.Replicas[0].LogStartOffset, log.Replicas[0].EndOffset, log.Replicas[0].SizeBytes));
+        Assert.Equal(("g", 2), (offsets.Offsets[0].GroupId, offsets.Offsets[0].CommittedOffset));
+
+        DeletedTopicFile.TopicData Read(string rest)
+        {
+            string path = Path.Combine(_home.Path, "deleted-topic");
+            File.WriteAllBytes(path, Convert.FromBase64String(Head + rest));
+            DeletedTopicFile.TopicData topic = DeletedPart.Load(_disk, _home.Path, out _)!.Topic;
+            DeletedPart.Write(_disk, _home.Path, topic);
+            Assert.Equal(Head + rest, Convert.ToBase64String(File.ReadAllBytes(path)));
+            return topic;
+        }
+    }
+
+    [Fact]
     public void It_gives_way_before_the_reserve_is_reached()
     {
         DeleteAndRestart();
@@ -125,7 +147,7 @@ public sealed class DeletedTopicTests : IDisposable
         Assert.Single(Paths);
     }
 
-    private static DescribeDeletedResponse.TopicData Describe() =>
+    private static DeletedTopicFile.TopicData Describe() =>
         new() { TopicId = TestLog.TopicId, Name = "t", DeletedAtMs = TestLog.NowMs, DeadlineMs = TestLog.NowMs + KeepMs };
 
     private static List<long> OffsetsOf(ReadOnlyMemory<byte> batches)
@@ -143,7 +165,7 @@ public sealed class DeletedTopicTests : IDisposable
     private void DeleteAndRestart()
     {
         _store.Delete(Name, Describe());
-        DescribeDeletedResponse.TopicData withOffsets = Describe();
+        DeletedTopicFile.TopicData withOffsets = Describe();
         withOffsets.Offsets = [new() { GroupId = "g", CommittedOffset = 5 }];
         _store.Directories[0].KeepOffsets(withOffsets);
         Restart();

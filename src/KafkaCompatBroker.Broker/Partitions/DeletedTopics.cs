@@ -2,7 +2,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
-using static KafkaCompatBroker.Protocol.Messages.DescribeDeletedResponse;
+using static KafkaCompatBroker.Protocol.Messages.DeletedTopicFile;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 

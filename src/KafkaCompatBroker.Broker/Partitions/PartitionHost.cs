@@ -189,7 +189,7 @@ public sealed class PartitionHost(
     }
 
     /// <summary>Keeps offsets of groups for a deleted topic, if the setting says so, in the directory of their coordinator's log.</summary>
-    internal void KeepOffsets(int shard, TopicImage topic, MetadataImage before, DescribeDeletedResponse.OffsetData[] offsets)
+    internal void KeepOffsets(int shard, TopicImage topic, MetadataImage before, DeletedTopicFile.OffsetData[] offsets)
     {
         var keptAs = DeletedTopics.Describe(topic, before, _image, config.Resolver, time.GetUtcNow().ToUnixTimeMilliseconds());
         if (keptAs is null || logs.Find(new(TopicName.GroupMetadata, shard)) is not { } log) return;
@@ -422,7 +422,7 @@ public sealed class PartitionHost(
         }
     }
 
-    private void Drop(Partition partition, ErrorCode error, DescribeDeletedResponse.TopicData? keptAs = null)
+    private void Drop(Partition partition, ErrorCode error, DeletedTopicFile.TopicData? keptAs = null)
     {
         Fetchers?.Unfollow(partition);
         partition.Abandon(error);

@@ -21,7 +21,7 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     /// <summary>Takes a log out of service.</summary>
     /// <param name="log">The log.</param>
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
-    public void Delete(PartitionLog log, DescribeDeletedResponse.TopicData? keptAs = null)
+    public void Delete(PartitionLog log, DeletedTopicFile.TopicData? keptAs = null)
     {
         string name = SegmentName.MarkedDirectory(
             log.TopicPartition.Topic, log.TopicPartition.Partition, Guid.NewGuid(), SegmentName.DeleteDirectorySuffix);

@@ -5,7 +5,7 @@ using KafkaCompatBroker.Storage.Files;
 namespace KafkaCompatBroker.Storage.Keeping;
 
 /// <summary>One read of the kept log of a deleted topic.</summary>
-internal sealed class DeletedLogReader(KeptSegments segments, DescribeDeletedResponse.ReplicaData replica)
+internal sealed class DeletedLogReader(KeptSegments segments, DeletedTopicFile.ReplicaData replica)
 {
     /// <summary>Whole batches from the first that ends at or after the offset. Null if they are damaged or missing.</summary>
     public ReadOnlyMemory<byte>? Read(long offset, int bytesMax, bool atLeastOneBatch)

@@ -4,14 +4,14 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
-using static KafkaCompatBroker.Protocol.Messages.DescribeDeletedResponse;
+using static KafkaCompatBroker.Protocol.Messages.DeletedTopicFile;
 
 namespace KafkaCompatBroker.Storage.Keeping;
 
 /// <summary>
 /// What one log directory keeps of a deleted topic: the "-delete" directory of a replica with a description in it, or a description with
-/// the offsets of groups. The latter is a plain file, because Apache Kafka refuses unknown directories. A description is a DescribeDeleted
-/// response of version 0, followed by its CRC-32C. Nothing is synced, so that deleting a topic does not wait for the disk. Thread-safe.
+/// the offsets of groups. The latter is a plain file, because Apache Kafka refuses unknown directories. A description is a
+/// <see cref="DeletedTopicFile"/> and its CRC-32C. Nothing is synced, so that deleting a topic does not wait for the disk. Thread-safe.
 /// </summary>
 public sealed class DeletedPart
 {
@@ -64,41 +64,35 @@ public sealed class DeletedPart
     /// <summary>A copy of a topic's description with the present state of one of its logs.</summary>
     internal static TopicData Describe(TopicData topic, PartitionLog log)
     {
-        TopicData part = HeadOf(topic);
         long localStart = Math.Max(log.LogStartOffset, log.Tier.LocalStartOffset);
-        part.Replicas =
-        [
-            new()
-            {
-                PartitionIndex = log.TopicPartition.Partition,
-                LogStartOffset = localStart,
-                EndOffset = log.LogEndOffset,
-                HighWatermark = log.HighWatermark,
-                LastEpoch = log.LatestEpoch,
-                SizeBytes = log.SizeBytes,
-                HadRemotePart = log.LogStartOffset < localStart,
-            },
-        ];
-        return part;
+        ReplicaData replica = new()
+        {
+            PartitionIndex = log.TopicPartition.Partition,
+            LogStartOffset = localStart,
+            EndOffset = log.LogEndOffset,
+            HighWatermark = log.HighWatermark,
+            LastEpoch = log.LatestEpoch,
+            SizeBytes = log.SizeBytes,
+            HadRemotePart = log.LogStartOffset < localStart,
+        };
+        return new()
+        {
+            TopicId = topic.TopicId,
+            Name = topic.Name,
+            PartitionCount = topic.PartitionCount,
+            ReplicationFactor = topic.ReplicationFactor,
+            DeletedAtMs = topic.DeletedAtMs,
+            DeadlineMs = topic.DeadlineMs,
+            Configs = topic.Configs,
+            Replicas = [replica],
+        };
     }
-
-    /// <summary>A copy of a description without replicas and offsets.</summary>
-    public static TopicData HeadOf(TopicData topic) => new()
-    {
-        TopicId = topic.TopicId,
-        Name = topic.Name,
-        PartitionCount = topic.PartitionCount,
-        ReplicationFactor = topic.ReplicationFactor,
-        DeletedAtMs = topic.DeletedAtMs,
-        DeadlineMs = topic.DeadlineMs,
-        Configs = topic.Configs,
-    };
 
     /// <summary>Writes the description for the directory of a replica, or for a file of offsets.</summary>
     internal static void Write(IFileStore store, string path, TopicData topic)
     {
         using WireBuffer buffer = new();
-        new DescribeDeletedResponse { Topics = [topic] }.Write(buffer, Version);
+        new DeletedTopicFile { Topics = [topic] }.Write(buffer, Version);
         buffer.WriteInt32((int)Crc32C.Compute(buffer.ToArray()));
         store.Write(DescriptionOf(path), buffer.ToArray(), durable: false);
     }
@@ -116,7 +110,7 @@ public sealed class DeletedPart
         try
         {
             WireReader reader = new(content);
-            if (DescribeDeletedResponse.Read(ref reader, Version).Topics is not [var topic]) return null;
+            if (DeletedTopicFile.Read(ref reader, Version).Topics is not [var topic]) return null;
             isDamaged = false;
             return new(store, path, topic);
         }

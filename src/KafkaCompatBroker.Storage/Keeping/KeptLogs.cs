@@ -115,7 +115,7 @@ public sealed class KeptLogs
     /// <summary>Takes over a part of a deleted topic whose description is written.</summary>
     internal void Add(DeletedPart part)
     {
-        DescribeDeletedResponse.TopicData topic = part.Topic;
+        DeletedTopicFile.TopicData topic = part.Topic;
         long retentionMs = topic.DeadlineMs - topic.DeletedAtMs;
         Insert(new Entry(part.Path, topic.DeletedAtMs, topic.DeadlineMs, part.Replica?.SizeBytes ?? 0) { Part = part });
         KeptLog.DeletedTopicKept(_environment.Logger, topic.Name, part.Path, retentionMs);
@@ -141,7 +141,7 @@ public sealed class KeptLogs
     }
 
     /// <summary>Keeps the description of a deleted topic that has offsets of groups.</summary>
-    internal void AddOffsets(DescribeDeletedResponse.TopicData topic)
+    internal void AddOffsets(DeletedTopicFile.TopicData topic)
     {
         string path = Path.Combine(Store.Root, $"{Guid.NewGuid():N}{DeletedPart.OffsetsSuffix}");
         DeletedPart.Write(Store, path, topic);

@@ -39,10 +39,10 @@ public sealed class ReferenceTests
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
 
-        // The reference keeps these formats elsewhere. Files that Apache Kafka wrote prove them.
+        // The reference lacks these formats. Files that Apache Kafka or an earlier release wrote prove them.
         Assert.Equal(
             [
-                "ProducerSnapshot", "RemoteLogSegmentMetadataRecord", "RemoteLogSegmentMetadataSnapshotRecord",
+                "DeletedTopicFile", "ProducerSnapshot", "RemoteLogSegmentMetadataRecord", "RemoteLogSegmentMetadataSnapshotRecord",
                 "RemoteLogSegmentMetadataUpdateRecord", "RemotePartitionDeleteMetadataRecord",
             ],
             ours.Keys.Order(StringComparer.Ordinal));

@@ -95,11 +95,12 @@ public sealed class GoldenWireTests
     {
         var covered = GoldenVector.All().Select(vector => (vector.ClassName, vector.Version)).ToHashSet();
 
-        // Apache Kafka does not have our own APIs, and ObjectStorage.Tests compares the remote log records with its files.
+        // Apache Kafka does not have our own APIs and files, and ObjectStorage.Tests compares the remote log records with its files.
         string[] withoutVectors =
         [
             "DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "AlterMirrors", "DescribeMirrors", "AppendMirrored",
             "DescribeDeleted", "FetchDeleted", "DescribeFindings", "DescribeStrays", "FlushReplicas", "RemoteLogSegment", "RemotePartition",
+            "DeletedTopicFile",
         ];
         IEnumerable<string> missing =
             from codec in MessageCodec.All

@@ -50,10 +50,35 @@ public sealed class DescribeDeletedHandler(LogStore logs, IDiskReads disk)
 
     private static TopicData Merge(DeletedPart[] parts, bool includesOffsets)
     {
-        TopicData topic = DeletedPart.HeadOf((Array.Find(parts, static part => part.Replica is not null) ?? parts[0]).Topic);
-        topic.Replicas = [.. parts.SelectMany(static part => part.Topic.Replicas).OrderBy(static replica => replica.PartitionIndex)];
-        topic.Offsets = includesOffsets ? [.. parts.SelectMany(static part => part.Topic.Offsets)] : [];
-        return topic;
+        DeletedTopicFile.TopicData head = (Array.Find(parts, static part => part.Replica is not null) ?? parts[0]).Topic;
+        var replicas = parts.SelectMany(static part => part.Topic.Replicas).OrderBy(static replica => replica.PartitionIndex);
+        return new()
+        {
+            TopicId = head.TopicId,
+            Name = head.Name,
+            PartitionCount = head.PartitionCount,
+            ReplicationFactor = head.ReplicationFactor,
+            DeletedAtMs = head.DeletedAtMs,
+            DeadlineMs = head.DeadlineMs,
+            Configs = head.Configs.ToArray(static config => new ConfigData { Name = config.Name, Value = config.Value }),
+            Replicas = replicas.ToArray(static replica => new ReplicaData
+            {
+                PartitionIndex = replica.PartitionIndex,
+                LogStartOffset = replica.LogStartOffset,
+                EndOffset = replica.EndOffset,
+                HighWatermark = replica.HighWatermark,
+                LastEpoch = replica.LastEpoch,
+                SizeBytes = replica.SizeBytes,
+                HadRemotePart = replica.HadRemotePart,
+            }),
+            Offsets = parts.SelectMany(part => includesOffsets ? part.Topic.Offsets : []).ToArray(static offset => new OffsetData
+            {
+                GroupId = offset.GroupId,
+                PartitionIndex = offset.PartitionIndex,
+                CommittedOffset = offset.CommittedOffset,
+                Metadata = offset.Metadata,
+            }),
+        };
     }
 
     private async Task DiscardAsync(TopicData topic)

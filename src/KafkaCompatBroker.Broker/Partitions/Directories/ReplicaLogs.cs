@@ -39,7 +39,7 @@ internal sealed class ReplicaLogs(int brokerId, LogStore logs)
     }
 
     /// <summary>Calls <see cref="LogStore.Delete"/>, or leaves that to <see cref="DeleteLeftovers"/>.</summary>
-    public void Delete(TopicPartition name, DescribeDeletedResponse.TopicData? keptAs) => TryRemove(name, () => logs.Delete(name, keptAs));
+    public void Delete(TopicPartition name, DeletedTopicFile.TopicData? keptAs) => TryRemove(name, () => logs.Delete(name, keptAs));
 
     /// <summary>Calls <see cref="LogStore.Keep"/>, or leaves that to <see cref="DeleteLeftovers"/>.</summary>
     public void Keep(TopicPartition name) => TryRemove(name, () => logs.Keep(name));

@@ -46,7 +46,7 @@ internal sealed class OffsetRetention
     {
         foreach (TopicImage topic in topics)
         {
-            List<DescribeDeletedResponse.OffsetData> dropped = [];
+            List<DeletedTopicFile.OffsetData> dropped = [];
             foreach ((string groupId, IReadOnlyDictionary<int, CommittedOffset> partitions) in _offsets.OfTopic(topic.Name))
             {
                 foreach ((int index, CommittedOffset offset) in partitions)
