@@ -49,9 +49,7 @@ public static class ClassicMessages
 
     internal static ClassicSubscription ReadSubscription(string assignor, ReadOnlyMemory<byte> bytes)
     {
-        WireReader reader = new(bytes);
-        short version = Math.Min(reader.ReadInt16(), ConsumerProtocolSubscription.HighestVersion);
-        ConsumerProtocolSubscription message = ConsumerProtocolSubscription.Read(ref reader, version);
+        var message = ConsumerMessages.ReadSubscription(bytes) ?? throw new WireFormatException("A member's subscription is malformed.");
         List<TopicPartition> owned =
             [.. message.OwnedPartitions.SelectMany(static topic => PartitionLists.Of(topic.Topic, topic.Partitions))];
         bool hasOwnData = assignor == ClassicAssignors.Sticky && message.UserData is { IsEmpty: false };

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -86,15 +87,15 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     public FindCoordinatorResponse.Coordinator Coordinator(CoordinatorKind kind, string key) =>
         Retry("findCoordinator", () => FindCoordinator(kind, key));
 
+    /// <summary>Finds the coordinators of many groups in one request, where the server can. Those with an error are left out.</summary>
+    public IEnumerable<FindCoordinatorResponse.Coordinator> TryFindCoordinators(string[] groups) =>
+        groups.Length == 0 || Any().VersionOf(ApiKey.FindCoordinator) < FindCoordinatorsLowest ? []
+        : Any().Call(new FindCoordinatorRequest { CoordinatorKeys = groups }).Coordinators.Where(each => each.ErrorCode == ErrorCode.None);
+
     /// <summary>Fetches metadata of the named topics, or of all when null. The caller handles per-topic errors.</summary>
     public MetadataResponse Metadata(string call, IEnumerable<string>? topics = null, bool mayCreate = false)
     {
-        MetadataRequest request = new()
-        {
-            Topics = topics?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
-            AllowAutoTopicCreation = mayCreate,
-        };
-        MetadataResponse response = Call(call, request);
+        MetadataResponse response = Call(call, TopicRequests.Metadata(topics, mayCreate));
         Remember(response);
         return response;
     }
@@ -198,7 +199,7 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
             attempt();
             return null;
         }
-        catch (ServerErrorException refusal) when (IsRetriable(refusal.Code))
+        catch (ServerErrorException refusal) when (RetriableErrors.ForTools(refusal.Code))
         {
             if (refusal.Code is ErrorCode.NotController or ErrorCode.NotLeaderOrFollower) _any = null;
             return refusal;
@@ -219,12 +220,6 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
     {
         if (_reported.Add(lost.Message)) settings.Unreachable?.Invoke(lost.Message);
     }
-
-    private static bool IsRetriable(ErrorCode code) => code is ErrorCode.NotController or ErrorCode.CoordinatorLoadInProgress
-        or ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator or ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower
-        or ErrorCode.RequestTimedOut or ErrorCode.ReplicaNotAvailable or ErrorCode.KafkaStorageError or ErrorCode.OffsetNotAvailable
-        or ErrorCode.UnknownLeaderEpoch or ErrorCode.FencedLeaderEpoch or ErrorCode.ConcurrentTransactions
-        or ErrorCode.UnstableOffsetCommit or ErrorCode.NetworkException;
 
     private static TResponse SendChecked<TResponse>(
         ServerConnection server, IRequestFor<TResponse> request, Func<TResponse, (ErrorCode Code, string? Text)>? error, short highest)

@@ -38,15 +38,10 @@ public sealed class RequestRetries(TimeProvider time, TimeSpan timeout)
                 response = unreachable;
             }
 
-            if (!IsRetriable(errorOf(response)) || time.GetElapsedTime(began) > timeout) return response;
+            if (!RetriableErrors.ForNodes(errorOf(response)) || time.GetElapsedTime(began) > timeout) return response;
             await Task.Delay(pause.Next(), time).WithoutHostPool();
         }
 
         return unreachable;
     }
-
-    private static bool IsRetriable(ErrorCode error) => error
-        is ErrorCode.CoordinatorNotAvailable or ErrorCode.CoordinatorLoadInProgress or ErrorCode.NotCoordinator
-        or ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicId or ErrorCode.RequestTimedOut
-        or ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend or ErrorCode.KafkaStorageError;
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Reports;
@@ -120,12 +121,8 @@ public sealed class ClusterAccess : ICluster, IDisposable
     }
 
     /// <summary>All topics that the user may describe, with the user's rights on them.</summary>
-    public MetadataResponse.MetadataResponseTopic[] ListTopics() => Checked(Admin.Call("listTopics", new MetadataRequest
-    {
-        Topics = null,
-        AllowAutoTopicCreation = false,
-        IncludeTopicAuthorizedOperations = true,
-    })).Topics;
+    public MetadataResponse.MetadataResponseTopic[] ListTopics() =>
+        Checked(Admin.Call("listTopics", TopicRequests.Metadata(null, withOperations: true))).Topics;
 
     /// <summary>Asks once for an offset of each partition.</summary>
     public Dictionary<TopicPartition, ListedOffset> ListOffsets(IEnumerable<LedPartition> partitions, long time, bool isCommitted = false)

@@ -12,7 +12,6 @@ namespace KafkaCompatBroker.Copying.Clusters;
 internal sealed class OffsetFetches(ClusterAccess cluster)
 {
     private const int GroupsPerRequest = 1_000;
-    private const short FindCoordinatorsLowest = 4;
 
     // Before Kafka 3.0 a request names one group.
     private const int RequestsAtOnce = 32;
@@ -44,12 +43,7 @@ internal sealed class OffsetFetches(ClusterAccess cluster)
         List<(int Broker, string Id)> found =
             [.. from each in groups where each.Coordinator >= 0 select (each.Coordinator!.Value, each.Id)];
         string[] others = [.. from each in groups where each.Coordinator is null select each.Id];
-        if (others.Length > 0 && cluster.Admin.Any().VersionOf(ApiKey.FindCoordinator) >= FindCoordinatorsLowest)
-        {
-            var response = cluster.Admin.Any().Call(new FindCoordinatorRequest { CoordinatorKeys = others });
-            found.AddRange(from each in response.Coordinators where each.ErrorCode == ErrorCode.None select (each.NodeId, each.Key));
-        }
-
+        found.AddRange(cluster.Admin.TryFindCoordinators(others).Select(static each => (each.NodeId, each.Key)));
         return found.ToLookup(static each => each.Broker, static each => each.Id);
     }
 

@@ -17,7 +17,6 @@ namespace KafkaCompatBroker.Tools.Topics;
 /// </summary>
 internal static class TopicDescriptions
 {
-    private const int PartitionsMax = 2000;
     private const int IdLength = 22;
 
     public static void Print(ToolContext context, ClusterClient client, GivenOptions given)
@@ -27,7 +26,7 @@ internal static class TopicDescriptions
         names.RemoveAll(static name => name.Length == 0);
         if (names.Count == 0) return;
 
-        List<DescribedTopic> topics = Describe(client, names, given.Int("partition-size-limit-per-response") ?? PartitionsMax);
+        List<DescribedTopic> topics = TopicRequests.Describe(client, names, given.Int("partition-size-limit-per-response"));
         Dictionary<string, DescribeConfigsResponse.DescribeConfigsResourceResult[]> configs = ReadConfigs(client, names);
         HashSet<int> alive = [.. client.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId)];
         Dictionary<TopicPartition, Ongoing> moving = Reassignments(client);
@@ -57,54 +56,6 @@ internal static class TopicDescriptions
         }
     }
 
-    /// <summary>Describes topics in the order of their names, with as many requests as the partition limit needs.</summary>
-    public static List<DescribedTopic> Describe(ClusterClient client, IReadOnlyCollection<string> names, int partitionsMax = PartitionsMax)
-    {
-        if (!client.Retry("describeTopics", () => client.Any().Serves(ApiKey.DescribeTopicPartitions)))
-        {
-            return [.. client.Metadata("describeTopics", names).Topics.Select(FromMetadata)
-                .OrderBy(static topic => topic.Name, StringComparer.Ordinal)];
-        }
-
-        List<DescribedTopic> found = [];
-        DescribeTopicPartitionsRequest request = new()
-        {
-            ResponsePartitionLimit = partitionsMax,
-            Topics =
-                names.Order(StringComparer.Ordinal)
-                    .ToArray(static name => new DescribeTopicPartitionsRequest.TopicRequest { Name = name }),
-        };
-        while (true)
-        {
-            DescribeTopicPartitionsResponse response = client.Call("describeTopics", request);
-            foreach (DescribedTopic topic in response.Topics)
-            {
-                if (topic.ErrorCode != ErrorCode.None) throw new ServerErrorException(topic.ErrorCode);
-                if (found.Count > 0 && found[^1].Name == topic.Name) found[^1].Partitions = [.. found[^1].Partitions, .. topic.Partitions];
-                else found.Add(topic);
-            }
-
-            if (response.NextCursor is not { } next) return found;
-            request.Cursor =
-                new DescribeTopicPartitionsRequest.CursorData { TopicName = next.TopicName, PartitionIndex = next.PartitionIndex };
-        }
-    }
-
-    private static DescribedTopic FromMetadata(MetadataResponse.MetadataResponseTopic topic) => topic.ErrorCode != ErrorCode.None
-        ? throw new ServerErrorException(topic.ErrorCode)
-        : new DescribedTopic
-        {
-            Name = topic.Name,
-            TopicId = topic.TopicId,
-            Partitions = topic.Partitions.OrderBy(static partition => partition.PartitionIndex).ToArray(static partition => new Partition
-            {
-                PartitionIndex = partition.PartitionIndex,
-                LeaderId = partition.LeaderId,
-                ReplicaNodes = partition.ReplicaNodes,
-                IsrNodes = partition.IsrNodes,
-            }),
-        };
-
     private static Uuid ReadId(string text) => Uuid.TryParse(text, out Uuid id) ? id : throw new ToolFailure(text.Length switch
     {
         > IdLength + 2 => $"Input string with prefix `{text[..(IdLength + 2)]}` is too long to be decoded as a base64 UUID",
@@ -123,8 +74,7 @@ internal static class TopicDescriptions
         ClusterClient client, List<string> names)
     {
         DescribeConfigsRequest request = ConfigRequests.Describe(ConfigResourceType.Topic, names);
-        return client.Call(
-            "describeConfigs", request, ResponseErrors.First)
+        return client.Call("describeConfigs", request, ResponseErrors.First)
             .Results.ToDictionary(static result => result.ResourceName, static result => result.Configs);
     }
 

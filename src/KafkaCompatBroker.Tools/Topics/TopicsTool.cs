@@ -203,11 +203,7 @@ internal static class TopicsTool
     public static void DeleteTopics(ClusterClient client, List<string> names)
     {
         if (names.Count == 0) return;
-        DeleteTopicsRequest request = new()
-        {
-            TimeoutMs = client.Settings.RequestTimeoutMs,
-            Topics = names.ToArray(static name => new DeleteTopicsRequest.DeleteTopicState { Name = name }),
-        };
+        DeleteTopicsRequest request = TopicRequests.Delete(names, client.Settings.RequestTimeoutMs);
         client.Call("deleteTopics", request, ResponseErrors.First);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
@@ -95,11 +96,7 @@ internal static class TopicCalls
 
     public static async Task<JsonObject> DeleteAsync(ConsoleCall call)
     {
-        await call.Link.SendCheckedAsync(new DeleteTopicsRequest
-        {
-            Topics = [new() { Name = call.Given.Text("topic") }],
-            TimeoutMs = ClusterLink.ChangeTimeoutMs,
-        }).WithoutHostPool();
+        await call.Link.SendCheckedAsync(TopicRequests.Delete([call.Given.Text("topic")], ClusterLink.ChangeTimeoutMs)).WithoutHostPool();
         return [];
     }
 

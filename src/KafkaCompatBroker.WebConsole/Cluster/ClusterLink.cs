@@ -75,12 +75,7 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
     /// <summary>Topics by name, with their errors; without names, all that the user may describe.</summary>
     public async Task<Topic[]> FindTopicsAsync(IEnumerable<string>? names = null) =>
-        (await SendAsync(new MetadataRequest
-        {
-            Topics = names?.Select(static name => new MetadataRequest.MetadataRequestTopic { Name = name }).ToArray(),
-            AllowAutoTopicCreation = false,
-            IncludeTopicAuthorizedOperations = true,
-        }).WithoutHostPool()).Topics;
+        (await SendAsync(TopicRequests.Metadata(names, withOperations: true)).WithoutHostPool()).Topics;
 
     public async Task<Topic> FindTopicAsync(string name)
     {
