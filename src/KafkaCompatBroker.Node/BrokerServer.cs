@@ -170,19 +170,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private async Task StartPartsAsync(Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
     {
-        NodeDirectories directories = NodeDirectories.Open(_config, _time, _loggers);
-        ClusterId = directories.ClusterId;
-        // A broker that never registered has not changed its logs, so the previous broker epoch still applies.
-        _services.Stops.Add("logs", isClean => directories.Logs.Close(
-            isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
-        TimerQueue timers = new(_time);
-        _services.Stops.Add("timers", _ => timers.Dispose());
-        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services)
-        {
-            Directories = directories.Logs.Directories,
-            Audit = OpenAuditLog(),
-            OpenBucket = _openBucket,
-        };
+        (NodeDirectories directories, NodeContext context) = OpenDirectories();
         MetadataPublisher publisher = _publisher;
         _services.Stops.Add("images", _ => _publishing.Dispose());
         if (_protection.FindUnauthenticatedListeners() is { Count: > 0 } open) NodeLog.Unprotected(_logger, string.Join(", ", open));
@@ -191,7 +179,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
         MetadataLog metadataLog = QuorumSetup.OpenMetadataLog(context, directories);
         _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
-        ClientQuotas quotas = new(_config.Values, timers, _time);
+        ClientQuotas quotas = new(_config.Values, context.Timers, _time);
         quotas.SubscribeTo(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 
@@ -244,18 +232,42 @@ public sealed class BrokerServer : IAsyncDisposable
                 controller, Advertised(isController: true).ConvertAll(endpoint => OwnAddress.Correct(endpoint, transport.OwnEndpoints)));
         }
 
+        await BeginServingAsync(administration, beforeServing, token).WithoutHostPool();
+    }
+
+    private async Task BeginServingAsync(
+        AdministrationHandlers administration, Func<BrokerServer, CancellationToken, Task>? beforeServing, CancellationToken token)
+    {
         if (_broker is not null)
         {
-            await _broker.StartAsync(publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
-            administration.RecentlyFenced.SubscribeTo(publisher);
+            await _broker.StartAsync(_publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
+            administration.RecentlyFenced.SubscribeTo(_publisher);
             if (beforeServing is not null) await beforeServing(this, token).WithoutHostPool();
             _listeners.Start(isController: false);
-            _listeners.SubscribeTo(publisher);
+            _listeners.SubscribeTo(_publisher);
         }
 
         _services.Start(StartPhase.Serving);
         if (_broker is not null) NodeLog.Running(_logger, NodeId);
         _observation.State = NodeState.Running;
+    }
+
+    private (NodeDirectories, NodeContext) OpenDirectories()
+    {
+        NodeDirectories directories = NodeDirectories.Open(_config, _time, _loggers);
+        ClusterId = directories.ClusterId;
+        // A broker that never registered has not changed its logs, so the previous broker epoch still applies.
+        _services.Stops.Add("logs", isClean => directories.Logs.Close(
+            isClean, _broker is { BrokerEpoch: >= 0 } ? _broker.BrokerEpoch : directories.PreviousEpoch));
+        TimerQueue timers = new(_time);
+        _services.Stops.Add("timers", _ => timers.Dispose());
+        NodeContext context = new(_config, timers, _loggers, _protection, _observation, _services)
+        {
+            Directories = directories.Logs.Directories,
+            Audit = OpenAuditLog(),
+            OpenBucket = _openBucket,
+        };
+        return (directories, context);
     }
 
     // Opened before the listeners and the controller, so that it stops after them and has their last lines.
