@@ -52,7 +52,6 @@ public sealed class ClusterClient(ClientSettings settings) : IDisposable
 
     /// <summary>Sends a request to any broker, or to the active controller when the servers are controllers.</summary>
     /// <param name="call">The name of the call in Apache Kafka's client; it appears in timeout messages.</param>
-    /// <param name="request">The request.</param>
     /// <param name="error">Extracts the top-level error of a response, if it has one.</param>
     /// <param name="highest">The newest version to use.</param>
     public TResponse Call<TResponse>(

@@ -23,7 +23,6 @@ public abstract class AddedProperty(string name, string meaning)
 }
 
 /// <inheritdoc cref="AddedProperty"/>
-/// <param name="name">Its name.</param>
 /// <param name="parse">Converts a value, or throws a <see cref="FormatException"/> that says what is expected.</param>
 /// <param name="meaning">For the reference.</param>
 public sealed class AddedProperty<T>(string name, Func<string, T> parse, string meaning) : AddedProperty(name, meaning)

@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Controller;
 /// <summary>What a controller takes from its properties file; fixed while it runs.</summary>
 public sealed class ControllerSettings
 {
-    /// <param name="nodeId">This node.</param>
     /// <param name="clusterId">The cluster, as in meta.properties.</param>
     /// <param name="resolver">This node's properties.</param>
     public ControllerSettings(int nodeId, string clusterId, ConfigResolver resolver)

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Formatting;
 
 /// <summary>What the format command writes for a node.</summary>
-/// <param name="ClusterId">The cluster's id.</param>
 /// <param name="Node">The node and its directories.</param>
 /// <param name="Features">The levels that the cluster begins with.</param>
 /// <param name="Voters">The initial voters; null when the quorum is static or the voters are not known here.</param>

@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Http;
 /// </summary>
 /// <param name="concurrency">How many requests run at once.</param>
 /// <param name="processorShare">The part of one processor that they may use in the long run; null for no limit.</param>
-/// <param name="time">The clock.</param>
 public sealed class RequestQueue(int concurrency, double? processorShare, TimeProvider time)
 {
     /// <summary>Requests of one address that may wait; a further one gets a 503.</summary>

@@ -5,7 +5,6 @@ internal interface IMetricSubject<TSelf>
     where TSelf : IMetricSubject<TSelf>
 {
     /// <summary>Writes the labels.</summary>
-    /// <param name="writer">Takes the output.</param>
     /// <param name="isFolded">Whether the most specific label has the value "all".</param>
     void Label(MetricsWriter writer, bool isFolded);
 

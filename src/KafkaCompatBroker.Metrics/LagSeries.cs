@@ -36,7 +36,6 @@ internal static class LagSeries
         new(Gauge("kafka_consumergroup_lag_sum", "Records of a topic that a group has not committed yet."), static series => series.Lag),
     ];
 
-    /// <param name="writer">Takes the output.</param>
     /// <param name="groups">Those that the operator wants to see.</param>
     /// <param name="ends">The partitions that the operator wants to see, with their ends where those are known.</param>
     /// <param name="reportsAges">False where no log is at hand: only the ages that are 0 would be known.</param>

@@ -56,7 +56,6 @@ public sealed record ListenerOptions
 /// <summary>Wraps an accepted socket into a transport (plaintext, TLS).</summary>
 public interface ITransportFactory
 {
-    /// <param name="socket">The socket.</param>
     /// <param name="remote">Its peer.</param>
     /// <param name="onReadinessLoop">The socket's plaintext transport, not yet started; null where .NET's threads serve sockets.</param>
     ITransport Create(System.Net.Sockets.Socket socket, EndPoint remote, ITransport? onReadinessLoop);

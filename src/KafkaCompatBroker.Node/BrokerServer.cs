@@ -109,7 +109,6 @@ public sealed class BrokerServer : IAsyncDisposable
     public Task<Exception> Failure => _services.Failure;
 
     /// <summary>Starts a node. It serves requests when the task completes.</summary>
-    /// <param name="config">The node's properties.</param>
     /// <param name="loggers">The logger factory for the node.</param>
     /// <param name="time">Null for the system's clock.</param>
     /// <param name="beforeServing">Runs on a broker that has joined the cluster, before it accepts clients and reports ready.</param>
@@ -243,7 +242,7 @@ public sealed class BrokerServer : IAsyncDisposable
             await _broker.StartAsync(_publisher, Advertised(isController: false), Endpoints, token).WithoutHostPool();
             administration.RecentlyFenced.SubscribeTo(_publisher);
             if (beforeServing is not null) await beforeServing(this, token).WithoutHostPool();
-            _listeners.Start(isController: false);
+            _listeners!.Start(isController: false);
             _listeners.SubscribeTo(_publisher);
         }
 

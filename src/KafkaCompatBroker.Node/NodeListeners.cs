@@ -20,7 +20,6 @@ namespace KafkaCompatBroker.Node;
 /// A node's listeners: those in its properties file at startup, and afterwards the broker listeners of the dynamic config <c>listeners</c>
 /// (KIP-226). Ports are opened and closed individually; connections to unchanged listeners are not affected.
 /// </summary>
-/// <param name="config">The node's properties.</param>
 /// <param name="network">Where listeners are bound.</param>
 /// <param name="serve">Creates a listener's connection handler and TLS transport.</param>
 /// <param name="logger">Logs listener changes that fail.</param>

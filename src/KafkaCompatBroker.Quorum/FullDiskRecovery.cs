@@ -21,7 +21,6 @@ internal sealed class FullDiskRecovery(int localId)
 
     /// <summary>Notes that the core has failed. The first restart is at once, because a restarted leader resigns.</summary>
     /// <param name="seen">The leader and epoch that the core knew, which the disk may not have.</param>
-    /// <param name="nowMs">The time.</param>
     /// <returns>The leadership to announce until the restart.</returns>
     public Leadership Failed(Leadership seen, long nowMs)
     {

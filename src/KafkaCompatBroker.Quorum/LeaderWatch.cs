@@ -21,7 +21,6 @@ internal sealed class LeaderWatch(int localId)
     /// <param name="fetch">The request.</param>
     /// <param name="response">Its response, or a Disconnected error if there was none.</param>
     /// <param name="node">The core.</param>
-    /// <param name="nowMs">The time.</param>
     /// <returns>An EndQuorumEpoch request on behalf of the leader; null while the leader may still be alive.</returns>
     public RaftEndQuorumEpochRequest? Note(RaftFetchRequest fetch, RaftMessage response, RaftNode node, long nowMs)
     {

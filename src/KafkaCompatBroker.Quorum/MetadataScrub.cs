@@ -27,7 +27,6 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
 
     /// <summary>Begins a pass when one is due. The check at the start counts as the first.</summary>
     /// <param name="applied">The offset below which the log no longer changes.</param>
-    /// <param name="nowMs">The time.</param>
     /// <param name="post">Runs an action on the driver's thread.</param>
     /// <param name="found">Gets the description of damage, on the driver's thread.</param>
     public void StartIfDue(long applied, long nowMs, Action<Action> post, Action<string> found)

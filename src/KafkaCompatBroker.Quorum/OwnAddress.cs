@@ -16,7 +16,6 @@ internal static class OwnAddress
     /// The controller listeners, with the one that controllers use among themselves first. Addresses come from controller.quorum.voters,
     /// else from the listener's own properties. The host is empty if neither has one.
     /// </summary>
-    /// <param name="config">This node's properties.</param>
     /// <param name="bound">Bound addresses by listener.</param>
     /// <param name="configured">This node's entry in controller.quorum.voters, null without one.</param>
     public static IReadOnlyList<VoterEndpoint> Of(

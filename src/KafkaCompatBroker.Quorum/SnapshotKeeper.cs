@@ -37,7 +37,6 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
     /// <param name="node">The core, whose high watermark the feed has reached.</param>
     /// <param name="feed">Says how much has been applied.</param>
     /// <param name="machine">Provides the state.</param>
-    /// <param name="nowMs">The time.</param>
     /// <param name="done">Called on another thread with the outcome; must post it to the driver's thread.</param>
     public void WriteIfDue(
         RaftNode node, CommittedFeed feed, IMetadataStateMachine machine, long nowMs, Action<LogPosition, Exception?> done)

@@ -129,7 +129,6 @@ public sealed class RaftNode
     /// <summary>Raises kraft.version, which the voters record in the log (KIP-853).</summary>
     /// <param name="kraftVersion">The level to run: 1.</param>
     /// <param name="onlyCheck">Whether nothing is to be appended.</param>
-    /// <param name="nowMs">The time.</param>
     public KRaftVersionOutcome UpgradeKRaftVersion(short kraftVersion, bool onlyCheck, long nowMs) =>
         _state.Role is Leader leader
             ? leader.Changes.Upgrade(kraftVersion, onlyCheck, nowMs) : new KRaftVersionOutcome(RaftError.NotLeaderOrFollower);
@@ -174,7 +173,6 @@ public sealed class RaftNode
     /// </summary>
     /// <param name="id">The snapshot's identity.</param>
     /// <param name="voters">The voters that it records, null when it has none.</param>
-    /// <param name="nowMs">The time.</param>
     public void SnapshotInstalled(LogPosition id, VoterSet? voters, long nowMs)
     {
         if (_state.Log.IsReplacedBy(id)) _state.Log.ReplaceBy(id, voters);

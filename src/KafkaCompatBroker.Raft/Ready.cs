@@ -37,7 +37,6 @@ public sealed class Ready
 }
 
 /// <summary>An epoch and its leader.</summary>
-/// <param name="Epoch">The epoch.</param>
 /// <param name="LeaderId">The leader's id, -1 while it is not known.</param>
 public readonly record struct Leadership(int Epoch, int LeaderId);
 

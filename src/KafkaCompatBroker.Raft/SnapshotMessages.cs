@@ -6,7 +6,6 @@ namespace KafkaCompatBroker.Raft;
 /// <param name="Destination">The leader.</param>
 /// <param name="Replica">The follower's replica key.</param>
 /// <param name="Epoch">The follower's epoch.</param>
-/// <param name="Snapshot">The snapshot.</param>
 /// <param name="Position">First byte wanted: as many as the follower has.</param>
 public sealed record RaftFetchSnapshotRequest(
     long CorrelationId, int Source, int Destination, ReplicaKey Replica, int Epoch, LogPosition Snapshot, long Position)

@@ -8,11 +8,8 @@ namespace KafkaCompatBroker.Registry;
 
 /// <summary>What the registry needs from the broker that it runs in.</summary>
 /// <param name="Config">The broker's properties.</param>
-/// <param name="ClusterId">The id of the cluster.</param>
 /// <param name="Image">Returns the latest metadata image.</param>
 /// <param name="Connect">Makes connections to all brokers, with the broker's own credentials and the given client id.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="Logger">The broker's log.</param>
 public sealed record RegistryNode(
     BrokerConfig Config, string ClusterId, Func<MetadataImage> Image, Func<string, PeerConnections> Connect, TimeProvider Time,
     ILogger Logger)

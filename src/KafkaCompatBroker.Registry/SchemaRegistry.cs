@@ -30,7 +30,6 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
         new RegistryRequest(request) is { Method: "GET", Path: ["schemas", "ids" or "guids", ..] };
 
     /// <summary>Serves a request of an authenticated user. Errors become responses.</summary>
-    /// <param name="request">The request.</param>
     /// <param name="user">Its sender.</param>
     /// <param name="cancellation">Cancelled when the client has left.</param>
     public async Task<HttpResponse> RespondAsync(HttpRequest request, RegistryUser user, CancellationToken cancellation)

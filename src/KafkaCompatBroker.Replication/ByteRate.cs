@@ -11,7 +11,6 @@ public sealed class ByteRate(int windows, long windowMs)
 
     /// <summary>Counts bytes.</summary>
     /// <param name="bytes">How many.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public void Add(long bytes, long nowMs)
     {
         Forget(nowMs);
@@ -21,7 +20,6 @@ public sealed class ByteRate(int windows, long windowMs)
     }
 
     /// <summary>The rate now.</summary>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public double PerSecond(long nowMs)
     {
         Forget(nowMs);

@@ -20,7 +20,6 @@ public sealed class DirectoryProbation
 
     /// <summary>The condition to report.</summary>
     /// <param name="observed">The condition of the directory now.</param>
-    /// <param name="nowMs">The time.</param>
     public DirectoryCondition Update(DirectoryCondition observed, long nowMs)
     {
         if (observed.IsFaulty() && !_isFaulty)

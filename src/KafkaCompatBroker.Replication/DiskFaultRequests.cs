@@ -25,7 +25,6 @@ public sealed record DiskObservations(
 /// Apache Kafka's controller understands too. Nothing is persisted: a restart compares all replicas with the metadata. Pure and not
 /// thread-safe; times are milliseconds of a monotonic clock.
 /// </summary>
-/// <param name="brokerId">This broker.</param>
 /// <param name="directoryOf">The directory that the metadata should have for a replica; null if the replica has none.</param>
 public sealed class DiskFaultRequests(int brokerId, Func<TopicIdPartition, Uuid?> directoryOf)
 {

@@ -6,7 +6,6 @@ namespace KafkaCompatBroker.Replication;
 /// <summary>Identifies a partition as the Fetch request does: by topic id since v13, by topic name before.</summary>
 /// <param name="TopicId">The id, <see cref="Uuid.Zero"/> when the fetcher uses names.</param>
 /// <param name="Topic">The name, empty when the fetcher uses ids.</param>
-/// <param name="Partition">Partition index.</param>
 public readonly record struct FetchedPartitionKey(Uuid TopicId, string Topic, int Partition);
 
 /// <summary>One partition of a fetch: the requested values and, in a session, the values last sent in a response.</summary>
@@ -77,7 +76,6 @@ public sealed class FetchedPartition(FetchedPartitionKey key) : ChainLink<Fetche
 /// <summary>The fields of a partition's result that decide whether an incremental fetch response includes it.</summary>
 /// <param name="HasError">Whether the result is an error.</param>
 /// <param name="IsDiverging">Whether it has a diverging epoch, which makes the fetcher truncate.</param>
-/// <param name="RecordsSizeBytes">Bytes of records.</param>
 /// <param name="HighWatermark">The high watermark in the response.</param>
 /// <param name="LogStartOffset">The log start offset in the response.</param>
 public readonly record struct FetchedPartitionResult(

@@ -36,7 +36,6 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     /// <param name="partitions">The partitions of the first fetch.</param>
     /// <param name="isPrivileged">Whether the fetcher is a follower.</param>
     /// <param name="usesTopicIds">Whether the fetcher names topics by id.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>Null when there is no room: the fetcher goes on without a session.</returns>
     public FetchSession? TryOpen(int id, IReadOnlyList<FetchedPartition> partitions, bool isPrivileged, bool usesTopicIds, long nowMs)
     {
@@ -51,18 +50,13 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     }
 
     /// <summary>Whether an id may be given to a new session.</summary>
-    /// <param name="id">The id.</param>
     public bool IsFree(int id) => id > 0 && !_sessions.ContainsKey(id);
 
     /// <summary>Whether a use of a session could change which one is evicted, so that it must be noted by <see cref="Touch"/>.</summary>
-    /// <param name="session">The session.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public bool NeedsTouch(FetchSession session, long nowMs) =>
         session.Count != session.CachedCount || nowMs - session.LastUsedMs >= evictionMs / UsesNotedPerEviction;
 
     /// <summary>Notes a use of a session, after its partitions were changed.</summary>
-    /// <param name="session">The session.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public void Touch(FetchSession session, long nowMs)
     {
         if (!_sessions.ContainsKey(session.Id)) return;

@@ -23,6 +23,5 @@ public enum FollowerStepKind
 
 /// <summary>One partition of a leader's Fetch response, with the action to take.</summary>
 /// <param name="Kind">What to do.</param>
-/// <param name="Replica">The replica.</param>
 /// <param name="Response">The partition's response; its records are valid only as long as the response frame.</param>
 public readonly record struct FollowerStep(FollowerStepKind Kind, FollowingReplica Replica, FetchResponse.PartitionData Response);

@@ -6,7 +6,6 @@ namespace KafkaCompatBroker.Replication;
 /// A follower replica in one leader epoch; a new epoch gets a new object. The broker's subclass supplies the log position.
 /// </summary>
 /// <param name="id">The partition.</param>
-/// <param name="topic">Name of its topic.</param>
 /// <param name="leaderEpoch">The leader epoch as the metadata log has it.</param>
 public abstract class FollowingReplica(TopicIdPartition id, string topic, int leaderEpoch)
 {

@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Replication;
 
 /// <summary>One member of a proposed ISR.</summary>
-/// <param name="BrokerId">Broker id.</param>
 /// <param name="BrokerEpoch">The broker epoch with which it fetched, -1 when unknown (KIP-903).</param>
 public readonly record struct IsrMember(int BrokerId, long BrokerEpoch);
 

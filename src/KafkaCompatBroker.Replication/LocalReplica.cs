@@ -103,7 +103,6 @@ public sealed class LocalReplica(int localId)
 
     /// <summary>Applies a newer assignment. Older ones, by partition epoch, are ignored.</summary>
     /// <param name="assignment">The assignment of the metadata log.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>True when the leader epoch changed: waits of the old epoch must be taken with <see cref="TakeAll"/>.</returns>
     public bool Assign(in PartitionAssignment assignment, long nowMs)
     {
@@ -275,7 +274,6 @@ public sealed class LocalReplica(int localId)
     /// <summary>
     /// Proposes to shrink the ISR by the followers that lag. The high watermark waits for the current ISR until the controller has decided.
     /// </summary>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>The shrunk ISR, or null when no follower lags or a proposal is in flight.</returns>
     public IsrProposal? ProposeIsrShrink(long nowMs)
     {
@@ -287,14 +285,12 @@ public sealed class LocalReplica(int localId)
     }
 
     /// <summary>Whether a proposal waits for the controller's decision.</summary>
-    /// <param name="proposal">The proposal.</param>
     public bool IsProposed(IsrProposal proposal) => _inSync.IsCurrent(proposal);
 
     /// <summary>Handles the controller's AlterPartition response to a proposal.</summary>
     /// <param name="proposal">The proposal; ignored if it is no longer in flight.</param>
     /// <param name="error">The error code of the response.</param>
     /// <param name="decided">On success, the new assignment.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>True when the same proposal must be sent again.</returns>
     public bool HandleProposalResponse(IsrProposal proposal, ErrorCode error, in PartitionAssignment decided, long nowMs)
     {

@@ -57,7 +57,6 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>Backs a replica off after an error that can only be waited out.</summary>
     /// <param name="replica">The replica; one that is not followed any more is ignored.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public void BackOff(FollowingReplica replica, long nowMs)
     {
         if (IsFollowed(replica)) replica.RetryAtMs = nowMs + limits.BackoffMs;
@@ -65,7 +64,6 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>Builds the next request.</summary>
     /// <param name="brokerEpoch">The follower's broker epoch (KIP-903).</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <returns>Null when there is nothing to fetch before <see cref="NextRetryMs"/>.</returns>
     public FetchRequest? Next(long brokerEpoch, long nowMs)
     {
@@ -114,7 +112,6 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
     /// <param name="response">The response to the last request.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <param name="mustPause">True when this response and the previous one both have a top-level error.</param>
     public IReadOnlyList<FollowerStep> HandleResponse(FetchResponse response, long nowMs, out bool mustPause)
     {

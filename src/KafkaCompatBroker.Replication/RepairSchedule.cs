@@ -48,7 +48,6 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     /// <param name="ledEpoch">The leader epoch in which the replica leads; null for a follower.</param>
     /// <param name="othersInSync">How many other replicas are in the ISR.</param>
     /// <param name="inSyncRequired"><c>min.insync.replicas</c>, at most the number of replicas.</param>
-    /// <param name="nowMs">The time.</param>
     public RepairAction Decide(int? ledEpoch, int othersInSync, int inSyncRequired, long nowMs)
     {
         // Consumers may be waiting, and the replica that has returned may be the one that the repair has waited for.
@@ -74,7 +73,6 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     /// <summary>Decides about an offset that no replica has delivered.</summary>
     /// <param name="otherReplicas">How many other replicas the partition has.</param>
     /// <param name="unavailable">How many of them did not say whether they have it.</param>
-    /// <param name="nowMs">The time.</param>
     public bool MayGiveUp(int otherReplicas, int unavailable, long nowMs)
     {
         if (otherReplicas == 0) return true;
@@ -85,7 +83,6 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     }
 
     /// <summary>Whether bytes that the device cannot read have been tried for long enough to count as damaged for good.</summary>
-    /// <param name="nowMs">The time.</param>
     public bool IsUnreadableForGood(long nowMs)
         => nowMs - (_unreadableSinceMs ??= nowMs) >= (timeoutMs >= 0 ? Math.Min(timeoutMs, UnreadableMsMin) : UnreadableMsMin);
 
@@ -93,7 +90,6 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     public bool HasCopyFailedForGood(long nowMs) => nowMs - (_copyFailsSinceMs ??= nowMs) >= CopyFailsMsMax;
 
     /// <summary>An attempt has left damage behind.</summary>
-    /// <param name="nowMs">The time.</param>
     public void BackOff(long nowMs)
     {
         _retryMs = nowMs + _backoffMs;

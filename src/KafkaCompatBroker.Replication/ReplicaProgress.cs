@@ -36,7 +36,6 @@ public sealed class ReplicaProgress(int replicaId)
 
     /// <summary>Resets the progress when this broker becomes leader. A follower in the ISR counts as caught up at this moment.</summary>
     /// <param name="isInSync">Whether the follower is in the ISR.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public void Reset(bool isInSync, long nowMs)
     {
         LogEndOffset = -1;
@@ -82,8 +81,6 @@ public sealed class ReplicaProgress(int replicaId)
     }
 
     /// <summary>Whether the follower held everything within the last <paramref name="lagTimeMaxMs"/> milliseconds.</summary>
-    /// <param name="leaderLogEndOffset">The leader's log end offset.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <param name="lagTimeMaxMs"><c>replica.lag.time.max.ms</c>.</param>
     public bool IsCaughtUp(long leaderLogEndOffset, long nowMs, long lagTimeMaxMs) =>
         LogEndOffset == leaderLogEndOffset || nowMs - LastCaughtUpMs <= lagTimeMaxMs;

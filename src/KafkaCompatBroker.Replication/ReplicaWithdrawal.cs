@@ -44,16 +44,13 @@ public sealed class ReplicaWithdrawal
     public bool CanBeDiscarded => Faults == ReplicaFaults.None && !ShouldLeaveIsr;
 
     /// <summary>Adds faults.</summary>
-    /// <param name="faults">The faults.</param>
     public void Report(ReplicaFaults faults) => Faults |= faults;
 
     /// <summary>Removes faults.</summary>
-    /// <param name="faults">The faults.</param>
     public void Clear(ReplicaFaults faults) => Faults &= ~faults;
 
     /// <summary>Updates <see cref="ShouldLeaveIsr"/>.</summary>
     /// <param name="facts">The state of the partition.</param>
-    /// <param name="nowMs">The time.</param>
     /// <returns>True when <see cref="ShouldLeaveIsr"/> changed.</returns>
     public bool Decide(in WithdrawalFacts facts, long nowMs)
     {
@@ -83,7 +80,6 @@ public sealed class ReplicaWithdrawal
     }
 
     /// <summary>The controller keeps the replica in the ISR, perhaps only until it has heard from the other brokers.</summary>
-    /// <param name="nowMs">The time.</param>
     public void Refused(long nowMs)
     {
         ShouldLeaveIsr = false;

@@ -41,6 +41,5 @@ public sealed class ThrottledReplicas
     }
 
     /// <summary>Whether the broker's replica of a partition is throttled.</summary>
-    /// <param name="partition">Index of the partition.</param>
     public bool Contains(int partition) => _partitions?.Contains(partition) != false;
 }

@@ -9,7 +9,6 @@ public sealed record SchemaSource(string Type, string Text, IReadOnlyList<Schema
 /// <summary>A version of a subject that another schema uses.</summary>
 /// <param name="Name">The full name of an Avro type, the path of a Protobuf import, or the value of a <c>$ref</c>.</param>
 /// <param name="Subject">The subject that holds the schema.</param>
-/// <param name="Version">Its version.</param>
 public sealed record SchemaReference(string Name, string Subject, int Version);
 
 /// <summary>The values of <c>schemaType</c> in the registry's API. A request without one means Avro.</summary>

@@ -3,7 +3,6 @@ namespace KafkaCompatBroker.Threading;
 /// <summary>Repeats asynchronous work for as long as it is needed. Rounds never overlap, and otherwise there is no timer.</summary>
 /// <param name="isNeeded">Asked before each round, under a lock. Call <see cref="Start"/> after it has become true.</param>
 /// <param name="roundAsync">Does one round and returns the pause before the next. Without <see cref="Failed"/>, it must not throw.</param>
-/// <param name="time">The clock.</param>
 public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Task<TimeSpan>> roundAsync, TimeProvider time)
 {
     // A timer does not take much longer times.

@@ -18,8 +18,6 @@ public sealed class ToolContext : IDisposable
     private readonly StreamWriter _out;
     private readonly StreamWriter _error;
 
-    /// <param name="input">Standard input.</param>
-    /// <param name="output">Standard output.</param>
     /// <param name="error">Standard error.</param>
     /// <param name="environment">The environment variables, for config providers.</param>
     public ToolContext(Stream input, Stream output, Stream error, IDictionary environment)

@@ -75,7 +75,6 @@ internal sealed class SimulatedNode(int id, VoterSet staticVoters, int seed, IRe
     }
 
     /// <summary>Carries out what the node decided; the messages are for the network.</summary>
-    /// <param name="nowMs">The time.</param>
     /// <param name="crashAfter">Stops after so many steps of a Ready as a crash would; null for no crash.</param>
     public IReadOnlyList<RaftMessage> Drive(long nowMs, int? crashAfter = null)
     {

@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Simulation;
 
 /// <summary>The result of one seed.</summary>
-/// <param name="Seed">The seed.</param>
 /// <param name="Hash">The whole history in one number.</param>
 /// <param name="Events">How many events it had.</param>
 /// <param name="VirtualMs">The duration in simulated time.</param>

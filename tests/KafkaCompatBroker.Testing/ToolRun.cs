@@ -14,9 +14,7 @@ public sealed class ToolRun : IAsyncDisposable
     private readonly Task<CommandResult> _result;
 
     /// <param name="line">The tool and its words, with a blank between them.</param>
-    /// <param name="input">Standard input.</param>
     /// <param name="isTerminal">Whether its output goes to a terminal.</param>
-    /// <param name="time">Its clock.</param>
     public ToolRun(string line, string input = "", bool isTerminal = false, TimeProvider? time = null)
     {
         Stream guarded = Stream.Synchronized(_output);

@@ -12,9 +12,7 @@ public sealed record StopHarm(IReadOnlyList<TopicPartition> Partitions, string R
 /// The one rule for whether a node may stop, for maintenance and for /health/stoppable. Other nodes in maintenance count as stopped,
 /// because they may stop at any moment.
 /// </summary>
-/// <param name="image">The metadata.</param>
 /// <param name="minInSync">The min.insync.replicas of a topic, not limited by its replication factor.</param>
-/// <param name="quorum">The quorum.</param>
 /// <param name="id">The node.</param>
 public sealed class StopSafety(MetadataImage image, Func<TopicImage, int> minInSync, QuorumState quorum, int id)
 {

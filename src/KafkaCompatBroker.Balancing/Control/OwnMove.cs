@@ -5,7 +5,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Balancing.Control;
 
 /// <summary>The note of a reassignment that the balancer has started.</summary>
-/// <param name="Topic">The topic.</param>
 /// <param name="Move">The step.</param>
 /// <param name="Throttled">The entries that the balancer has added to each of <see cref="MoveThrottles.Lists"/>.</param>
 internal sealed record OwnMove(TopicImage Topic, Move Move, string[][] Throttled)

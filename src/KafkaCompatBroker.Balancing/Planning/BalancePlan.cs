@@ -17,8 +17,6 @@ public enum BalanceGoal
 /// One step of a plan. It replaces, adds or removes one replica. For <see cref="BalanceGoal.EvenLeaders"/> it only makes another replica
 /// the preferred leader.
 /// </summary>
-/// <param name="Topic">The topic's name.</param>
-/// <param name="Partition">The partition's index.</param>
 /// <param name="Goal">What the step improves.</param>
 /// <param name="From">The broker that loses the replica, or <see cref="NoBroker"/>.</param>
 /// <param name="To">The broker that gets one, or <see cref="NoBroker"/>.</param>

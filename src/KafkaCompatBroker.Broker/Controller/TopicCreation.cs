@@ -39,7 +39,6 @@ public sealed class TopicCreation(
 
     /// <summary>Starts creating the topics that are not already being created, and waits briefly for them; clients retry.</summary>
     /// <param name="names">The topics.</param>
-    /// <param name="token">Cancels the wait.</param>
     /// <param name="client">The request of the client that uses them; null for topics that the broker needs itself.</param>
     public async Task CreateAsync(IReadOnlyCollection<string> names, CancellationToken token, RequestContext? client = null)
     {
@@ -56,7 +55,6 @@ public sealed class TopicCreation(
     }
 
     /// <summary>Starts creating topics with the given settings, except those that are already being created.</summary>
-    /// <param name="topics">The topics.</param>
     /// <param name="client">The request of the client that needs them.</param>
     /// <returns>Tasks that complete when the topics are created or rejected.</returns>
     public Task[] Begin(IReadOnlyCollection<CreateTopicsRequest.CreatableTopic> topics, RequestContext? client)

@@ -10,6 +10,5 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <param name="Partitions">The replicas of this broker.</param>
 /// <param name="Timers">Deadlines, and the monotonic clock.</param>
 /// <param name="Time">The wall clock.</param>
-/// <param name="Logger">The broker's logger.</param>
 public sealed record CoordinatorContext(
     ClusterView Cluster, PartitionHost Partitions, TimerQueue Timers, TimeProvider Time, ILogger Logger);

@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Broker.Coordinators;
 /// <param name="Timers">Deadlines, and the monotonic clock.</param>
 /// <param name="Time">The wall clock.</param>
 /// <param name="Loads">Limits how many logs are loaded concurrently.</param>
-/// <param name="Logger">The broker's logger.</param>
 internal sealed record ShardContext<TShard>(
     CoordinatorOptions Options, ShardFactory<TShard> Create, TimerQueue Timers, TimeProvider Time, SemaphoreSlim Loads, ILogger Logger)
     where TShard : class, ICoordinatorShard;

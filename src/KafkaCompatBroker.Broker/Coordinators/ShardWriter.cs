@@ -37,7 +37,6 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
     public long RefreshHighWatermark() => HighWatermark = partition.HighWatermark;
 
     /// <summary>Appends the records of a step as one batch, then applies them. No batch may be open.</summary>
-    /// <param name="step">The step.</param>
     /// <param name="maySplit">Whether the records may be split into several batches if they do not fit in one.</param>
     public ErrorCode Write(ShardStep step, bool maySplit) => Write(step, 0, step.Records.Count, maySplit);
 

@@ -24,7 +24,6 @@ public sealed class DirectoryFailures
     /// <param name="logs">The directories.</param>
     /// <param name="dataDirectories">The directories of log.dirs; the metadata log may have a separate one.</param>
     /// <param name="timeout">log.dir.failure.timeout.ms.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="giveUp">Shuts the node down; may be called more than once.</param>
     public DirectoryFailures(
         LogStore logs, IReadOnlyList<string> dataDirectories, TimeSpan timeout, TimeProvider time, Action<Exception> giveUp)

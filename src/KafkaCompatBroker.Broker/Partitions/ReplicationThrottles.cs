@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Broker.Partitions;
 public sealed class ReplicationThrottles
 {
     /// <param name="values">The broker's properties.</param>
-    /// <param name="time">The clock.</param>
     public ReplicationThrottles(ConfigValues values, TimeProvider time)
     {
         int windows = values.Get(ReplicationDefinitions.ReplicationQuotaWindowNum);

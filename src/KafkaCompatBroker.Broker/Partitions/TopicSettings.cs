@@ -24,7 +24,6 @@ public sealed record TopicSettings(
 
     /// <param name="values">The effective properties of the topic.</param>
     /// <param name="broker">The effective properties of the broker.</param>
-    /// <param name="brokerId">The broker.</param>
     /// <param name="isInternal">Internal topics are never tiered.</param>
     public static TopicSettings Of(ConfigValues values, ConfigValues broker, int brokerId, bool isInternal = false)
     {

@@ -36,7 +36,6 @@ internal sealed class RefusedBatches
     /// the client is done with the earlier one. So no producer waits forever.
     /// </summary>
     /// <param name="partition">The target partition.</param>
-    /// <param name="batch">The batch.</param>
     /// <param name="producers">The log's producer state, which checks the sequences of known producers.</param>
     public bool WouldOvertake(in ProducedPartition partition, in BatchIdentity batch, LogProducers producers)
     {

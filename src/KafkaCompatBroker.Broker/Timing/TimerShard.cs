@@ -7,7 +7,6 @@ namespace KafkaCompatBroker.Broker.Timing;
 /// Deadlines behind one lock, and the thread that runs them, which exists only while there are some. It is a binary heap whose entries know
 /// their position, so the usual case, a deadline cancelled long before it is due, leaves nothing behind.
 /// </summary>
-/// <param name="time">The clock.</param>
 /// <param name="wakeIn">Replaces the thread, if it is given: receives the milliseconds after which to call <see cref="RunDue"/>.</param>
 internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDisposable
 {

@@ -5,9 +5,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Client.Partitions;
 
 /// <summary>A partition with the broker that is to serve it.</summary>
-/// <param name="Topic">The topic's name.</param>
 /// <param name="TopicId">The topic's id, which newer versions of the requests have in place of the name.</param>
-/// <param name="Index">The partition's number.</param>
 /// <param name="Leader">The broker; -1 while there is no leader.</param>
 /// <param name="LeaderEpoch">The epoch that the leader must have for a fetch or a look-up of offsets; -1 for any.</param>
 public sealed record LedPartition(string Topic, Uuid TopicId, int Index, int Leader, int LeaderEpoch = -1)

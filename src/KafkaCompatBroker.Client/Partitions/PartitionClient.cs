@@ -7,7 +7,6 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Client.Partitions;
 
 /// <summary>The response for one produced batch.</summary>
-/// <param name="Error">The error code.</param>
 /// <param name="Message">The broker's explanation, of the first refused record if it names one; null without any.</param>
 /// <param name="BaseOffset">The offset of the first record.</param>
 public sealed record ProduceResult(ErrorCode Error, string? Message = null, long BaseOffset = -1);

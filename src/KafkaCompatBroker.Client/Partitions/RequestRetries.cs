@@ -4,7 +4,6 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Client.Partitions;
 
 /// <summary>Retries requests while leaders change or coordinators load. Each attempt finds its broker again. Thread-safe.</summary>
-/// <param name="time">The clock.</param>
 /// <param name="timeout">No attempt follows one that ends later than this.</param>
 public sealed class RequestRetries(TimeProvider time, TimeSpan timeout)
 {

@@ -74,7 +74,6 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <exception cref="IOException">The connection failed, or the other side does not serve the API.</exception>
     /// <exception cref="TimeoutException">The request timed out.</exception>
     /// <exception cref="WireFormatException">The response is malformed.</exception>
-    /// <param name="request">The request.</param>
     /// <param name="timeout">The timeout of the whole call, including connecting.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
     public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)

@@ -30,7 +30,6 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
 
     /// <summary>Tries each address in turn, each with a new socket, because a socket cannot be reused after a failure.</summary>
     /// <param name="addresses">The addresses of the host.</param>
-    /// <param name="port">Its port.</param>
     /// <param name="blocks">Whether this call and all calls of the stream block their thread, and so complete on it.</param>
     /// <param name="token">Ends the attempt.</param>
     public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, bool blocks, CancellationToken token)

@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Coordinators.Groups;
 
 /// <summary>A group's state and committed offsets, for monitoring.</summary>
-/// <param name="GroupId">The group.</param>
 /// <param name="Kind">Which protocol its members speak.</param>
 /// <param name="StateName">State as ListGroups shows it.</param>
 /// <param name="MemberCount">Members now.</param>
@@ -10,7 +9,5 @@ public sealed record GroupProgress(
     string GroupId, GroupKind Kind, string StateName, int MemberCount, IReadOnlyList<CommittedPosition> Offsets);
 
 /// <summary>A group's committed offset for one partition.</summary>
-/// <param name="Topic">Topic name.</param>
-/// <param name="Partition">Partition index.</param>
 /// <param name="Offset">The committed offset.</param>
 public readonly record struct CommittedPosition(string Topic, int Partition, long Offset);

@@ -6,9 +6,6 @@ namespace KafkaCompatBroker.Coordinators.SharedPartitions;
 /// <summary>
 /// Identifies a share-partition, for which the share coordinator keeps state: one partition as one share group sees it (KIP-932).
 /// </summary>
-/// <param name="GroupId">The group.</param>
-/// <param name="TopicId">The topic.</param>
-/// <param name="Partition">The partition's number.</param>
 public readonly record struct SharePartitionKey(string GroupId, Uuid TopicId, int Partition)
 {
     /// <summary>The key that FindCoordinator takes; its hash says which partition of <c>__share_group_state</c> holds the state.</summary>

@@ -221,7 +221,6 @@ public sealed class ShareStateShard(int updatesPerSnapshot, int coldMs = 300_000
             _ => CheckPartition(key),
         });
 
-    /// <param name="State">The state.</param>
     /// <param name="Snapshot">The last snapshot.</param>
     /// <param name="Updates">Updates since then.</param>
     /// <param name="ReaderEpoch">The last epoch of the partition's leader that has read the state.</param>

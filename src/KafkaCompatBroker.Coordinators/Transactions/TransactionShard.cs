@@ -134,10 +134,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// two-phase commit where it is off, UNSUPPORTED_VERSION for keeping a prepared transaction, INVALID_TRANSACTION_TIMEOUT,
     /// PRODUCER_FENCED, CONCURRENT_TRANSACTIONS.
     /// </summary>
-    /// <param name="step">The step.</param>
-    /// <param name="request">The request.</param>
     /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
-    /// <param name="reply">Receives the response.</param>
     public void InitProducerId(ShardStep step, InitProducerIdRequest request, long spareProducerId, Reply<ProducerResult> reply)
     {
         TransactionSettings now = settings();
@@ -182,12 +179,10 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <summary>
     /// EndTxn. Errors: INVALID_REQUEST, INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS.
     /// </summary>
-    /// <param name="step">The step.</param>
     /// <param name="claim">The producer.</param>
     /// <param name="isCommit">Commit or abort.</param>
     /// <param name="bumpsEpoch">The client takes a new epoch with every transaction (v5).</param>
     /// <param name="spareProducerId">An unused producer id; -1 on the first attempt.</param>
-    /// <param name="reply">Receives the response.</param>
     public void EndTransaction(
         ShardStep step, ProducerClaim claim, bool isCommit, bool bumpsEpoch, long spareProducerId, Reply<ProducerResult> reply) =>
         EndTransaction(step, claim, isCommit, bumpsEpoch, spareProducerId, reply, step.NowMs + settings().ConcurrentWaitMs);
@@ -209,10 +204,8 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     }
 
     /// <summary>Aborts a transaction that timed out in the last epoch of its producer id, unless it has ended since.</summary>
-    /// <param name="step">The step.</param>
     /// <param name="overdue">The transaction.</param>
     /// <param name="spareProducerId">An unused producer id.</param>
-    /// <param name="reply">Receives the response.</param>
     public void AbortOverdue(ShardStep step, AbortWithNewId overdue, long spareProducerId, Reply<ProducerResult> reply)
     {
         if (_states.GetValueOrDefault(overdue.Producer.TransactionalId) is { Status: TransactionStatus.Ongoing } state

@@ -25,7 +25,6 @@ internal sealed class CopyLane
     private Task _appending = Task.CompletedTask;
 
     /// <param name="read">The source.</param>
-    /// <param name="destination">The destination.</param>
     /// <param name="pace">Counts and limits the bytes.</param>
     /// <param name="report">Has the clock.</param>
     /// <param name="release">Takes back a partition that is closed and has no append in flight.</param>

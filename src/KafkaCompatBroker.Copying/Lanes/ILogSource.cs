@@ -17,7 +17,6 @@ public interface ILogSource
     /// <summary>A partition without a result has been interrupted or failed.</summary>
     Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies);
 
-    /// <param name="lane">The lane.</param>
     /// <param name="bytesMax">The limit of a read, which has at least one batch or object.</param>
     LaneReader OpenLane(int lane, int bytesMax);
 }

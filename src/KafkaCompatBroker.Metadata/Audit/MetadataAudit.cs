@@ -16,7 +16,6 @@ public static class MetadataAudit
     private const string Hidden = "[hidden]";
 
     /// <param name="before">The image that the command was decided on.</param>
-    /// <param name="records">Its records.</param>
     /// <param name="api">The client's request; null when the controller or a broker acted by itself.</param>
     public static IEnumerable<AuditedAction> Describe(MetadataImage before, IReadOnlyList<IMessage> records, ApiKey? api)
     {

@@ -3,7 +3,6 @@ namespace KafkaCompatBroker.Metadata.Configs;
 /// <summary>A property as DescribeConfigs shows it.</summary>
 /// <param name="Name">The property.</param>
 /// <param name="Value">Its printed value; null when unset or sensitive.</param>
-/// <param name="Type">Its type.</param>
 /// <param name="Source">Where the value comes from.</param>
 /// <param name="IsReadOnly">Whether only the properties file can change it.</param>
 /// <param name="Synonyms">Every source that sets a value, in order of precedence.</param>

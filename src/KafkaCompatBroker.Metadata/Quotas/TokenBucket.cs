@@ -14,7 +14,6 @@ public sealed class TokenBucket(QuotaWindows windows)
 
     /// <summary>The available tokens; negative when the bucket is overdrawn.</summary>
     /// <param name="perSecond">The quota.</param>
-    /// <param name="nowMs">Now, in milliseconds.</param>
     public double Tokens(double perSecond, long nowMs)
     {
         double burst = windows.Burst(perSecond);
@@ -25,14 +24,11 @@ public sealed class TokenBucket(QuotaWindows windows)
     }
 
     /// <summary>Takes tokens, overdrawing the bucket if necessary.</summary>
-    /// <param name="count">How many.</param>
     /// <param name="perSecond">The quota.</param>
-    /// <param name="nowMs">Now, in milliseconds.</param>
     public void Take(double count, double perSecond, long nowMs) => _tokens = Tokens(perSecond, nowMs) - count;
 
     /// <summary>The time until the bucket is no longer overdrawn.</summary>
     /// <param name="perSecond">The quota.</param>
-    /// <param name="nowMs">Now, in milliseconds.</param>
     /// <returns>Milliseconds; 0 when it is not overdrawn.</returns>
     public long ThrottleMs(double perSecond, long nowMs) =>
         Math.Max(0, (long)Math.Round(-Tokens(perSecond, nowMs) / perSecond * MsPerSecond, MidpointRounding.AwayFromZero));

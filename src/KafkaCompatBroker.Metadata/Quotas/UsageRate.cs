@@ -41,12 +41,10 @@ public sealed class UsageRate
     }
 
     /// <summary>Usage per second.</summary>
-    /// <param name="nowMs">Now, in milliseconds.</param>
     public double PerSecond(long nowMs) => PerSecond(nowMs, out _);
 
     /// <summary>How long the client must be throttled for the rate to fall to the quota.</summary>
     /// <param name="perSecondMax">The quota.</param>
-    /// <param name="nowMs">Now, in milliseconds.</param>
     /// <returns>Milliseconds; 0 when the quota is not exceeded.</returns>
     public long ThrottleMs(double perSecondMax, long nowMs)
     {

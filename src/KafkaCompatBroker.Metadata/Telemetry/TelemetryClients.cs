@@ -46,7 +46,6 @@ public sealed class TelemetryClients
     /// UNSUPPORTED_COMPRESSION_TYPE, TELEMETRY_TOO_LARGE.
     /// </summary>
     /// <param name="image">Where the subscriptions are.</param>
-    /// <param name="client">The client.</param>
     /// <param name="push">The request.</param>
     /// <param name="bytesMax">telemetry.max.bytes</param>
     /// <param name="nowMs">Now, ms since the epoch.</param>

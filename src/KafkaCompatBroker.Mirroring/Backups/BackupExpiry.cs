@@ -5,7 +5,6 @@ using KafkaCompatBroker.Mirroring.Rules;
 namespace KafkaCompatBroker.Mirroring.Backups;
 
 /// <summary>backup --keep: deletes old points, and only then the objects that no point names.</summary>
-/// <param name="store">The store.</param>
 /// <param name="report">Gets what is deleted, and what is kept beyond its age.</param>
 /// <param name="givenUp">The topics of --expire-topics, or null.</param>
 public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSelection? givenUp)

@@ -17,8 +17,6 @@ public static class BackupKeys
 
     private const string TimeFormat = "yyyyMMdd'T'HHmmssfff'Z'";
 
-    /// <param name="topic">The topic.</param>
-    /// <param name="partition">The partition's number.</param>
     /// <param name="baseOffset">The first offset. Kafka's tools expect it as the beginning of a segment's name.</param>
     /// <param name="unique">Letters, digits and dashes that no other object of the store has.</param>
     public static string OfLog(PointTopic topic, int partition, long baseOffset, string unique)

@@ -6,7 +6,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Backups;
 
 /// <summary>What a backup has of each partition, as the destination of a copier. Calls for different partitions may overlap.</summary>
-/// <param name="store">The store.</param>
 /// <param name="run">A name that no other run has.</param>
 /// <param name="report">Gets the warnings.</param>
 public sealed class BackupLogs(IBackupStore store, string run, CopyReport report)

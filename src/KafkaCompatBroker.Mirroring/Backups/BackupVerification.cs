@@ -6,7 +6,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Backups;
 
 /// <summary>backup verify: checks every batch of a point, without a cluster.</summary>
-/// <param name="store">The store.</param>
 /// <param name="report">Gets the result.</param>
 /// <param name="throttle">Waits until the rate allows so many bytes.</param>
 public sealed class BackupVerification(IBackupStore store, CopyReport report, Action<int> throttle)

@@ -10,7 +10,6 @@ public delegate Fetched LogRead(long offset);
 internal delegate T RecordSelector<out T>(RecordBatchView batch, RecordView record);
 
 /// <summary>What a comparison needs of a record or of a transaction marker.</summary>
-/// <param name="Offset">Its offset.</param>
 /// <param name="Key">The hash of its key; null for a marker and for a record without a key.</param>
 /// <param name="IsTombstone">Whether it has no value.</param>
 /// <param name="Producer">The producer of its transaction; null outside a transaction.</param>

@@ -11,7 +11,6 @@ namespace KafkaCompatBroker.Mirroring.Batches;
 /// The command's thread reads its progress.
 /// </summary>
 /// <param name="topic">The topic at the source.</param>
-/// <param name="index">The partition's number.</param>
 /// <param name="rules">How to copy it.</param>
 public sealed class PartitionCopy(PointTopic topic, int index, CopyRules rules)
 {

@@ -5,7 +5,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Clusters;
 
 /// <summary>Lists the offsets of partitions, and remembers why some could not be listed.</summary>
-/// <param name="cluster">The cluster.</param>
 /// <param name="report">Has the clock.</param>
 /// <param name="timeoutMs">How long a partition may be without a leader.</param>
 internal sealed class LogOffsets(ICluster cluster, CopyReport report, int timeoutMs)

@@ -11,7 +11,6 @@ internal static class AclComparison
 {
     /// <param name="theirs">The source's ACLs.</param>
     /// <param name="cluster">The destination.</param>
-    /// <param name="topics">The topics.</param>
     /// <param name="filter">A right that a principal of acls.principals has only here is a loss. Other users are the operator's.</param>
     public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, ICluster cluster, CopiedTopic[] topics, CopyFilter filter)
     {

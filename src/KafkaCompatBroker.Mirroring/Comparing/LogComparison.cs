@@ -29,7 +29,6 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
     }
 
     /// <summary>Called after <see cref="CompareRanges"/>.</summary>
-    /// <param name="topic">The topic.</param>
     /// <param name="readsAll">If false, only the last record of a stopped topic is read: producers here may have taken its offset.</param>
     public IEnumerable<Difference> CompareRecords(CopiedTopic topic, bool readsAll)
     {

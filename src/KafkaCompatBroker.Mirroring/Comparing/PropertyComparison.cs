@@ -13,7 +13,6 @@ internal static class PropertyComparison
     private static readonly string[] Protections =
         ["retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "min.insync.replicas", "max.message.bytes"];
 
-    /// <param name="topic">The topic.</param>
     /// <param name="ours">The copy's own properties, and its defaults of <see cref="TopicProperties.IsNeededAsDefault"/>.</param>
     public static IEnumerable<Difference> Run(CopiedTopic topic, DescribedProperties ours)
     {

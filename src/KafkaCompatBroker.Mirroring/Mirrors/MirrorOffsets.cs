@@ -23,7 +23,6 @@ internal sealed class MirrorOffsets(MirrorTerms terms, CopyReport report)
 
     /// <summary>Returns the groups that keep their earlier offsets, by the topics that they read.</summary>
     /// <param name="groups">The groups of the cut's point.</param>
-    /// <param name="cut">The cut.</param>
     /// <param name="isFull">Whether to look at unchanged offsets too.</param>
     /// <param name="problems">Gets the groups that the destination has refused.</param>
     public ILookup<string, string> Apply(IReadOnlyList<PointGroup> groups, MirrorCut cut, bool isFull, List<CopyProblem> problems)

@@ -10,7 +10,6 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
 {
     private const int PauseMs = 50;
 
-    /// <param name="topic">The topic's name.</param>
     /// <param name="confirms">Shows the user a cause, and asks whether the copy may be deleted.</param>
     public void Run(string topic, Func<string, bool> confirms)
     {

@@ -6,7 +6,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Points;
 
 /// <summary>What a cluster had at one time. The offsets of groups were read before the ends of the logs, so none is ahead.</summary>
-/// <param name="ClusterId">The cluster.</param>
 /// <param name="TimeMs">The Unix time after the last end was read.</param>
 /// <param name="Topics">The topics, by name.</param>
 public sealed record Point(string ClusterId, long TimeMs, IReadOnlyList<PointTopic> Topics)

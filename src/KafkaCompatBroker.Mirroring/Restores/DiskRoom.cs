@@ -10,7 +10,6 @@ public sealed record TopicSize(IReadOnlyList<long> PartitionBytes, int Replicati
 }
 
 /// <summary>What a broker can take.</summary>
-/// <param name="Broker">The broker.</param>
 /// <param name="SpareBytes">For each of its log directories; empty if that is not known.</param>
 /// <param name="RestoredBytes">What it already has of the topics, from an interrupted restore.</param>
 public sealed record BrokerRoom(int Broker, IReadOnlyList<long> SpareBytes, long RestoredBytes = 0);

@@ -4,7 +4,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Mirroring.Strays;
 
 /// <summary>One stray log on one broker.</summary>
-/// <param name="Broker">The broker.</param>
 /// <param name="Id">The ID in the name of its directory.</param>
 /// <param name="Name">The partition.</param>
 /// <param name="TopicId">Zero if the directory has none.</param>

@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Network.Responses;
 /// A range of a file, exposed as memory that is read only on access. A response sends it with sendfile or reads it piece by piece, so that
 /// a slow peer holds little memory. The file must stay open until it is sent.
 /// </summary>
-/// <param name="file">The file.</param>
 /// <param name="position">Where the range begins.</param>
 /// <param name="length">How many bytes it has.</param>
 /// <param name="map">Maps a position and length of the file without blocking, or returns null.</param>

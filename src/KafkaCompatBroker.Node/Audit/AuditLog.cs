@@ -42,9 +42,7 @@ internal sealed partial class AuditLog : IAuditLog
     }
 
     /// <summary>Returns null when the audit log is off.</summary>
-    /// <param name="config">The node's properties.</param>
     /// <param name="image">The newest image, for the names of topics.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="loggers">Without the node's levels and rate limits, which must not drop audit lines.</param>
     /// <exception cref="BrokerStartException">The file cannot be opened.</exception>
     public static AuditLog? Open(BrokerConfig config, Func<MetadataImage> image, TimeProvider time, ILoggerFactory loggers)

@@ -25,7 +25,6 @@ internal sealed class AuditWriter
     private bool _hasWork;
     private bool _isStopping;
 
-    /// <param name="nodeId">This node.</param>
     /// <param name="time">Gives lines their time.</param>
     /// <param name="write">Writes one line, and returns false if that failed. It may block.</param>
     public AuditWriter(int nodeId, TimeProvider time, Func<byte[], bool> write)

@@ -16,7 +16,6 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Node.Doctor;
 
 /// <summary>Examines this node and the cluster, for DescribeFindings and for the metric. It does nothing until it is asked.</summary>
-/// <param name="node">The node.</param>
 /// <param name="cluster">The newest image.</param>
 /// <param name="endpoints">Where the voters are.</param>
 /// <param name="quorum">Describes the quorum while this node leads it.</param>

@@ -6,10 +6,8 @@ namespace KafkaCompatBroker.ObjectStorage.Objects;
 /// <summary>Tries every kind of call that a broker needs, with objects that it deletes again.</summary>
 public static class StoreProbe
 {
-    /// <param name="store">The store.</param>
     /// <param name="prefix">What every key begins with.</param>
     /// <param name="partBytes">The size above which the store uploads in parts; null if that need not be tried.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <returns>A warning, or null.</returns>
     /// <exception cref="ObjectStoreException">A call failed, or the store did not return what was written.</exception>
     public static async Task<string?> RunAsync(IObjectStore store, string prefix, int? partBytes, CancellationToken cancellation)

@@ -53,8 +53,6 @@ public static class ControlRecords
 
     /// <summary>A marker that ends a transaction on one partition.</summary>
     /// <param name="commit">Whether it commits or aborts.</param>
-    /// <param name="producerId">The producer.</param>
-    /// <param name="producerEpoch">Its epoch.</param>
     /// <param name="coordinatorEpoch">Epoch of the transaction coordinator, to fence an older one.</param>
     /// <param name="timestampMs">ms since the epoch.</param>
     public static byte[] EndTransactionMarker(

@@ -57,7 +57,6 @@ public sealed class RecordBatchBuilder
     /// <param name="timestampMs">ms since the epoch, -1 for none.</param>
     /// <param name="key">Its key, or null.</param>
     /// <param name="value">Its value, or null (a tombstone).</param>
-    /// <param name="headers">Its headers.</param>
     public void Append(long timestampMs, byte[]? key, byte[]? value, ReadOnlySpan<RecordHeader> headers = default) =>
         AppendAt(_nextOffset, timestampMs, Nullable(key), Nullable(value), headers);
 

@@ -8,7 +8,6 @@ using static System.FormattableString;
 namespace KafkaCompatBroker.Registry.Commands;
 
 /// <summary>One request's view of a state: finds subjects, versions and their settings, or throws the API's error.</summary>
-/// <param name="state">The state.</param>
 /// <param name="cache">Shared by all requests.</param>
 /// <param name="settings">The broker's properties, which count where no config sets a value.</param>
 /// <param name="budget">Limits all parsing and comparing of the request.</param>

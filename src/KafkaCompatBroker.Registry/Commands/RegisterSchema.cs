@@ -5,7 +5,6 @@ using static System.FormattableString;
 namespace KafkaCompatBroker.Registry.Commands;
 
 /// <summary>Decides the id and the version of a schema that a client registers.</summary>
-/// <param name="Subject">The subject.</param>
 /// <param name="Sent">The schema as the client sent it.</param>
 /// <param name="Normalizes">The query parameter.</param>
 /// <param name="Id">Null unless the client imports the schema.</param>

@@ -5,7 +5,6 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Registry.Store;
 
 /// <summary>The state after all records below an offset.</summary>
-/// <param name="State">The state.</param>
 /// <param name="Leader">The broker from which the records were read; null while there is no topic.</param>
 /// <param name="EndOffset">The offset of the next record.</param>
 /// <param name="ReadAtTicks">Every write that was acknowledged before this time is included.</param>

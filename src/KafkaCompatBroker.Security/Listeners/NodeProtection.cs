@@ -15,7 +15,6 @@ namespace KafkaCompatBroker.Security.Listeners;
 /// <summary>
 /// Builds a node's security from its properties: TLS and SASL for its own listeners, and for its connections to other nodes.
 /// </summary>
-/// <param name="config">The node's properties.</param>
 /// <param name="image">The latest metadata image, which has the users, tokens and dynamic properties of the cluster.</param>
 /// <param name="time">Decides when sessions and tokens expire.</param>
 /// <param name="warn">Logs certificates, stores and keys that are rejected.</param>

@@ -15,7 +15,6 @@ internal sealed class RepeatedReads
     /// <summary>Notes a read that returned records; true when they should be checked.</summary>
     /// <param name="replicaId">The broker id of a follower; consumers share one negative id.</param>
     /// <param name="offset">The fetch offset.</param>
-    /// <param name="nowMs">The time.</param>
     public bool IsRepeated(int replicaId, long offset, long nowMs)
     {
         ref (long Offset, long SinceMs, int Count) reader = ref _readers[replicaId < 0 ? 0 : 1 + (replicaId % (_readers.Length - 1))];

@@ -19,7 +19,6 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Takes a log out of service.</summary>
-    /// <param name="log">The log.</param>
     /// <param name="keptAs">The description of its deleted topic, if the directory is to be kept until the deadline in it.</param>
     public void Delete(PartitionLog log, DeletedTopicFile.TopicData? keptAs = null)
     {
@@ -36,7 +35,6 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     }
 
     /// <summary>Takes a log out of service as <see cref="Delete"/> does, and keeps its directory as a stray log.</summary>
-    /// <param name="log">The log.</param>
     /// <param name="reason">Why it is dropped, as a clause for the warning.</param>
     /// <param name="kind">Only an obsolete log expires, at once if log.kept.retention.ms is 0.</param>
     public void Keep(PartitionLog log, string reason, StrayKind kind = StrayKind.Unexplained)

@@ -6,8 +6,6 @@ namespace KafkaCompatBroker.Storage.Policies;
 /// <param name="BaseOffset">Where it begins.</param>
 /// <param name="UpperOffset">Where the next one begins.</param>
 /// <param name="SizeBytes">Bytes of batches.</param>
-/// <param name="OffsetIndexBytes">Bytes of its offset index.</param>
-/// <param name="TimeIndexBytes">Bytes of its time index.</param>
 public readonly record struct CompactionFacts(long BaseOffset, long UpperOffset, int SizeBytes, int OffsetIndexBytes, int TimeIndexBytes);
 
 /// <summary>The part of a log that may be compacted now, and how much there is to gain.</summary>

@@ -84,7 +84,6 @@ public sealed class ProducerStates
     }
 
     /// <summary>Whether a transactional batch may come: its transaction is open here, or may begin under this guard.</summary>
-    /// <param name="producerId">The producer.</param>
     /// <param name="producerEpoch">
     /// The epoch that the coordinator verified. Other requests may have used the same guard with epochs that do not exist.
     /// </param>

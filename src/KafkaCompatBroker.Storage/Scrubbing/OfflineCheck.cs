@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Storage.Scrubbing;
 
 /// <summary>What the check of one file found.</summary>
 /// <param name="Path">A segment, or a snapshot of the metadata log.</param>
-/// <param name="SizeBytes">Its size.</param>
 /// <param name="Damage">Its damaged ranges. One at the very end of a log has <see cref="long.MaxValue"/> as its next offset.</param>
 /// <param name="UnfinishedBytes">Bytes at the end of a log that a crash leaves behind: a torn batch, or zeros.</param>
 /// <param name="Error">Why the file could not be read; null when it could.</param>

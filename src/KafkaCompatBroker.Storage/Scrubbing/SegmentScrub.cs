@@ -10,7 +10,6 @@ namespace KafkaCompatBroker.Storage.Scrubbing;
 internal static class SegmentScrub
 {
     /// <summary>Notes what is damaged in <see cref="Segment.Damage"/>.</summary>
-    /// <param name="segment">The segment.</param>
     /// <param name="throttled">Wraps the reads of the file.</param>
     /// <exception cref="IOException">The segment cannot be read at all.</exception>
     public static void Run(Segment segment, Func<SegmentBytesReader, SegmentBytesReader> throttled)

@@ -43,7 +43,6 @@ internal sealed class IndexFile : IDisposable
 
     /// <summary>Opens the file and checks all of it; null when it is missing, damaged or out of order.</summary>
     /// <param name="store">The file system.</param>
-    /// <param name="path">The file.</param>
     /// <param name="entryBytes">The size of an entry, which also tells the kind of the index.</param>
     /// <param name="valueLimit">No value may reach it.</param>
     /// <param name="checksum">The CRC-32C of the file; 0 when it has none.</param>

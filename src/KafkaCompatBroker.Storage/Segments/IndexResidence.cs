@@ -6,7 +6,6 @@ namespace KafkaCompatBroker.Storage.Segments;
 /// Decides where the offset and time index of one segment are: in memory while it is written, in their files while it is only read, and
 /// nowhere while it is idle. The files are never open for searches while they are written, so that none shrinks under a mapping.
 /// </summary>
-/// <param name="segment">The segment.</param>
 /// <param name="store">Its file system.</param>
 /// <param name="gate">The segment's lock, under which its files keep their names.</param>
 /// <param name="intervalBytes">index.interval.bytes</param>

@@ -114,7 +114,6 @@ public sealed class RemoteSegment
 }
 
 /// <summary>A remote segment as a part of one replica's log.</summary>
-/// <param name="Segment">The segment.</param>
 /// <param name="EndOffset">Records from here on are not those of the log.</param>
 public readonly record struct RemotePart(RemoteSegment Segment, long EndOffset)
 {

@@ -8,7 +8,6 @@ namespace KafkaCompatBroker.Tiering.Reading;
 /// Checks the batches of a remote segment one after the other, so that a wrong object never reaches a consumer. The checksum of a batch
 /// covers neither its base offset nor its epoch, so both are compared with their neighbours and with the segment's metadata.
 /// </summary>
-/// <param name="segment">The segment.</param>
 /// <param name="nextOffset">Where the previous batch ended; -1 if that is not known.</param>
 /// <param name="indexedOffset">
 /// The offset of the index entry that led here, or -1. The first batch ends there; in a file of Apache Kafka 3 a later one may.

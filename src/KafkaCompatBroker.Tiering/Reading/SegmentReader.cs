@@ -24,7 +24,6 @@ internal sealed class SegmentReader(DownloadCache cache, TieringContext context)
 
     /// <summary>Reads batches from an offset on, as far as they end before the end of the range.</summary>
     /// <param name="key">The objects of the segment.</param>
-    /// <param name="segment">The segment.</param>
     /// <param name="following">The segment after it, for reading ahead.</param>
     /// <param name="range">The offsets and the limit.</param>
     /// <param name="cancellation">Ends the wait, but not the downloads.</param>

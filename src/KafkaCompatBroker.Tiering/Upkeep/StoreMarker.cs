@@ -30,7 +30,6 @@ internal sealed class StoreMarker(TieringContext context, RemoteMetadata metadat
 
     /// <summary>Checks the marker. A store without one gets it if it has a segment of this cluster.</summary>
     /// <param name="mayBeNew">It also gets one if the cluster has no remote segments yet.</param>
-    /// <param name="cancellation">Ends the wait.</param>
     /// <exception cref="IOException">The store is not this cluster's, or has failed.</exception>
     public async Task RequireAsync(bool mayBeNew, CancellationToken cancellation)
     {

@@ -7,7 +7,6 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="about">What it does.</param>
-/// <param name="options">Its options.</param>
 internal sealed class ArgumentTable(string program, string about, params CommandOption[] options)
 {
     /// <summary>Options that accept several values in a row.</summary>

@@ -2,7 +2,6 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 
 /// <summary>Deprecated option names. They still work and print a warning, on standard output as in Apache Kafka's tools.</summary>
 /// <param name="context">Receives the warning.</param>
-/// <param name="given">The command line.</param>
 /// <param name="wording">Builds the warning from the old and the new name. Scripts filter it out, and it differs between tools.</param>
 internal sealed class RenamedOptions(ToolContext context, GivenOptions given, Func<string, string, string> wording)
 {

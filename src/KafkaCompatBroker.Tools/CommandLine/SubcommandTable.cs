@@ -11,7 +11,6 @@ internal sealed record Subcommand(string Name, string Help, CommandOption[] Opti
 /// </summary>
 /// <param name="program">The name in messages.</param>
 /// <param name="shared">Options of all commands.</param>
-/// <param name="commands">The commands.</param>
 internal sealed class SubcommandTable(string program, CommandOption[] shared, params Subcommand[] commands)
 {
     /// <summary>The exit code of --help. Scripts depend on it, and it differs between tools.</summary>

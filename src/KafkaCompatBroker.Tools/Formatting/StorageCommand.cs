@@ -8,7 +8,6 @@ namespace KafkaCompatBroker.Tools.Formatting;
 /// The command line of bin/kafka-storage.sh: format, info, version-mapping, feature-dependencies, random-uuid, with Apache Kafka's options,
 /// output and exit codes.
 /// </summary>
-/// <param name="output">Standard output.</param>
 /// <param name="error">Standard error.</param>
 /// <param name="loadProperties">Reads a file in Java properties syntax.</param>
 /// <param name="time">For the time stamps in files.</param>

@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Tools.Groups;
 /// <summary>One run of kafka-consumer-groups, kafka-share-groups or kafka-streams-groups: what they have in common.</summary>
 /// <param name="Context">Where it prints.</param>
 /// <param name="Client">The cluster.</param>
-/// <param name="Given">The command line.</param>
 /// <param name="Kind">consumer, share or streams.</param>
 internal sealed record GroupCommand(ToolContext Context, ClusterClient Client, GivenOptions Given, string Kind)
 {

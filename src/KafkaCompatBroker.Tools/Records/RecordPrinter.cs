@@ -50,7 +50,6 @@ internal sealed class RecordPrinter
     private StopSignals? _signals;
 
     /// <param name="context">Where records go.</param>
-    /// <param name="given">The command line.</param>
     /// <param name="oldConfig">The tool's former name of --command-config.</param>
     /// <param name="skipsErrors">Whether it goes on after a record that cannot be shown.</param>
     public RecordPrinter(ToolContext context, GivenOptions given, string oldConfig, bool skipsErrors)

@@ -5,7 +5,6 @@ namespace KafkaCompatBroker.WebConsole.Access;
 
 /// <summary>What a request shows of its sender.</summary>
 /// <param name="Key">The cookie of a log-in.</param>
-/// <param name="Request">The request.</param>
 internal sealed record Caller(string? Key, HttpRequest Request)
 {
     public IPAddress Address => Request.RemoteAddress;

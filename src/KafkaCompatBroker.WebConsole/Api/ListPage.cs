@@ -16,7 +16,6 @@ internal sealed class ListPage<T>
     private readonly int _total;
     private readonly int _page;
 
-    /// <param name="given">The arguments.</param>
     /// <param name="items">The whole list.</param>
     /// <param name="nameOf">What is filtered, and sorted by when no figure is.</param>
     /// <param name="figureOf">The figure of an item in a column; null for columns that have none.</param>

@@ -11,8 +11,6 @@ internal sealed record FoundRecord(long Offset, long TimestampMs, JsonObject Jso
     private const int HeaderBytesMin = 64;
 
     /// <param name="partition">The record's partition.</param>
-    /// <param name="batch">Its batch.</param>
-    /// <param name="record">The record.</param>
     /// <param name="decoder">Has loaded the record's schemas.</param>
     /// <param name="fieldBytesMax">Key, value and headers are each cut there.</param>
     public static FoundRecord Of(int partition, RecordBatchView batch, RecordView record, RecordDecoder decoder, int fieldBytesMax)

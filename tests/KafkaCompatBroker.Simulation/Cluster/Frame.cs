@@ -3,7 +3,6 @@ using KafkaCompatBroker.Raft;
 namespace KafkaCompatBroker.Simulation.Cluster;
 
 /// <summary>A message in flight.</summary>
-/// <param name="Message">The message.</param>
 /// <param name="From">Sending node, -1 for a client.</param>
 /// <param name="FromProcess">The sending process.</param>
 /// <param name="To">Receiving node.</param>

@@ -8,7 +8,6 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Simulation.Copies;
 
 /// <summary>Takes the place of the threads that copy: each step fetches and appends once for some partitions.</summary>
-/// <param name="history">The history.</param>
 /// <param name="backup">The destination of a backup; null if the destination is a cluster.</param>
 /// <param name="objects">The source of a restore; null if the source is a cluster.</param>
 internal sealed class ModelCopier(CopyHistory history, BackupLogs? backup = null, ObjectSalvage? objects = null) : ICopier

@@ -53,7 +53,6 @@ internal sealed record ScriptedLog(int LaterEpoch)
     }
 
     /// <summary>What is wrong with a log that should be a part of this one; null when nothing is.</summary>
-    /// <param name="log">The log.</param>
     /// <param name="compactedEnd">Where the log ended when it was compacted; 0 when it never was.</param>
     /// <param name="deletedBefore">Records below were deleted; a start may bring some back, without their epochs.</param>
     public string? FindProblem(PartitionLog log, long compactedEnd, long deletedBefore)

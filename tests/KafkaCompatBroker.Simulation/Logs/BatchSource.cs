@@ -19,7 +19,6 @@ internal sealed class BatchSource(SimulatedRandom random, int keys)
     /// <param name="options">Their producer, and offset and epoch if they have them already.</param>
     /// <param name="offset">The offset that the first one gets.</param>
     /// <param name="epoch">The leader epoch that they get.</param>
-    /// <param name="nowMs">The time.</param>
     /// <param name="appendTimeMs">The time that the log gives them; -1 when theirs stands.</param>
     /// <param name="hasKeys">Whether each has a key.</param>
     public (byte[] Bytes, List<ExpectedRecord> Records) Draw(

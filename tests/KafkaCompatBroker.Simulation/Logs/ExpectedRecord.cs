@@ -14,7 +14,6 @@ internal sealed class ExpectedTransaction
 }
 
 /// <summary>What of a record can be seen from outside.</summary>
-/// <param name="Offset">Its offset.</param>
 /// <param name="TimestampMs">Its time.</param>
 /// <param name="Epoch">Leader epoch of its batch.</param>
 /// <param name="ProducerId">The producer id; -1 for none.</param>

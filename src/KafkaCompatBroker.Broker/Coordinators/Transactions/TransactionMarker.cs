@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
 /// <summary>The end of a transaction in one partition.</summary>
-/// <param name="ProducerId">The producer.</param>
 /// <param name="ProducerEpoch">The producer's epoch; one older than the log's is rejected with INVALID_PRODUCER_EPOCH.</param>
 /// <param name="CoordinatorEpoch">
 /// The leader epoch of the transaction coordinator; an older one is rejected with TRANSACTION_COORDINATOR_FENCED.

@@ -20,7 +20,6 @@ internal sealed class BalanceLoop
 
     /// <param name="cluster">The newest image.</param>
     /// <param name="runAsync">One round; returns the pause before the next.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="logger">Logs rounds that fail.</param>
     public BalanceLoop(ClusterView cluster, Func<CancellationToken, Task<TimeSpan>> runAsync, TimeProvider time, ILogger logger)
     {

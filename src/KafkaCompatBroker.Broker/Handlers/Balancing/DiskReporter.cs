@@ -28,7 +28,6 @@ public sealed class DiskReporter
     /// <param name="channel">The connection to a remote controller.</param>
     /// <param name="local">The balancer of this node's controller; null when it has none.</param>
     /// <param name="disks">This broker's log directories.</param>
-    /// <param name="time">The clock.</param>
     /// <param name="logger">Logs rounds that fail.</param>
     public DiskReporter(
         ClusterView cluster, ControllerChannel channel, ControllerBalancer? local, LocalDisks disks, TimeProvider time, ILogger logger)

@@ -46,7 +46,6 @@ internal static class GroupRequests
 
     /// <summary>Describes consumer, share or streams groups. Empty group ids come first in the result, as in Kafka.</summary>
     /// <param name="groups">The coordinator.</param>
-    /// <param name="groupIds">The groups.</param>
     /// <param name="isOn">Whether the protocol is served; UNSUPPORTED_VERSION for every group otherwise.</param>
     /// <param name="describe">Describes one group on its shard.</param>
     /// <param name="refuse">Builds the error result for a group that does not reach a shard.</param>

@@ -15,7 +15,6 @@ internal sealed class QuorumRequests(MetadataLog log, ClusterView cluster, Quoru
     /// <param name="context">Its listener decides which endpoint of the leader is returned.</param>
     /// <param name="clusterId">The cluster that the request names, if any.</param>
     /// <param name="request">Null when it is about anything but the metadata log.</param>
-    /// <param name="token">Cancels the wait.</param>
     /// <param name="bytesMax">The most bytes of records in the response.</param>
     /// <returns>The core's response and the leader's endpoint, if known; or no response and a top-level error.</returns>
     public async Task<(TResult? Response, DnsEndPoint? Leader, ErrorCode Error)> SubmitAsync<TResult>(

@@ -14,7 +14,6 @@ internal static class TransactionRequests
     /// <summary>The partition of the offsets topic that a group belongs to.</summary>
     /// <param name="image">Provides the partition count.</param>
     /// <param name="configuredCount">The partition count to use while the topic does not exist.</param>
-    /// <param name="groupId">The group.</param>
     public static TopicPartition OffsetsPartition(MetadataImage image, int configuredCount, string groupId) => new(
         TopicName.GroupMetadata,
         JavaHash.CoordinatorPartition(groupId, image.Topic(TopicName.GroupMetadata)?.Partitions.Length ?? configuredCount));

@@ -7,8 +7,6 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// <param name="Limits">The size limits, wait time and backoff of fetches.</param>
 /// <param name="Timeout">The request timeout.</param>
 /// <param name="BrokerEpoch">Returns the current broker epoch.</param>
-/// <param name="Time">The clock.</param>
-/// <param name="Logger">The broker's logger.</param>
 internal sealed record ReplicaFetcherContext(
     FollowerLimits Limits, TimeSpan Timeout, Func<long> BrokerEpoch, TimeProvider Time, ILogger Logger)
 {

@@ -31,8 +31,6 @@ public sealed class ReplicaFetchers
     /// <param name="cluster">The leaders' endpoints, and this broker's configuration.</param>
     /// <param name="listener">The inter-broker listener.</param>
     /// <param name="brokerEpoch">Returns the current broker epoch.</param>
-    /// <param name="time">The clock.</param>
-    /// <param name="logger">The broker's logger.</param>
     public ReplicaFetchers(ClusterView cluster, PeerListener listener, Func<long> brokerEpoch, TimeProvider time, ILogger logger)
     {
         _cluster = cluster;

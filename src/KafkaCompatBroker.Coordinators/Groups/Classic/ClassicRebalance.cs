@@ -27,7 +27,6 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     }
 
     /// <summary>Starts a rebalance: all members must rejoin.</summary>
-    /// <param name="step">The current step.</param>
     /// <param name="reason">The reason, for the log message.</param>
     public void Prepare(ShardStep step, string reason)
     {

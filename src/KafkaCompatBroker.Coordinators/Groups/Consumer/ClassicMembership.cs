@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 
 /// <summary>The JoinGroup parameters of a classic-protocol member of a consumer group.</summary>
-/// <param name="SessionTimeoutMs">Its session timeout.</param>
 /// <param name="Protocols">Its supported protocols in order of preference.</param>
 internal sealed record ClassicMembership(int SessionTimeoutMs, IReadOnlyList<ClassicMembership.Offer> Protocols)
 {

@@ -86,8 +86,6 @@ internal sealed class ConsumerGroupContext
     public bool IsResolving(string groupId) => _resolutions.ContainsKey(groupId);
 
     /// <summary>Schedules the resolution of a group's regular expressions for after this step's records are applied.</summary>
-    /// <param name="step">The current step.</param>
-    /// <param name="groupId">The group.</param>
     /// <param name="maySee">Whether the requesting member is authorized to describe a topic; null allows all topics.</param>
     public void ResolveSoon(ShardStep step, string groupId, Func<string, bool>? maySee)
     {

@@ -12,7 +12,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 /// </summary>
 /// <param name="group">The group as stored in the log.</param>
 /// <param name="member">The member, with the subscription it has now.</param>
-/// <param name="targetEpoch">Epoch of the target.</param>
 /// <param name="target">The member's target assignment.</param>
 /// <param name="owned">The partitions that the member reports as owned; null when the request omits them.</param>
 /// <param name="image">The cluster.</param>

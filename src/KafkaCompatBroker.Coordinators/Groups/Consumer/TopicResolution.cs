@@ -6,7 +6,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Consumer;
 /// A request to find the topics that match a group's regular expressions. This can be slow with many topics, so it runs outside the shard.
 /// The shard receives the result through <see cref="GroupShard.TopicsResolved"/>, and retries if none arrives.
 /// </summary>
-/// <param name="GroupId">The group.</param>
 /// <param name="Patterns">Its expressions.</param>
 /// <param name="Image">The metadata to match against.</param>
 public sealed record TopicResolution(string GroupId, IReadOnlyList<string> Patterns, MetadataImage Image) : ShardEffect

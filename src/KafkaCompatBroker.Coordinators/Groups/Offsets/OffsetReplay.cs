@@ -6,9 +6,7 @@ using KafkaCompatBroker.Protocol.Wire;
 namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 
 /// <summary>A committed offset that a replay has found.</summary>
-/// <param name="GroupId">The group.</param>
 /// <param name="Partition">The partition of the topic that was asked for.</param>
-/// <param name="Offset">The offset.</param>
 /// <param name="Metadata">The client's text.</param>
 /// <param name="CommitTimestampMs">Wall-clock time of the commit.</param>
 /// <param name="TopicId">Zero when the record has none.</param>

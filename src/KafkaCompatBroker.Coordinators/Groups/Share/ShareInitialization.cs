@@ -9,7 +9,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Share;
 /// A request to initialize the state of a group's partitions in the share coordinator and then call <see
 /// cref="GroupShard.ShareStateInitialized"/>. It is repeated until that has been called for all of them.
 /// </summary>
-/// <param name="GroupId">The group.</param>
 /// <param name="StateEpoch">The group epoch, which distinguishes this use of the partitions from older ones.</param>
 /// <param name="Partitions">The partitions; they are not assigned until they have state.</param>
 public sealed record InitializeShareState(

@@ -5,7 +5,6 @@ using KafkaCompatBroker.Protocol.Messages;
 namespace KafkaCompatBroker.Coordinators.Groups.Streams;
 
 /// <summary>The result of a streams group heartbeat: the response, and the topics that the caller must create.</summary>
-/// <param name="Response">The response.</param>
 /// <param name="MissingTopics">Topics without which the application cannot run, to be created for the member.</param>
 public sealed record StreamsHeartbeatResult(
     StreamsGroupHeartbeatResponse Response, IReadOnlyList<CreateTopicsRequest.CreatableTopic> MissingTopics);

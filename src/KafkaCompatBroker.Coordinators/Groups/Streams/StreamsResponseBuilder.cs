@@ -16,7 +16,6 @@ internal static class StreamsResponseBuilder
     /// <param name="client">The sender.</param>
     /// <param name="request">The heartbeat.</param>
     /// <param name="owned">The tasks that it names.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public static StreamsHeartbeatResult Of(
         StreamsUpdate update, GroupClient client, StreamsGroupHeartbeatRequest request, StreamsTasks? owned, long nowMs)
     {

@@ -29,9 +29,7 @@ internal sealed class StreamsSoftState
     /// Whether to resend a member's assignment. It is resent when the member reported different tasks some time ago, because the response
     /// may have been lost, and at once when the member runs a task that may belong to another.
     /// </summary>
-    /// <param name="member">The member.</param>
     /// <param name="owned">The tasks that it reports; null when they are unchanged.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     public bool ShouldResendAssignment(StreamsMember member, StreamsTasks? owned, long nowMs)
     {
         if (owned is not null && !owned.Active.All.All(member.Holds)) return true;

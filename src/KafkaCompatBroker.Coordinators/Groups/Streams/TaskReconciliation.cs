@@ -9,8 +9,6 @@ namespace KafkaCompatBroker.Coordinators.Groups.Streams;
 /// process need the same state files. A task that only changes its role keeps its state.
 /// </summary>
 /// <param name="group">The group as it stands in the log.</param>
-/// <param name="member">The member.</param>
-/// <param name="targetEpoch">Epoch of the target.</param>
 /// <param name="target">The member's target assignment.</param>
 /// <param name="owned">The tasks that the member reports as owned; null when the request omits them.</param>
 internal sealed class TaskReconciliation(

@@ -94,7 +94,6 @@ public sealed class DeliveryWindow
     /// <param name="from">The offset at which the read began; from there to the last batch the log has no other batches.</param>
     /// <param name="read">The batches in their order.</param>
     /// <param name="limits">The group's delivery configs.</param>
-    /// <param name="nowMs">The time in milliseconds.</param>
     /// <param name="aborted">Receives the skipped aborted records, because the next leader may read at another isolation level.</param>
     public IReadOnlyList<AcquiredRange> Acquire(
         in RecordDemand demand, long from, IReadOnlyList<ReadBatch> read, in DeliveryLimits limits, long nowMs,

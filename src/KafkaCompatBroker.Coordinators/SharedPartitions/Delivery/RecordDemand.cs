@@ -1,7 +1,6 @@
 namespace KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 
 /// <summary>A member's request for records of one partition.</summary>
-/// <param name="Member">The member.</param>
 /// <param name="RecordsMax">
 /// The record limit: exact if <paramref name="IsStrict"/>, otherwise rounded up to the end of a delivery batch.
 /// </param>

@@ -7,7 +7,6 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 namespace KafkaCompatBroker.Tools.Mirrors.Strays;
 
 /// <summary>Gathers what <see cref="DiskRoom"/> needs to know, anew for each decision.</summary>
-/// <param name="cluster">The cluster.</param>
 /// <param name="mirrors">Knows the default replication factor.</param>
 /// <param name="replicationFactor">Of --replication-factor.</param>
 internal sealed class StraySpace(ClusterAccess cluster, MirrorTopics mirrors, short? replicationFactor)

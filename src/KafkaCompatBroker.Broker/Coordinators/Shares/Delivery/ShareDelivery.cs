@@ -29,8 +29,6 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
     /// Opens a session, or replaces one, in which case the member keeps its acquired records. Returns SHARE_SESSION_LIMIT_REACHED if there
     /// are too many sessions.
     /// </summary>
-    /// <param name="groupId">The group.</param>
-    /// <param name="memberId">The member.</param>
     /// <param name="connection">Cancelled when the member's connection closes, which ends the session.</param>
     /// <param name="session">The session; null if there is an error.</param>
     internal ErrorCode Open(string groupId, string memberId, CancellationToken connection, out ShareSession? session)
@@ -61,8 +59,6 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
     }
 
     /// <summary>Finds the session that a request continues.</summary>
-    /// <param name="groupId">The group.</param>
-    /// <param name="memberId">The member.</param>
     /// <param name="epoch">The request's share session epoch; null for the final request of a session.</param>
     /// <param name="session">The session; null if there is an error.</param>
     /// <returns>SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, or None.</returns>

@@ -21,7 +21,6 @@ internal sealed record StreamsAssignorGroup(
     IReadOnlyList<string> RackTags);
 
 /// <summary>A member as an assignor sees it.</summary>
-/// <param name="MemberId">Its id.</param>
 /// <param name="ProcessId">Members of one process share the state on its disk.</param>
 /// <param name="Tags">Its client tags.</param>
 /// <param name="Present">Its previous target assignment.</param>
