@@ -218,31 +218,31 @@ public sealed class SeriesTests
     [Fact]
     public async Task A_node_in_maintenance_counts_as_stopped()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, WatchedNode.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, WatchedNode.Properties());
         AlterBalanceRequest maintenance =
-            new() { Operation = (sbyte)BalanceOperation.Maintenance, BrokerId = quorum.Nodes[0].Server.NodeId };
-        using NodeConnection connection = new(new("127.0.0.1", quorum.Nodes[0].Port), "test", NodeSecurity.None);
+            new() { Operation = (sbyte)BalanceOperation.Maintenance, BrokerId = quorum.Brokers[0].Server.NodeId };
+        using NodeConnection connection = new(new("127.0.0.1", quorum.Brokers[0].Port), "test", NodeSecurity.None);
         await UntilAsync(
             () => connection.CallAsync(maintenance, TimeSpan.FromMinutes(1)),
             static response => response.ErrorCode == ErrorCode.None);
 
         await UntilAsync(
-            () => quorum.Nodes[1].HttpRequestAsync("/health/stoppable"),
+            () => quorum.Brokers[1].HttpRequestAsync("/health/stoppable"),
             static said => said.Contains("1 others have all metadata and are not in maintenance", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task No_second_controller_of_three_may_stop()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, WatchedNode.Properties());
-        foreach (TestBroker node in quorum.Nodes)
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, WatchedNode.Properties());
+        foreach (TestBroker node in quorum.Brokers)
         {
             await UntilAsync(() => node.HttpRequestAsync("/health/stoppable"), static said => said == """{"status":"stoppable"}""");
             Assert.Equal(0, (await node.ScrapeAsync())["""kafka_request_duration_seconds_count{request="FetchConsumer"}"""]);
         }
 
-        await quorum.Nodes[0].Server.StopAsync();
-        foreach (TestBroker node in quorum.Nodes.Skip(1))
+        await quorum.Brokers[0].Server.StopAsync();
+        foreach (TestBroker node in quorum.Brokers.Skip(1))
         {
             await UntilAsync(
                 () => node.HttpRequestAsync("/health/stoppable"),

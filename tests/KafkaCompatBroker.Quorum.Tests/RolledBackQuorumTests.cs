@@ -20,17 +20,17 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(3)]
     public async Task A_cluster_starts_from_files_that_were_copied_while_its_metadata_changed(int size)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(size, isDynamic: false, Quick);
-        await CreateAsync(quorum.Nodes, "earlier");
-        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(FilesOf(node).Log, _copies[$"{at}/__cluster_metadata-0"]);
-        await CreateAsync(quorum.Nodes, "later");
-        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(DataOf(node), _copies[$"{at}"]);
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+        await using var quorum = await TestCluster.StartVotersAsync(size, isDynamic: false, Quick);
+        await CreateAsync(quorum.Brokers, "earlier");
+        foreach ((int at, TestBroker node) in quorum.Brokers.Index()) Copy(FilesOf(node).Log, _copies[$"{at}/__cluster_metadata-0"]);
+        await CreateAsync(quorum.Brokers, "later");
+        foreach ((int at, TestBroker node) in quorum.Brokers.Index()) Copy(DataOf(node), _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
 
-        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Replace(DataOf(node), _copies[$"{at}"]);
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+        foreach ((int at, TestBroker node) in quorum.Brokers.Index()) Replace(DataOf(node), _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.RunAsync()));
 
-        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+        foreach (TestBroker node in quorum.Brokers) await UntilHasAsync(node, "earlier");
     }
 
     [Theory]
@@ -38,16 +38,16 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(3)]
     public async Task A_cluster_starts_when_every_voter_gets_an_older_log_back(int size)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(size, isDynamic: false, Quick);
-        await CreateAsync(quorum.Nodes, "earlier");
-        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Copy(FilesOf(node).Log, _copies[$"{at}"]);
-        await CreateAsync(quorum.Nodes, "later");
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
+        await using var quorum = await TestCluster.StartVotersAsync(size, isDynamic: false, Quick);
+        await CreateAsync(quorum.Brokers, "earlier");
+        foreach ((int at, TestBroker node) in quorum.Brokers.Index()) Copy(FilesOf(node).Log, _copies[$"{at}"]);
+        await CreateAsync(quorum.Brokers, "later");
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
 
-        foreach ((int at, TestBroker node) in quorum.Nodes.Index()) Replace(FilesOf(node).Log, _copies[$"{at}"]);
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+        foreach ((int at, TestBroker node) in quorum.Brokers.Index()) Replace(FilesOf(node).Log, _copies[$"{at}"]);
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.RunAsync()));
 
-        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+        foreach (TestBroker node in quorum.Brokers) await UntilHasAsync(node, "earlier");
     }
 
     [Theory]
@@ -55,10 +55,10 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(3)]
     public async Task Voters_with_partitions_and_an_empty_log_wait_for_the_last_voter(int wiped)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
-        await CreateAsync(quorum.Nodes, "earlier");
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
-        foreach (TestBroker node in quorum.Nodes.Take(wiped))
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
+        await CreateAsync(quorum.Brokers, "earlier");
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Brokers.Take(wiped))
         {
             Directory.CreateDirectory(Path.Combine(DataOf(node), "earlier-0"));
             foreach (string file in Directory.GetFiles(FilesOf(node).Log))
@@ -69,27 +69,27 @@ public sealed class RolledBackQuorumTests : IDisposable
             File.Delete(FilesOf(node).SyncedEnd);
         }
 
-        Task first = Task.WhenAll(quorum.Nodes.Take(2).Select(static node => node.RunAsync()));
+        Task first = Task.WhenAll(quorum.Brokers.Take(2).Select(static node => node.RunAsync()));
         await Task.WhenAny(first, Task.Delay(TimeSpan.FromSeconds(3)));
-        await Task.WhenAll(first, quorum.Nodes[2].RunAsync());
+        await Task.WhenAll(first, quorum.Brokers[2].RunAsync());
 
-        await CreateAsync(quorum.Nodes, "later");
-        Assert.All(quorum.Nodes, node => Assert.Equal(wiped < 3, node.Server.Metadata.Image.Topic("earlier") is not null));
+        await CreateAsync(quorum.Brokers, "later");
+        Assert.All(quorum.Brokers, node => Assert.Equal(wiped < 3, node.Server.Metadata.Image.Topic("earlier") is not null));
     }
 
     [Fact]
     public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
-        await CreateAsync(quorum.Nodes, "earlier");
-        await quorum.Nodes[0].Server.StopAsync();
-        await quorum.Nodes[2].RestartAsync();
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.Server.StopAsync()));
-        foreach (TestBroker node in quorum.Nodes.Skip(1)) Directory.Delete(FilesOf(node).Log, recursive: true);
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
+        await CreateAsync(quorum.Brokers, "earlier");
+        await quorum.Brokers[0].Server.StopAsync();
+        await quorum.Brokers[2].RestartAsync();
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Brokers.Skip(1)) Directory.Delete(FilesOf(node).Log, recursive: true);
 
-        await Task.WhenAll(quorum.Nodes.Select(static node => node.RunAsync()));
+        await Task.WhenAll(quorum.Brokers.Select(static node => node.RunAsync()));
 
-        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "earlier");
+        foreach (TestBroker node in quorum.Brokers) await UntilHasAsync(node, "earlier");
     }
 
     [Theory]
@@ -168,8 +168,8 @@ public sealed class RolledBackQuorumTests : IDisposable
     [InlineData(true)]
     public async Task The_only_voter_starts_from_a_copy_in_a_new_epoch_unless_it_may_have_lost_other_voters(bool isDynamic)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic, Quick);
-        TestBroker node = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic, Quick);
+        TestBroker node = quorum.Brokers[0];
         await node.Server.StopAsync();
         Copy(DataOf(node), _copies["cold"]);
         await node.RunAsync();

@@ -20,8 +20,8 @@ public sealed class VoterRepairTests
             properties["metadata.max.retention.bytes"] = "10";
         }
 
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, properties);
-        TestBroker damaged = quorum.Nodes[1];
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic, properties);
+        TestBroker damaged = quorum.Brokers[1];
         MetadataFiles files = FilesOf(damaged);
         await damaged.CreateTopicAsync("earlier", partitions: 10);
         await damaged.CreateTopicAsync("later");
@@ -35,45 +35,45 @@ public sealed class VoterRepairTests
         await damaged.RunAsync();
         await UntilHasAsync(damaged, "later");
         Assert.Equal(damage != "directory", files.Kept.Length > 0);
-        await quorum.Nodes[0].Server.StopAsync();
+        await quorum.Brokers[0].Server.StopAsync();
         // Neither of the two that are left can lead without the vote of the other.
-        await quorum.Nodes[2].RestartAsync();
+        await quorum.Brokers[2].RestartAsync();
     }
 
     [Fact]
     public async Task A_damaged_majority_waits_across_restarts_and_one_accepted_loss_lets_the_good_copy_lead()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Quick);
-        await quorum.Nodes[0].CreateTopicAsync("earlier");
-        await quorum.Nodes[0].CreateTopicAsync("later");
-        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "later");
-        await Task.WhenAll(quorum.Nodes.Select(node => node.Server.StopAsync()));
-        foreach (TestBroker node in quorum.Nodes.Skip(1)) FilesOf(node).FlipIn("earlier"u8);
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
+        await quorum.Brokers[0].CreateTopicAsync("earlier");
+        await quorum.Brokers[0].CreateTopicAsync("later");
+        foreach (TestBroker node in quorum.Brokers) await UntilHasAsync(node, "later");
+        await Task.WhenAll(quorum.Brokers.Select(node => node.Server.StopAsync()));
+        foreach (TestBroker node in quorum.Brokers.Skip(1)) FilesOf(node).FlipIn("earlier"u8);
 
         for (int start = 0; start < 2; start++)
         {
-            Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(quorum.Nodes[1].Directory, "data"));
+            Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(quorum.Brokers[1].Directory, "data"));
             properties["node.id"] = "2";
             properties["controller.quorum.voters"] = "1@localhost:1,2@localhost:2,3@localhost:3";
             using MetadataNode alone = MetadataNode.Open(properties, isStarted: false);
             Assert.Equal(1, alone.Log.DamageCount);
         }
 
-        File.WriteAllBytes(FilesOf(quorum.Nodes[1]).Accept, []);
-        await Task.WhenAll(quorum.Nodes.Select(node => node.RunAsync()));
-        foreach (TestBroker node in quorum.Nodes) await UntilHasAsync(node, "later");
+        File.WriteAllBytes(FilesOf(quorum.Brokers[1]).Accept, []);
+        await Task.WhenAll(quorum.Brokers.Select(node => node.RunAsync()));
+        foreach (TestBroker node in quorum.Brokers) await UntilHasAsync(node, "later");
     }
 
     [Fact]
     public async Task A_voter_that_has_lost_the_record_of_the_other_voters_does_not_lead_alone()
     {
         Dictionary<string, string> joins = new(Quick) { ["controller.quorum.auto.join.enable"] = "true" };
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, joins);
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, joins);
+        TestBroker first = quorum.Brokers[0];
         await first.CreateTopicAsync("earlier");
         await quorum.Prepare(joins).RunAsync();
         await UntilAsync(() => File.ReadAllText(FilesOf(first).SyncedEnd).Contains(" n ", StringComparison.Ordinal));
-        await Task.WhenAll(quorum.Nodes.Select(node => node.Server.StopAsync()));
+        await Task.WhenAll(quorum.Brokers.Select(node => node.Server.StopAsync()));
         FilesOf(first).FlipIn("earlier"u8);
 
         Dictionary<string, string> properties = MetadataNode.Properties(Path.Combine(first.Directory, "data"));
@@ -90,8 +90,8 @@ public sealed class VoterRepairTests
     [Fact]
     public async Task After_an_accepted_loss_no_leader_epoch_or_producer_id_is_used_again()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, Quick);
-        TestBroker node = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, Quick);
+        TestBroker node = quorum.Brokers[0];
         await node.CreateTopicAsync("earlier");
         await node.CreateTopicAsync("later");
         await node.RestartAsync();

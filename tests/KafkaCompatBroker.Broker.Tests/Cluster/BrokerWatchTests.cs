@@ -64,18 +64,18 @@ public sealed class BrokerWatchTests
     [Fact]
     public async Task Next_controller_fences_a_broker_that_died_with_the_last_and_the_others_stop_without_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, LongTimeoutVoters.Properties(LongSessions));
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, LongTimeoutVoters.Properties(LongSessions));
         // The next controller watches only the brokers that it has seen alive.
-        foreach (TestBroker node in quorum.Nodes) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
-        using TestClient client = await quorum.Nodes[0].ConnectAsync();
+        foreach (TestBroker node in quorum.Brokers) await UntilAsync(() => BrokersAsync(node), static ids => ids.Length == 3);
+        using TestClient client = await quorum.Brokers[0].ConnectAsync();
         DescribeQuorumResponse described = await client.CallAsync(
             new DescribeQuorumRequest { Topics = [new() { TopicName = "__cluster_metadata", Partitions = [new()] }] }, 0);
         int leader = described.Topics[0].Partitions[0].LeaderId;
 
-        await quorum.Nodes[leader - 1].Server.KillAsync();
+        await quorum.Brokers[leader - 1].Server.KillAsync();
 
-        Assert.Equal(2, (await BrokersWithoutAsync(quorum.Nodes[leader % 3], leader)).Length);
-        foreach (TestBroker node in quorum.Nodes) await node.Server.StopAsync().WaitAsync(Deadline);
+        Assert.Equal(2, (await BrokersWithoutAsync(quorum.Brokers[leader % 3], leader)).Length);
+        foreach (TestBroker node in quorum.Brokers) await node.Server.StopAsync().WaitAsync(Deadline);
     }
 
     [Theory]

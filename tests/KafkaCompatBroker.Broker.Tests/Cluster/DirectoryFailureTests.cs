@@ -17,10 +17,10 @@ public sealed class DirectoryFailureTests
     [Fact]
     public async Task Replicas_of_a_failed_directory_get_other_leaders_and_the_rest_stay()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(2, isDynamic: true, LongTimeoutVoters.Properties(TwoDirectories));
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(2, isDynamic: true, LongTimeoutVoters.Properties(TwoDirectories));
+        TestBroker first = quorum.Brokers[0];
         await CreateAsync(first, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
-        using TestClient other = await quorum.Nodes[1].ConnectAsync();
+        using TestClient other = await quorum.Brokers[1].ConnectAsync();
         await SeeAsync(first, []);
         int[] lost = HeldIn(first, "two", "t");
         Assert.InRange(lost.Length, 1, Partitions - 1);

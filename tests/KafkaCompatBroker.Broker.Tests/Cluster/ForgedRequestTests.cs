@@ -15,10 +15,10 @@ public class ForgedRequestTests
     [Fact]
     public async Task Forged_requests_neither_stop_a_node_nor_change_the_quorum()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
-        await quorum.Nodes[0].CreateTopicAsync("before");
-        DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
-        foreach (TestBroker node in quorum.Nodes)
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
+        await quorum.Brokers[0].CreateTopicAsync("before");
+        DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Brokers[0]);
+        foreach (TestBroker node in quorum.Brokers)
         {
             using TestClient client = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
             await SendVoteRequestsAsync(client, quorum.ClusterId, before);
@@ -28,13 +28,13 @@ public class ForgedRequestTests
             await AssertClientListenerRefusesAsync(node, quorum.ClusterId);
         }
 
-        DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Nodes[0]);
+        DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Brokers[0]);
         Assert.Equal((before.LeaderId, before.LeaderEpoch), (after.LeaderId, after.LeaderEpoch));
         Assert.Equal(
             before.CurrentVoters.Select(static voter => voter.ReplicaDirectoryId),
             after.CurrentVoters.Select(static voter => voter.ReplicaDirectoryId));
-        Assert.All(quorum.Nodes, static node => Assert.False(node.Server.Failure.IsCompleted));
-        await quorum.Nodes[2].CreateTopicAsync("after");
+        Assert.All(quorum.Brokers, static node => Assert.False(node.Server.Failure.IsCompleted));
+        await quorum.Brokers[2].CreateTopicAsync("after");
     }
 
     private static async Task SendVoteRequestsAsync(TestClient client, string clusterId, DescribeQuorumResponse.PartitionData quorum)

@@ -9,16 +9,16 @@ public class QuorumTests
     [InlineData(true)]
     public async Task Three_voters_form_one_cluster_that_survives_the_loss_of_each_leader(bool isDynamic)
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic, LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic, LongTimeoutVoters.Properties());
         for (int round = 0; round < 3; round++)
         {
-            foreach (TestBroker node in quorum.Nodes) await node.CreateTopicAsync($"topic-{round}-{node.Server.NodeId}", partitions: 3);
-            int leader = (await DescribeAsync(quorum.Nodes[round])).LeaderId;
-            Assert.Equal(3, (await DescribeAsync(quorum.Nodes[round])).CurrentVoters.Length);
-            await quorum.Nodes[leader - 1].RestartAsync();
+            foreach (TestBroker node in quorum.Brokers) await node.CreateTopicAsync($"topic-{round}-{node.Server.NodeId}", partitions: 3);
+            int leader = (await DescribeAsync(quorum.Brokers[round])).LeaderId;
+            Assert.Equal(3, (await DescribeAsync(quorum.Brokers[round])).CurrentVoters.Length);
+            await quorum.Brokers[leader - 1].RestartAsync();
         }
 
-        using TestClient client = await quorum.Nodes[0].ConnectAsync();
+        using TestClient client = await quorum.Brokers[0].ConnectAsync();
         MetadataResponse metadata = await UntilAsync(
             () => client.CallAsync(new MetadataRequest { Topics = null }, 12), static seen => seen.Topics.Length == 9);
         Assert.All(
@@ -29,10 +29,10 @@ public class QuorumTests
     [Fact]
     public async Task Controllers_are_added_and_removed_as_voters()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, LongTimeoutVoters.Properties());
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, LongTimeoutVoters.Properties());
         TestBroker second = quorum.Prepare(LongTimeoutVoters.Properties());
         await second.RunAsync();
-        DescribeQuorumResponse.ReplicaState joining = await ObserverAsync(quorum.Nodes[0], 2);
+        DescribeQuorumResponse.ReplicaState joining = await ObserverAsync(quorum.Brokers[0], 2);
         using TestClient client = await second.ConnectAsync();
         AddRaftVoterRequest add = new()
         {
@@ -53,7 +53,7 @@ public class QuorumTests
         DescribeQuorumResponse.ReplicaState first = (await DescribeAsync(second)).CurrentVoters[0];
         RemoveRaftVoterRequest remove = new() { ClusterId = quorum.ClusterId, VoterId = 1, VoterDirectoryId = first.ReplicaDirectoryId };
         // Not through the other node: it would retry if it learned of the leader's resignation before the response.
-        using TestClient leaving = await quorum.Nodes[0].ConnectAsync();
+        using TestClient leaving = await quorum.Brokers[0].ConnectAsync();
         Assert.Equal(ErrorCode.None, (await leaving.CallAsync(remove, 0)).ErrorCode);
         await second.CreateTopicAsync("of-one");
         DescribeQuorumResponse.PartitionData alone = await DescribeAsync(second);
@@ -67,7 +67,7 @@ public class QuorumTests
     public async Task The_advertised_address_of_a_voter_is_recorded_and_described_only_if_it_is_reachable(bool isReachable)
     {
         using LineLog log = new();
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, LongTimeoutVoters.Properties(), log);
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, LongTimeoutVoters.Properties(), log);
         string closed = $"127.0.0.1:{Ports.Next()}";
         TestBroker second = quorum.Prepare(isReachable ? null
             : new Dictionary<string, string> { ["advertised.listeners"] = $"PLAINTEXT://127.0.0.1:0,CONTROLLER://{closed}" });
@@ -78,15 +78,15 @@ public class QuorumTests
             ClusterId = quorum.ClusterId,
             TimeoutMs = 10_000,
             VoterId = 2,
-            VoterDirectoryId = (await ObserverAsync(quorum.Nodes[0], 2)).ReplicaDirectoryId,
+            VoterDirectoryId = (await ObserverAsync(quorum.Brokers[0], 2)).ReplicaDirectoryId,
             Listeners = [new() { Name = "CONTROLLER", Host = "localhost", Port = port }],
         };
-        using TestClient client = await quorum.Nodes[0].ConnectAsync();
+        using TestClient client = await quorum.Brokers[0].ConnectAsync();
         Assert.Equal(ErrorCode.None, (await client.CallAsync(add, 1)).ErrorCode);
 
         if (!isReachable) await log.FindAsync($"controller 2 at {closed}");
         await UntilAsync(
-            async () => (await DescribeWithNodesAsync(quorum.Nodes[0])).Nodes.Single(static node => node.NodeId == 2).Listeners[0],
+            async () => (await DescribeWithNodesAsync(quorum.Brokers[0])).Nodes.Single(static node => node.NodeId == 2).Listeners[0],
             listener => (listener.Host, listener.Port) == (isReachable ? "127.0.0.1" : "localhost", port));
     }
 
@@ -94,11 +94,11 @@ public class QuorumTests
     public async Task Controllers_join_the_quorum_when_auto_join_is_enabled()
     {
         Dictionary<string, string> joins = new() { ["controller.quorum.auto.join.enable"] = "true" };
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, joins);
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, joins);
         await quorum.Prepare(joins).RunAsync();
         await quorum.Prepare(joins).RunAsync();
-        await UntilAsync(async () => (await DescribeAsync(quorum.Nodes[0])).CurrentVoters.Length >= 3);
-        await quorum.Nodes[2].CreateTopicAsync("of-three");
+        await UntilAsync(async () => (await DescribeAsync(quorum.Brokers[0])).CurrentVoters.Length >= 3);
+        await quorum.Brokers[2].CreateTopicAsync("of-three");
     }
 
     [Fact]
@@ -111,9 +111,9 @@ public class QuorumTests
             ["metadata.max.retention.bytes"] = "10",
             ["controller.quorum.fetch.snapshot.max.bytes"] = "300",
         };
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: true, trimmed);
-        for (int index = 0; index < 60; index++) await quorum.Nodes[0].CreateTopicAsync($"topic-{index}");
-        string log = Path.Combine(quorum.Nodes[0].Directory, "data", "__cluster_metadata-0");
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: true, trimmed);
+        for (int index = 0; index < 60; index++) await quorum.Brokers[0].CreateTopicAsync($"topic-{index}");
+        string log = Path.Combine(quorum.Brokers[0].Directory, "data", "__cluster_metadata-0");
         await UntilAsync(() => Directory.GetFiles(log, "00000000000000000000-*.checkpoint").Length == 0);
 
         TestBroker late = quorum.Prepare(trimmed);
@@ -130,9 +130,9 @@ public class QuorumTests
     [Fact]
     public async Task Requests_from_unknown_nodes_neither_stop_a_node_nor_depose_the_leader()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
-        DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Nodes[0]);
-        foreach (TestBroker node in quorum.Nodes)
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, LongTimeoutVoters.Properties());
+        DescribeQuorumResponse.PartitionData before = await DescribeAsync(quorum.Brokers[0]);
+        foreach (TestBroker node in quorum.Brokers)
         {
             using TestClient client = await TestClient.ConnectAsync(node.Server.Endpoints["CONTROLLER"].Port);
             foreach (int epoch in (int[])[int.MinValue, -1, 0, before.LeaderEpoch, before.LeaderEpoch + 1, int.MaxValue])
@@ -176,7 +176,7 @@ public class QuorumTests
             Assert.Equal(ErrorCode.InvalidRequest, vote.Topics[0].Partitions[0].ErrorCode);
         }
 
-        DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Nodes[0]);
+        DescribeQuorumResponse.PartitionData after = await DescribeAsync(quorum.Brokers[0]);
         Assert.Equal((before.LeaderId, before.LeaderEpoch), (after.LeaderId, after.LeaderEpoch));
     }
 

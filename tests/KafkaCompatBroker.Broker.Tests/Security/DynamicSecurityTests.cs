@@ -91,14 +91,14 @@ public sealed class DynamicSecurityTests
     [Fact]
     public async Task A_standby_controller_validates_a_change_that_the_active_one_receives_for_it()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false);
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false);
         Dictionary<int, ErrorCode> usable = [];
         await UntilAsync(async () =>
         {
-            foreach (TestBroker receiver in quorum.Nodes)
+            foreach (TestBroker receiver in quorum.Brokers)
             {
                 using TestClient admin = await receiver.ConnectAsync("CONTROLLER");
-                string id = $"{quorum.Nodes.First(node => node != receiver).Server.NodeId}";
+                string id = $"{quorum.Brokers.First(node => node != receiver).Server.NodeId}";
                 var unusable = await admin.SetAsync(ConfigResourceType.Broker, id, "listener.security.protocol.map", "PLAINTEXT:SSL");
                 if (unusable.ErrorMessage?.StartsWith($"Node {id} rejects", StringComparison.Ordinal) != true) return false;
                 var response = await admin.SetAsync(ConfigResourceType.Broker, id, "ssl.client.auth", "required");

@@ -17,6 +17,11 @@ internal sealed record NodePlan(bool IsReal, string Roles)
     /// <summary>Further properties.</summary>
     public IReadOnlyList<string> Properties { get; init; } = [];
 
+    /// <summary>Whether the voters are recorded in the log (KIP-853), and not in controller.quorum.voters.</summary>
+    public bool HasDynamicQuorum { get; init; }
+
+    public IReadOnlyList<string> FormatOptions { get; init; } = [];
+
     /// <summary>Its data directory; null for one of its own.</summary>
     public string? DataDirectory { get; init; }
 
@@ -30,17 +35,20 @@ internal sealed record NodePlan(bool IsReal, string Roles)
 internal sealed partial class NodeCluster : IAsyncDisposable
 {
     private readonly ScratchDirectory _scratch = new();
-    private readonly NodePlan[] _plans;
-    private readonly int[] _ports;
-    private readonly int[] _controllerPorts;
+    private readonly List<NodePlan> _plans = [];
+    private readonly List<int> _ports = [];
+    private readonly List<int> _controllerPorts = [];
     private readonly ConcurrentDictionary<int, BrokerProcess> _running = [];
+    private readonly int[] _initialVoters;
 
     private NodeCluster(NodePlan[] plans)
     {
-        _plans = plans;
-        _ports = [.. plans.Select(static _ => Ports.Next())];
-        _controllerPorts = [.. plans.Select(static _ => Ports.Next())];
+        Array.ForEach(plans, Add);
+        _initialVoters = [.. Enumerable.Range(1, plans.Length).Where(id => plans[id - 1].Roles.Split(',').Contains("controller"))];
     }
+
+    /// <summary>The directory id of an initial voter of a dynamic quorum.</summary>
+    public static string DirectoryId(int id) => $"{(char)('a' + id)}aaaaaaaaaaaaaaaaaaaAA";
 
     public static NodePlan Ours(string roles = "broker,controller") => new(false, roles);
 
@@ -65,6 +73,24 @@ internal sealed partial class NodeCluster : IAsyncDisposable
 
     public string Bootstrap(int id) => $"{_plans[id - 1].Host}:{_ports[id - 1]}";
 
+    public string Controller(int id = 1) => $"{_plans[id - 1].Host}:{_controllerPorts[id - 1]}";
+
+    public string PropertiesFile(int id) => _scratch[$"{id}.properties"];
+
+    public string Write(string name, string text) => _scratch.Write(name, text);
+
+    /// <summary>Formats the next node, or an emptied one, which learns the voters from the running controllers.</summary>
+    public Task FormatLateNodeAsync(int id, string property = "")
+    {
+        NodePlan plan = Ours() with { HasDynamicQuorum = true, Properties = [property] };
+        if (id > _plans.Count) Add(plan);
+        else _plans[id - 1] = plan;
+        return FormatAsync(id);
+    }
+
+    /// <summary>Waits until all running brokers know of every acknowledged change.</summary>
+    public Task UntilAgreedAsync() => MetadataSpread.UntilEverywhereAsync([.. RunningBrokers.Select(id => _ports[id - 1])]);
+
     /// <summary>Where a broker listens for clients.</summary>
     public (string Host, int Port) Address(int id) => (_plans[id - 1].Host, _ports[id - 1]);
 
@@ -72,7 +98,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public (string Host, int Port) ControllerAddress(int id) => (_plans[id - 1].Host, _controllerPorts[id - 1]);
 
     /// <summary>Where all brokers listen for clients.</summary>
-    public IEnumerable<(string Host, int Port)> Addresses => Enumerable.Range(1, _plans.Length).Select(Address);
+    public IEnumerable<(string Host, int Port)> Addresses => Enumerable.Range(1, _plans.Count).Select(Address);
 
     /// <summary>Where a node keeps its logs.</summary>
     public string DataDirectory(int id) => _plans[id - 1].DataDirectory ?? _scratch[$"data-{id}"];
@@ -89,7 +115,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
 
     public async Task StartAllAsync()
     {
-        var starting = Enumerable.Range(1, _plans.Length).Select(async id => (Id: id, Process: await LaunchAsync(id))).ToArray();
+        var starting = Enumerable.Range(1, _plans.Count).Select(async id => (Id: id, Process: await LaunchAsync(id))).ToArray();
         foreach (var start in starting)
         {
             var (id, process) = await start;
@@ -237,21 +263,33 @@ internal sealed partial class NodeCluster : IAsyncDisposable
 
     private static string Home(NodePlan plan) => plan.IsReal ? Requirements.KafkaHome! : Requirements.BrokerHome;
 
+    private void Add(NodePlan plan)
+    {
+        _plans.Add(plan);
+        _ports.Add(Ports.Next());
+        _controllerPorts.Add(Ports.Next());
+    }
+
     private async Task FormatAsync(int id)
     {
         var plan = _plans[id - 1];
         _scratch.Write($"{id}.properties", string.Join('\n', Properties(id, plan)) + "\n");
+        string[] quorum = !plan.HasDynamicQuorum ? [] : !_initialVoters.Contains(id) ? ["--no-initial-controllers"]
+            : ["--initial-controllers", ListVoters(voter => $"{voter}@{Controller(voter)}:{DirectoryId(voter)}")];
         (await CommandResult.RunAsync(
-            BrokerNode.Script("kafka-storage.sh", Home(plan)), ["format", "-t", BrokerNode.ClusterId, "-c", _scratch[$"{id}.properties"]],
+            BrokerNode.Script("kafka-storage.sh", Home(plan)),
+            ["format", "-t", BrokerNode.ClusterId, "-c", PropertiesFile(id), .. quorum, .. plan.FormatOptions],
             environment: new Dictionary<string, string> { ["KAFKA_RELEASE"] = "4.4" })).Succeeded();
     }
 
     private Task<BrokerProcess> LaunchAsync(int id)
     {
         string[] command =
-            [.. _plans[id - 1].Launcher, BrokerNode.Script("kafka-server-start.sh", Home(_plans[id - 1])), _scratch[$"{id}.properties"]];
+            [.. _plans[id - 1].Launcher, BrokerNode.Script("kafka-server-start.sh", Home(_plans[id - 1])), PropertiesFile(id)];
         return BrokerProcess.StartAsync(command[0], command[1..]);
     }
+
+    private string ListVoters(Func<int, string> describe) => string.Join(',', _initialVoters.Select(describe));
 
     private IEnumerable<string> Properties(int id, NodePlan plan)
     {
@@ -263,14 +301,12 @@ internal sealed partial class NodeCluster : IAsyncDisposable
             listeners.Add($"CONTROLLER://{bound}:{_controllerPorts[id - 1]}");
         }
 
-        var voters = Enumerable.Range(1, _plans.Length)
-            .Where(other => _plans[other - 1].Roles.Contains("controller", StringComparison.Ordinal))
-            .Select(other => $"{other}@{_plans[other - 1].Host}:{_controllerPorts[other - 1]}");
         return
         [
             $"process.roles={plan.Roles}",
             $"node.id={id}",
-            $"controller.quorum.voters={string.Join(',', voters)}",
+            plan.HasDynamicQuorum ? $"controller.quorum.bootstrap.servers={ListVoters(Controller)}"
+                : $"controller.quorum.voters={ListVoters(voter => $"{voter}@{Controller(voter)}")}",
             $"listeners={string.Join(',', listeners)}",
             .. plan.ListensEverywhere ? (string[])[$"advertised.listeners=PLAINTEXT://{Bootstrap(id)}"] : [],
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",

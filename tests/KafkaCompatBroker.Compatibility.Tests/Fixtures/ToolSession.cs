@@ -32,7 +32,7 @@ internal sealed class ToolSession : IAsyncDisposable
     private static readonly ConcurrentStack<ToolSession> Idle = new();
 
     private readonly Process _process;
-    private DynamicCluster? _cluster;
+    private NodeCluster? _cluster;
 
     private ToolSession(string release, params string[] options)
     {
@@ -51,7 +51,7 @@ internal sealed class ToolSession : IAsyncDisposable
 
     /// <summary>A session of the newest release, which knows every feature level. Errors are part of what its tools print.</summary>
     /// <param name="cluster">Each tool starts when all its nodes know what the tools before have changed.</param>
-    public static ToolSession Start(DynamicCluster cluster) => new("4.4") { _cluster = cluster };
+    public static ToolSession Start(NodeCluster cluster) => new("4.4") { _cluster = cluster };
 
     public static bool CanRun(string tool) => Classes.ContainsKey(tool);
 

@@ -22,7 +22,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
             Assert.Matches(@"LeaderId:\s+[123]\b", status);
             foreach (int id in (int[])[1, 2, 3])
             {
-                string directory = DynamicCluster.DirectoryId(id);
+                string directory = NodeCluster.DirectoryId(id);
                 string endpoint = $"CONTROLLER://{cluster.Nodes.Controller(id)}";
                 Assert.Contains(
                     $$"""{"id": {{id}}, "directoryId": "{{directory}}", "endpoints": ["{{endpoint}}"]}""",

@@ -8,7 +8,8 @@ public sealed class VoterToolTests
     [ToolSessionFact]
     public async Task Voters_are_added_and_removed_and_replace_themselves_after_the_loss_of_their_disk()
     {
-        await using var cluster = await DynamicCluster.StartAsync();
+        NodePlan voter = NodeCluster.Ours() with { HasDynamicQuorum = true };
+        await using var cluster = await NodeCluster.StartAsync(voter, voter, voter);
         await using var tools = ToolSession.Start(cluster);
         await cluster.FormatLateNodeAsync(4);
         await cluster.StartAsync(4);
@@ -21,9 +22,9 @@ public sealed class VoterToolTests
         var first = await LeaderAsync(cluster, tools);
         Assert.Contains(
             "VoterNotFoundException",
-            await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, first, DynamicCluster.DirectoryId(9))),
+            await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, first, NodeCluster.DirectoryId(9))),
             StringComparison.Ordinal);
-        await tools.RunAsync("kafka-metadata-quorum", Remove(cluster, first, DynamicCluster.DirectoryId(first)));
+        await tools.RunAsync("kafka-metadata-quorum", Remove(cluster, first, NodeCluster.DirectoryId(first)));
         var second = await UntilAsync(() => LeaderAsync(cluster, tools), next => next != first);
         await UntilAsync(async () =>
             await ReplicaAsync(cluster, tools, first) is [var only] && only.Contains("Observer", StringComparison.Ordinal));
@@ -54,14 +55,15 @@ public sealed class VoterToolTests
     [ToolSessionFact]
     public async Task A_cluster_of_an_older_release_is_upgraded_to_recorded_voters()
     {
-        await using var cluster = await DynamicCluster.StartAsync(staticVoters: true, formatOptions: ["--release-version", "4.0"]);
+        NodePlan voter = NodeCluster.Ours() with { FormatOptions = ["--release-version", "4.0"] };
+        await using var cluster = await NodeCluster.StartAsync(voter, voter, voter);
         await using var tools = ToolSession.Start(cluster);
         string[] features = ["--bootstrap-server", cluster.Bootstrap(2)];
         Assert.Matches(
             @"kraft\.version\s.*FinalizedVersionLevel: 0\s", (await tools.RunAsync("kafka-features", [.. features, "describe"])).Output);
         Assert.Contains(
             "UnsupportedVersionException",
-            await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, 1, DynamicCluster.DirectoryId(1))), StringComparison.Ordinal);
+            await tools.FailAsync("kafka-metadata-quorum", Remove(cluster, 1, NodeCluster.DirectoryId(1))), StringComparison.Ordinal);
         await UntilAsync(async () =>
             (await tools.TryAsync("kafka-features", [.. features, "upgrade", "--feature", "kraft.version=1"])).ExitCode == 0);
         await UntilPassesAsync(async () => Assert.Matches(
@@ -83,27 +85,27 @@ public sealed class VoterToolTests
             await ReplicaAsync(cluster, tools, leader) is [var only] && only.Contains("Observer", StringComparison.Ordinal));
     }
 
-    private static string[] Remove(DynamicCluster cluster, int id, string directory) =>
+    private static string[] Remove(NodeCluster cluster, int id, string directory) =>
         ["--bootstrap-server", cluster.Bootstrap(3), "remove-controller", "--controller-id", $"{id}", "--controller-directory-id",
             directory];
 
-    private static async Task<string> DirectoryIdAsync(DynamicCluster cluster, int id) =>
+    private static async Task<string> DirectoryIdAsync(NodeCluster cluster, int id) =>
         (await File.ReadAllLinesAsync(Path.Combine(cluster.DataDirectory(id), "meta.properties")))
             .Single(static line => line.StartsWith("directory.id=", StringComparison.Ordinal))[13..];
 
-    private static async Task<int> LeaderAsync(DynamicCluster cluster, ToolSession tools)
+    private static async Task<int> LeaderAsync(NodeCluster cluster, ToolSession tools)
     {
         var replicas = await ReplicationAsync(cluster, tools);
         return replicas.Lines.Single(static line => line.Contains("Leader  ", StringComparison.Ordinal))[0] - '0';
     }
 
     // The tool fails while there is no leader.
-    private static Task<CommandResult> ReplicationAsync(DynamicCluster cluster, ToolSession tools) => UntilAsync(
+    private static Task<CommandResult> ReplicationAsync(NodeCluster cluster, ToolSession tools) => UntilAsync(
         () => tools.TryAsync("kafka-metadata-quorum", "--bootstrap-server", cluster.Bootstrap(3), "describe", "--replication"),
         static result => result.ExitCode == 0);
 
     /// <summary>The lines about a node, one for each of its directories.</summary>
-    private static async Task<string[]> ReplicaAsync(DynamicCluster cluster, ToolSession tools, int id)
+    private static async Task<string[]> ReplicaAsync(NodeCluster cluster, ToolSession tools, int id)
     {
         var replicas = await ReplicationAsync(cluster, tools);
         return [.. replicas.Lines.Where(line => line.StartsWith($"{id} ", StringComparison.Ordinal))];

@@ -13,8 +13,8 @@ public sealed class GrowthTests
     [Fact]
     public async Task One_node_with_a_static_quorum_grows_to_three_and_the_commands_of_the_doctor_cure_the_rest()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(1, isDynamic: false, Properties);
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: false, Properties);
+        TestBroker first = quorum.Brokers[0];
         await RunAsync(first, "topics --create --topic or.ders --partitions 2");
         Assert.Empty(await ExamineAsync(first));
         await quorum.Prepare(Properties).RunAsync();
@@ -31,7 +31,7 @@ public sealed class GrowthTests
         await RunAsync(first, cure.Replace("kafka-configs.sh", "configs").Split(" --bootstrap-server")[0]);
         await UntilFoundAsync(first, "singleDefault");
 
-        await quorum.Nodes[2].Server.StopAsync();
+        await quorum.Brokers[2].Server.StopAsync();
         await UntilFoundAsync(first, "fenced voterDown underReplicated singleDefault");
         Assert.DoesNotContain("in service", await RunAsync(first, "nodes resume 3 --timeout 2", exitCode: 1));
     }
@@ -40,9 +40,9 @@ public sealed class GrowthTests
     public async Task A_decommissioned_voter_does_not_join_again_by_itself()
     {
         Dictionary<string, string> joining = new(Properties) { ["controller.quorum.auto.join.enable"] = "true" };
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: true, joining);
-        TestBroker first = quorum.Nodes[0];
-        TestBroker third = quorum.Nodes[2];
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, joining);
+        TestBroker first = quorum.Brokers[0];
+        TestBroker third = quorum.Brokers[2];
         Assert.Contains("no voter to spare", await RunAsync(first, "nodes decommission 3", exitCode: 1));
         await RunAsync(first, "nodes decommission 3 --accept-unavoidable");
         await third.Server.StopAsync();

@@ -45,13 +45,13 @@ public sealed class NodeCommandTests
     [Fact]
     public async Task A_voter_is_decommissioned_and_the_rest_is_balanced()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(4, isDynamic: true, Properties);
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(4, isDynamic: true, Properties);
+        TestBroker first = quorum.Brokers[0];
         await RunAsync(first, "topics --create --topic orders --partitions 12 --replication-factor 3");
 
         Assert.Contains("Stop it", await RunAsync(first, "nodes decommission 4"));
         Assert.Matches(@"4 +- +up,decommissioning +no +0 +0 ", await RunAsync(first, "nodes"));
-        await quorum.Nodes[3].Server.StopAsync();
+        await quorum.Brokers[3].Server.StopAsync();
         await Eventually.UntilAsync(async () =>
             !(await RunAsync(first, "cluster list-endpoints --include-fenced-brokers")).Contains("\n4 "));
         Assert.Contains("already has a replica", await RunAsync(first, "nodes drain 3", exitCode: 1));

@@ -17,8 +17,8 @@ public sealed class ObservationTests
     [Fact]
     public async Task Metrics_show_planned_steps_and_maintenance()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(3, isDynamic: false, Properties);
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Properties);
+        TestBroker first = quorum.Brokers[0];
         await RunAsync(first, "topics --create --topic orders --partitions 6 --replication-factor 2");
         await RunAsync(first, "producer-perf-test --topic orders --num-records 1000 --record-size 1000 --throughput -1");
         Assert.Equal(0, await GaugeAsync(quorum, "moves_left"));
@@ -38,8 +38,8 @@ public sealed class ObservationTests
     [Fact]
     public async Task The_audit_log_tells_commands_of_users_from_decisions_of_the_balancer()
     {
-        await using TestQuorum quorum = await TestQuorum.StartAsync(4, isDynamic: true, Properties);
-        TestBroker first = quorum.Nodes[0];
+        await using var quorum = await TestCluster.StartVotersAsync(4, isDynamic: true, Properties);
+        TestBroker first = quorum.Brokers[0];
         await RunAsync(first, "topics --create --topic orders --replica-assignment 4:1");
         await RunAsync(first, "topics --create --topic prices --replica-assignment 1:2");
         string plan = Path.Combine(first.Directory, "plan.json");
@@ -59,7 +59,7 @@ public sealed class ObservationTests
             "User:ANONYMOUS AlterBalance balancer:replication-factor policy-violation", "User:ANONYMOUS balance balancer:node.4 success",
             " reassign topic:orders success", " remove-voter controller:4 success",
         ];
-        await Eventually.UntilAsync(() => Task.FromResult(string.Join('\n', expected.Except(quorum.Nodes.SelectMany(AuditLines)))),
+        await Eventually.UntilAsync(() => Task.FromResult(string.Join('\n', expected.Except(quorum.Brokers.SelectMany(AuditLines)))),
             static missing => missing.Length == 0);
     }
 
@@ -72,10 +72,10 @@ public sealed class ObservationTests
     }
 
     // Only the active controller has the progress, and any node may be that.
-    private static async Task<double> GaugeAsync(TestQuorum quorum, string name)
+    private static async Task<double> GaugeAsync(TestCluster quorum, string name)
     {
         using HttpClient http = new();
-        string[] pages = await Task.WhenAll(quorum.Nodes.Select(node => http.GetStringAsync($"http://{node.Server.HttpEndpoint}/metrics")));
+        var pages = await Task.WhenAll(quorum.Brokers.Select(node => http.GetStringAsync($"http://{node.Server.HttpEndpoint}/metrics")));
         return pages.SelectMany(static page => page.Split('\n'))
             .Where(line => line.StartsWith($"kafka_balancer_{name}", StringComparison.Ordinal))
             .Max(static line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
