@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests;
@@ -6,7 +8,6 @@ namespace KafkaCompatBroker.Broker.Tests;
 /// <summary>Dynamic broker properties, which take effect while the broker runs (KIP-226).</summary>
 public sealed class DynamicBrokerConfigTests
 {
-    private const sbyte Broker = 4;
     private const string Node = "1";
 
     [Fact]
@@ -127,23 +128,7 @@ public sealed class DynamicBrokerConfigTests
         TestClient admin, string text, params (string Name, string Value)[] configs)
     {
         IncrementalAlterConfigsResponse response = await admin.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources =
-                [
-                    new IncrementalAlterConfigsRequest.AlterConfigsResource
-                    {
-                        ResourceType = Broker,
-                        ResourceName = Node,
-                        Configs =
-                        [
-                            .. configs.Select(static config =>
-                                new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value }),
-                        ],
-                    },
-                ],
-            },
-            1);
+            ConfigRequests.Alter(ConfigResourceType.Broker, Node, [.. configs]), 1);
         return (response.Responses[0].ErrorCode, (response.Responses[0].ErrorMessage ?? "").Contains(text, StringComparison.Ordinal));
     }
 }

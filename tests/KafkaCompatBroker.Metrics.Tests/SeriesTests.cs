@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Balancing.Commands;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Protocol.Messages;
@@ -106,19 +107,7 @@ public sealed class SeriesTests
     {
         await using TestBroker node = await WatchedNode.StartAsync(["quota.window.size.seconds=100"]);
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync(
-            new AlterClientQuotasRequest
-            {
-                Entries =
-                [
-                    new()
-                    {
-                        Entity = [new() { EntityType = "user", EntityName = "ANONYMOUS" }],
-                        Ops = [new() { Key = "producer_byte_rate", Value = 1 }],
-                    },
-                ],
-            },
-            1);
+        await client.CallAsync(ConfigRequests.AlterQuotas([("user", "ANONYMOUS")], [("producer_byte_rate", 1)]), 1);
         await node.AppendAsync("orders", Batches.Of(new string('x', 5_000)));
 
         Dictionary<string, double> usual = await node.ScrapeAsync();

@@ -230,12 +230,7 @@ public sealed class RolledBackQuorumTests : IDisposable
         InitProducerIdResponse producer = await UntilAsync(
             () => client.CallAsync(new InitProducerIdRequest { TransactionalId = null }, 4),
             static response => response.ErrorCode == ErrorCode.None);
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 10_000,
-            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(producer.ProducerId, 0, 0, "a") }] }],
-        };
+        ProduceRequest request = TestRequests.Produce("t", 0, Batches.Idempotent(producer.ProducerId, 0, 0, "a"));
         await UntilAsync(
             () => client.CallAsync(request, 9),
             static response => response.Responses[0].PartitionResponses[0].ErrorCode == ErrorCode.None);

@@ -75,12 +75,7 @@ internal sealed class RegistryCaller(TestBroker broker, SocketsHttpHandler? hand
         if (endOffset is { } end) ConditionalAppend.Require(batch, end);
         using TestClient client = await broker.ConnectAsync();
         client.ClientId = clientId;
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 20_000,
-            TopicData = [new() { Name = "_schemas", PartitionData = [new() { Index = partition, Records = batch }] }],
-        };
+        ProduceRequest request = TestRequests.Produce("_schemas", partition, batch, timeoutMs: 20_000);
         return await Eventually.UntilAsync(
             async () => (await client.CallAsync(request, 9)).Responses[0].PartitionResponses[0].ErrorCode,
             static error => !error.IsRetriable());

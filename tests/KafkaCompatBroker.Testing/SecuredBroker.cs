@@ -1,4 +1,4 @@
-using System.Text;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
@@ -80,10 +80,7 @@ public static class SecuredBroker
     /// <summary>Sets one property of a topic or a broker.</summary>
     public static async Task<IncrementalAlterConfigsResponse.AlterConfigsResourceResponse> SetAsync(
         this TestClient client, ConfigResourceType type, string resource, string name, string value) =>
-        (await client.CallAsync(new IncrementalAlterConfigsRequest
-        {
-            Resources = [new() { ResourceType = (sbyte)type, ResourceName = resource, Configs = [new() { Name = name, Value = value }] }],
-        }, 1)).Responses[0];
+        (await client.CallAsync(ConfigRequests.Alter(type, resource, [(name, value)]), 1)).Responses[0];
 
     /// <summary>Grants a principal a permission with an ACL.</summary>
     public static async Task AllowAsync(
@@ -91,44 +88,17 @@ public static class SecuredBroker
         AclPermission permission = AclPermission.Allow)
     {
         using TestClient client = await broker.ConnectAsync();
-        CreateAclsResponse response = await client.CallAsync(new CreateAclsRequest
-        {
-            Creations =
-            [
-                new CreateAclsRequest.AclCreation
-                {
-                    ResourceType = (sbyte)type,
-                    ResourceName = name,
-                    Principal = principal,
-                    Host = "*",
-                    Operation = (sbyte)operation,
-                    PermissionType = (sbyte)permission,
-                },
-            ],
-        }, 3);
+        CreateAclsResponse response = await client.CallAsync(
+            AclRequests.Create([new(type, name, AclPatternType.Literal, principal, "*", operation, permission)]), 3);
         Assert.Equal(ErrorCode.None, Assert.Single(response.Results).ErrorCode);
     }
 
     /// <summary>Makes a SCRAM user, as kafka-configs does.</summary>
     public static async Task AddUserAsync(this TestBroker broker, ScramHash hash, string user, string password)
     {
-        byte[] salt = Encoding.UTF8.GetBytes("salt of " + user);
         using TestClient client = await broker.ConnectAsync();
         var response = await client.CallAsync(
-            new AlterUserScramCredentialsRequest
-            {
-                Upsertions =
-                [
-                    new AlterUserScramCredentialsRequest.ScramCredentialUpsertion
-                    {
-                        Name = user,
-                        Mechanism = hash.Number,
-                        Iterations = 4096,
-                        Salt = salt,
-                        SaltedPassword = hash.Salt(password, salt, 4096),
-                    },
-                ],
-            }, 0);
+            new AlterUserScramCredentialsRequest { Upsertions = [ConfigRequests.Credential(user, password, hash, 4096)] }, 0);
         Assert.Equal(ErrorCode.None, Assert.Single(response.Results).ErrorCode);
     }
 }

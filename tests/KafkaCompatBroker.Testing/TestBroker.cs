@@ -73,24 +73,7 @@ public sealed class TestBroker : IAsyncDisposable
     public async Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs)
     {
         using TestClient client = await ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(
-            new CreateTopicsRequest
-            {
-                TimeoutMs = 10_000,
-                Topics =
-                [
-                    new()
-                    {
-                        Name = name,
-                        NumPartitions = partitions,
-                        ReplicationFactor = 1,
-                        Configs =
-                            [.. configs.Select(config =>
-                                new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
-                    },
-                ],
-            },
-            7);
+        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(name, partitions, 1, configs), 7);
         CreateTopicsResponse.CreatableTopicResult topic = response.Topics[0];
         return topic.ErrorCode == ErrorCode.None
             ? topic.TopicId

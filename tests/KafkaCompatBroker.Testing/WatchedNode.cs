@@ -54,14 +54,7 @@ public static class WatchedNode
     public static async Task AppendAsync(this TestBroker node, string topic, byte[] records, int partition = 0)
     {
         using TestClient client = await node.ConnectAsync();
-        await client.CallAsync(
-            new ProduceRequest
-            {
-                Acks = -1,
-                TimeoutMs = 10_000,
-                TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = records }] }],
-            },
-            9);
+        await client.CallAsync(TestRequests.Produce(topic, partition, records), 9);
     }
 
     /// <summary>Commits offsets of the first partitions of orders.</summary>

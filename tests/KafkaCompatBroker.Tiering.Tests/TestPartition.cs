@@ -1,6 +1,8 @@
 using System.Collections;
 using System.Text;
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.ObjectStorage.Segments;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -93,13 +95,7 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
 
     public async Task<long> ProduceAsync(byte[] batch)
     {
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 60_000,
-            TransactionalId = "test",
-            TopicData = [new() { Name = Topic, PartitionData = [new() { Index = Index, Records = batch }] }],
-        };
+        ProduceRequest request = TestRequests.Produce(Topic, Index, batch, timeoutMs: 60_000, transaction: "test");
         var response = await UntilAsync(
             async () => (await CallAsync(request, 9)).Responses[0].PartitionResponses[0],
             partition => partition.ErrorCode is not (ErrorCode.NotLeaderOrFollower or ErrorCode.UnknownTopicOrPartition));
@@ -168,19 +164,7 @@ internal sealed record TestPartition(TestBroker Broker, string Topic = "tiered",
 
     private async Task AlterAsync(sbyte type, string name, (string Name, string Value)[] configs)
     {
-        IncrementalAlterConfigsRequest request = new()
-        {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = type,
-                    ResourceName = name,
-                    Configs = [.. configs.Select(
-                        config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value })],
-                },
-            ],
-        };
+        IncrementalAlterConfigsRequest request = ConfigRequests.Alter((ConfigResourceType)type, name, [.. configs]);
         var response = await CallAsync(request, 1);
         Assert.True(response.Responses[0].ErrorCode == ErrorCode.None, response.Responses[0].ErrorMessage);
     }

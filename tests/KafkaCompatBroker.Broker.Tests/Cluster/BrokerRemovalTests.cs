@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
@@ -16,10 +18,7 @@ public class BrokerRemovalTests
         using TestClient staying = await cluster.Brokers[0].ConnectAsync();
 
         IncrementalAlterConfigsResponse cordoned = await leaving.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources = [new() { ResourceType = 4, ResourceName = "2", Configs = [new() { Name = "cordoned.log.dirs", Value = "*" }] }],
-            }, 1);
+            ConfigRequests.Alter(ConfigResourceType.Broker, "2", [("cordoned.log.dirs", "*")]), 1);
         Assert.Equal(ErrorCode.None, cordoned.Responses[0].ErrorCode);
         await UntilAsync(async () => await CheckPlacementAsync(staying) == ErrorCode.InvalidReplicationFactor);
 

@@ -112,25 +112,9 @@ public sealed class DirectoryFailureTests
     {
         using TestClient client = await broker.ConnectAsync();
         await ProduceAsync(broker, "t", partition, ErrorCode.KafkaStorageError);
-        FetchResponse fetched = await client.CallAsync(
-            new FetchRequest
-            {
-                ReplicaId = -1,
-                MaxBytes = 1000,
-                SessionEpoch = -1,
-                Topics = [new()
-            {
-                Topic = "t", Partitions = [new() { Partition = partition, PartitionMaxBytes = 1000, CurrentLeaderEpoch = -1 }],
-            }]
-            }, 11);
+        FetchResponse fetched = await client.CallAsync(TestRequests.Fetch("t", partition, 0, 1000), 11);
         Assert.Equal(ErrorCode.KafkaStorageError, fetched.Responses[0].Partitions[0].ErrorCode);
-        ListOffsetsResponse listed = await client.CallAsync(
-            new ListOffsetsRequest
-            {
-                ReplicaId = -1,
-                Topics =
-                    [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
-            }, 7);
+        ListOffsetsResponse listed = await client.CallAsync(TestRequests.ListOffset("t", partition), 7);
         Assert.Equal(ErrorCode.KafkaStorageError, listed.Topics[0].Partitions[0].ErrorCode);
         DeleteRecordsResponse deleted = await client.CallAsync(
             new DeleteRecordsRequest
@@ -182,37 +166,14 @@ public sealed class DirectoryFailureTests
     private static async Task CreateAsync(TestBroker broker, string topic, int[][] replicas)
     {
         using TestClient client = await broker.ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(
-            new CreateTopicsRequest
-            {
-                TimeoutMs = 10_000,
-                Topics =
-                [
-                    new()
-                    {
-                        Name = topic,
-                        NumPartitions = -1,
-                        ReplicationFactor = -1,
-                        Assignments =
-                            [.. replicas.Select(static (brokers, index) =>
-                                new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
-                    },
-                ],
-            },
-            7);
+        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, replicas), 7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
     }
 
     private static async Task<long> ProduceAsync(TestBroker broker, string topic, int partition, ErrorCode expected, short acks = 1)
     {
         using TestClient client = await broker.ConnectAsync();
-        ProduceResponse response = await client.CallAsync(
-            new ProduceRequest
-            {
-                Acks = acks,
-                TimeoutMs = 10_000,
-                TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = Batches.Of("x") }] }],
-            }, 9);
+        ProduceResponse response = await client.CallAsync(TestRequests.Produce(topic, partition, Batches.Of("x"), acks), 9);
         Assert.Equal(expected, response.Responses[0].PartitionResponses[0].ErrorCode);
         return response.Responses[0].PartitionResponses[0].BaseOffset;
     }

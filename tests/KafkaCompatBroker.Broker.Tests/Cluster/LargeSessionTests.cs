@@ -34,12 +34,7 @@ public sealed class LargeSessionTests
     {
         for (int index = 0; index < Partitions; index++)
         {
-            ProduceRequest request = new()
-            {
-                Acks = -1,
-                TimeoutMs = TimeoutMs,
-                TopicData = [new() { Name = "t", PartitionData = [new() { Index = index, Records = Batches.Of("a") }] }],
-            };
+            ProduceRequest request = TestRequests.Produce("t", index, Batches.Of("a"), timeoutMs: TimeoutMs);
             Assert.Equal(ErrorCode.None, await UntilAsync(
                 async () => (await client.CallAsync(request, 9))
                     .Responses[0].PartitionResponses[0].ErrorCode,

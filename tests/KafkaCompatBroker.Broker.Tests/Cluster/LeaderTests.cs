@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -162,18 +164,7 @@ public sealed class LeaderTests : IAsyncLifetime
     private async Task ConfigureAsync(sbyte resourceType, string name, string property, string? value)
     {
         IncrementalAlterConfigsResponse response = await _client.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources =
-                [
-                    new()
-                    {
-                        ResourceType = resourceType, ResourceName = name,
-                        Configs = [new() { Name = property, Value = value, ConfigOperation = (sbyte)(value is null ? 1 : 0) }],
-                    },
-                ],
-            },
-            1);
+            ConfigRequests.Alter((ConfigResourceType)resourceType, name, [(property, value)]), 1);
         Assert.Equal(ErrorCode.None, response.Responses[0].ErrorCode);
     }
 
@@ -227,26 +218,7 @@ public sealed class LeaderTests : IAsyncLifetime
         _client = await _node.ConnectAsync();
         _follower = await FakeFollower.StartAsync(FollowerId, _node);
         CreateTopicsResponse created = await _client.CallAsync(
-            new CreateTopicsRequest
-            {
-                TimeoutMs = 10_000,
-                Topics =
-                [
-                    new()
-                    {
-                        Name = Topic,
-                        NumPartitions = -1,
-                        ReplicationFactor = -1,
-                        Assignments = [new() { PartitionIndex = 0, BrokerIds = [1, FollowerId] }],
-                        Configs =
-                            [new()
-                            {
-                                Name = "min.insync.replicas", Value = minInSync.ToString(System.Globalization.CultureInfo.InvariantCulture),
-                            }],
-                    },
-                ],
-            },
-            7);
+            TestRequests.CreateTopic(Topic, [[1, FollowerId]], ("min.insync.replicas", $"{minInSync}")), 7);
         Assert.Equal(ErrorCode.None, created.Topics[0].ErrorCode);
         _topic = created.Topics[0].TopicId;
     }
@@ -258,12 +230,7 @@ public sealed class LeaderTests : IAsyncLifetime
     {
         using TestClient producer = await _node.ConnectAsync();
         ProduceResponse response = await producer.CallAsync(
-            new ProduceRequest
-            {
-                Acks = acks,
-                TimeoutMs = timeoutMs,
-                TopicData = [new() { Name = Topic, PartitionData = [new() { Records = Batches.Of(values) }] }],
-            }, 9);
+            TestRequests.Produce(Topic, 0, Batches.Of(values), acks, timeoutMs: timeoutMs), 9);
         return response.Responses[0].PartitionResponses[0];
     }
 
@@ -278,12 +245,7 @@ public sealed class LeaderTests : IAsyncLifetime
 
     private async Task<long> EndAsync()
     {
-        ListOffsetsResponse response = await _client.CallAsync(
-            new ListOffsetsRequest
-            {
-                ReplicaId = -1,
-                Topics = [new() { Name = Topic, Partitions = [new() { Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
-            }, 7);
+        ListOffsetsResponse response = await _client.CallAsync(TestRequests.ListOffset(Topic, 0), 7);
         return response.Topics[0].Partitions[0].Offset;
     }
 

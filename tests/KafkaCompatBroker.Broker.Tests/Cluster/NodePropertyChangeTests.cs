@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
@@ -6,8 +7,6 @@ namespace KafkaCompatBroker.Broker.Tests.Cluster;
 /// <summary>Dynamic properties of a broker whose controller is another node.</summary>
 public sealed class NodePropertyChangeTests : IAsyncLifetime
 {
-    private const sbyte BrokerResource = (sbyte)ConfigResourceType.Broker;
-
     private TestCluster _cluster = null!;
 
     private int BrokerPort => _cluster.Brokers[0].Port;
@@ -41,10 +40,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
     private static async Task<ErrorCode> AlterAsync(int port, string node, string name, string value)
     {
         using TestClient client = await TestClient.ConnectAsync(port);
-        IncrementalAlterConfigsRequest request = new()
-        {
-            Resources = [new() { ResourceType = BrokerResource, ResourceName = node, Configs = [new() { Name = name, Value = value }] }],
-        };
+        IncrementalAlterConfigsRequest request = ConfigRequests.Alter(ConfigResourceType.Broker, node, [(name, value)]);
         return (await client.CallAsync(request, 1)).Responses[0].ErrorCode;
     }
 
@@ -54,11 +50,7 @@ public sealed class NodePropertyChangeTests : IAsyncLifetime
         Assert.Equal(ErrorCode.None, await AlterAsync(BrokerPort, node, name, value));
         using TestClient client = await TestClient.ConnectAsync(BrokerPort);
         DescribeConfigsResponse described = await UntilAsync(
-            () => client.CallAsync(
-                new DescribeConfigsRequest
-                {
-                    Resources = [new() { ResourceType = BrokerResource, ResourceName = node, ConfigurationKeys = [name] }],
-                }, 4),
+            () => client.CallAsync(ConfigRequests.Describe(ConfigResourceType.Broker, [node], [name]), 4),
             response => response.Results[0].Configs.Any(result => result.Value == value));
         return described.Results[0].Configs[0];
     }

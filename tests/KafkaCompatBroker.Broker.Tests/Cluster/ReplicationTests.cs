@@ -1,4 +1,6 @@
 using System.Net.NetworkInformation;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -269,13 +271,7 @@ public sealed class ReplicationTests
     {
         using TestClient client = await broker.ConnectAsync();
         IncrementalAlterConfigsResponse response = await client.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources = [new()
-            {
-                ResourceType = 4, ResourceName = "", Configs = [new() { Name = "num.replica.fetchers", Value = $"{count}" }],
-            }]
-            }, 1);
+            ConfigRequests.Alter(ConfigResourceType.Broker, "", [("num.replica.fetchers", $"{count}")]), 1);
         Assert.Equal(ErrorCode.None, response.Responses[0].ErrorCode);
     }
 
@@ -291,24 +287,7 @@ public sealed class ReplicationTests
     private static async Task CreateAsync(TestCluster cluster, string topic, params int[][] replicas)
     {
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(
-            new CreateTopicsRequest
-            {
-                TimeoutMs = 10_000,
-                Topics =
-                [
-                    new()
-                    {
-                        Name = topic,
-                        NumPartitions = -1,
-                        ReplicationFactor = -1,
-                        Assignments =
-                            [.. replicas.Select(static (brokers, index) =>
-                                new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = brokers })],
-                    },
-                ],
-            },
-            7);
+        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, replicas), 7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
         // Until then the broker may still serve a deleted topic of that name.
         await UntilAsync(
@@ -322,14 +301,7 @@ public sealed class ReplicationTests
         ErrorCode error = ErrorCode.None;
         await UntilAsync(async () =>
         {
-            ProduceResponse response = await client.CallAsync(
-                new ProduceRequest
-                {
-                    Acks = acks,
-                    TimeoutMs = 15_000,
-                    TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = batch }] }],
-                },
-                9);
+            ProduceResponse response = await client.CallAsync(TestRequests.Produce(topic, partition, batch, acks, timeoutMs: 15_000), 9);
             error = response.Responses[0].PartitionResponses[0].ErrorCode;
 
             // Otherwise the metadata has not reached this broker yet.

@@ -130,14 +130,7 @@ public class SeparateRolesTests
         await UntilAsync(async () =>
         {
             ProduceResponse response = await client.CallAsync(
-                new ProduceRequest
-                {
-                    Acks = -1,
-                    TimeoutMs = 5_000,
-                    TopicData =
-                        [new() { Name = Topic, PartitionData = [new() { Index = partition.PartitionIndex, Records = Batches.Of(value) }] }],
-                },
-                9);
+                TestRequests.Produce(Topic, partition.PartitionIndex, Batches.Of(value), timeoutMs: 5_000), 9);
             ErrorCode error = response.Responses[0].PartitionResponses[0].ErrorCode;
             // Brokers learn of a topic one after the other.
             Assert.Contains(error, (ErrorCode[])[ErrorCode.None, ErrorCode.UnknownTopicOrPartition, ErrorCode.NotLeaderOrFollower]);

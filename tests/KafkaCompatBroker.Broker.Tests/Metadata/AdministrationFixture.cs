@@ -110,10 +110,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
     public QuorumDescription? Describe() => new(1, 1, 5, new VoterSet([new Voter(new ReplicaKey(1, DirectoryId.Zero), [], 0, 0)]), [], []);
 
     public async Task CreateAsync(string name, int partitions = 1) =>
-        await Shell.ExecuteAsync((controller, _) => controller.CreateTopics(new CreateTopicsRequest
-        {
-            Topics = [new CreateTopicsRequest.CreatableTopic { Name = name, NumPartitions = partitions, ReplicationFactor = 1 }],
-        }), default);
+        await Shell.ExecuteAsync((controller, _) => controller.CreateTopics(TestRequests.CreateTopic(name, partitions, 1)), default);
 
     public BrokerLifecycle NewLifecycle() => new(
         Controller, Cluster, new(static () => [], Failures: null), static () => Task.FromResult(false), TimeProvider.System,

@@ -5,6 +5,8 @@ using KafkaCompatBroker.Broker.Handlers.Configs;
 using KafkaCompatBroker.Broker.Handlers.Topics;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security;
 
@@ -95,13 +97,7 @@ public class DescribeHandlersTests
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
         DescribeConfigsResponse response = await new DescribeConfigsHandler(fixture.Cluster, fixture.Loggers).HandleAsync(
             AdministrationFixture.Context(ApiKey.DescribeConfigs, 4),
-            new DescribeConfigsRequest
-            {
-                Resources = [new DescribeConfigsRequest.DescribeConfigsResource
-            {
-                ResourceType = type, ResourceName = name, ConfigurationKeys = null,
-            }]
-            },
+            ConfigRequests.Describe((ConfigResourceType)type, [name]),
             default);
         Assert.Equal(code, Assert.Single(response.Results).ErrorCode);
     }

@@ -169,10 +169,7 @@ public sealed class CopiedTopicTests
 
     private static async Task<List<long>> BaseOffsetsAsync(TestClient client, long from)
     {
-        FetchResponse response = await client.CallAsync(new FetchRequest
-        {
-            Topics = [new() { Topic = Topic, Partitions = [new() { FetchOffset = from, PartitionMaxBytes = 100_000 }] }],
-        }, 12);
+        FetchResponse response = await client.CallAsync(TestRequests.Fetch(Topic, 0, from, 100_000), 12);
         List<long> offsets = [];
         ReadOnlySpan<byte> bytes = response.Responses[0].Partitions[0].Records.GetValueOrDefault().Span;
         for (; RecordBatchView.TryRead(bytes, out RecordBatchView batch) == RecordBatchStatus.Ok; bytes = bytes[batch.SizeInBytes..])

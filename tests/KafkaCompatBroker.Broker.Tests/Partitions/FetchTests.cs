@@ -346,14 +346,7 @@ public sealed class FetchTests : OneBrokerTests
 
     private async Task ProduceAsync(string topic, int partition, byte[] batch)
     {
-        ProduceResponse response = await Client.CallAsync(
-            new ProduceRequest
-            {
-                Acks = -1,
-                TimeoutMs = 5000,
-                TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = batch }] }],
-            },
-            9);
+        ProduceResponse response = await Client.CallAsync(TestRequests.Produce(topic, partition, batch), 9);
         Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
     }
 

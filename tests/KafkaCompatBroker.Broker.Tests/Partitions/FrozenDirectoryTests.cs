@@ -48,12 +48,8 @@ public sealed class FrozenDirectoryTests
         await UntilAsync(() => Directory.GetDirectories(frozen, "old-*").Length == 0);
     }
 
-    private static ProduceRequest Produce(string topic, int partition) => new()
-    {
-        Acks = -1,
-        TimeoutMs = 600_000,
-        TopicData = [new() { Name = topic, PartitionData = [new() { Index = partition, Records = Batches.Of("a") }] }],
-    };
+    private static ProduceRequest Produce(string topic, int partition) =>
+        TestRequests.Produce(topic, partition, Batches.Of("a"), timeoutMs: 600_000);
 
     private static async Task ProduceAsync(TestClient client, string topic, int partition) =>
         AssertAccepted(await client.CallAsync(Produce(topic, partition), ProduceVersion));
@@ -63,13 +59,7 @@ public sealed class FrozenDirectoryTests
 
     private static async Task<long> EndOffsetAsync(TestClient client, int partition)
     {
-        ListOffsetsResponse response = await client.CallAsync(
-            new ListOffsetsRequest
-            {
-                ReplicaId = -1,
-                Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = partition, Timestamp = -1 }] }],
-            },
-            7);
+        ListOffsetsResponse response = await client.CallAsync(TestRequests.ListOffset("t", partition), 7);
         return response.Topics[0].Partitions[0].Offset;
     }
 

@@ -118,13 +118,7 @@ public sealed class GoldenProduceTests : OneBrokerTests
 
     private async Task<bool> IsStoredAsync(JsonElement line, string topic, int partition, ProduceResponse.PartitionProduceResponse answer)
     {
-        FetchResponse response = await Client.CallAsync(
-            new FetchRequest
-            {
-                MaxBytes = int.MaxValue,
-                Topics = [new() { Topic = topic, Partitions = [new() { Partition = partition, PartitionMaxBytes = int.MaxValue }] }],
-            },
-            ProduceVersion);
+        FetchResponse response = await Client.CallAsync(TestRequests.Fetch(topic, partition, 0, int.MaxValue), ProduceVersion);
         byte[] stored = response.Responses[0].Partitions[0].Records!.Value.ToArray();
         if (answer.ErrorCode != ErrorCode.None) return stored.Length == 0;
         return !line.TryGetProperty("stored", out JsonElement expected)
@@ -177,17 +171,8 @@ public sealed class GoldenProduceTests : OneBrokerTests
         }
     }
 
-    private static ProduceRequest Request(string topic, int partition, byte[]? records) => new()
-    {
-        Acks = -1,
-        TimeoutMs = 5000,
-        TopicData =
-            [new()
-            {
-                Name = topic,
-                PartitionData = [new() { Index = partition, Records = records is null ? null : (ReadOnlyMemory<byte>?)records }],
-            }],
-    };
+    private static ProduceRequest Request(string topic, int partition, byte[]? records) =>
+        TestRequests.Produce(topic, partition, records is null ? null : (ReadOnlyMemory<byte>?)records);
 
     private async Task<ProduceResponse.PartitionProduceResponse> ProduceAsync(short version, string topic, int partition, byte[] records)
     {

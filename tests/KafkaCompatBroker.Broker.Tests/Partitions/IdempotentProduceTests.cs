@@ -72,12 +72,7 @@ public sealed class IdempotentProduceTests : OneBrokerTests
 
     private async Task<(ErrorCode Error, long Offset)> ProduceAsync(int sequence)
     {
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 60_000,
-            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Idempotent(7, 0, sequence, "a") }] }],
-        };
+        ProduceRequest request = TestRequests.Produce("t", 0, Batches.Idempotent(7, 0, sequence, "a"), timeoutMs: 60_000);
         ProduceResponse response = await Client.CallAsync(request, 9);
         ProduceResponse.PartitionProduceResponse partition = response.Responses[0].PartitionResponses[0];
         return (partition.ErrorCode, partition.BaseOffset);

@@ -12,12 +12,7 @@ public sealed class InternalSegmentBytesTests
         using TestClient client = await broker.ConnectAsync();
         for (int count = 0; count < 3; count++)
         {
-            ProduceRequest request = new()
-            {
-                Acks = 1,
-                TimeoutMs = 30_000,
-                TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of("x") }] }],
-            };
+            ProduceRequest request = TestRequests.Produce("t", 0, Batches.Of("x"), acks: 1, timeoutMs: 30_000);
             await client.CallAsync(request, 9);
         }
 

@@ -203,13 +203,7 @@ public sealed class OffsetTests : IAsyncLifetime
 
     private async Task ProduceAsync(byte[] batch)
     {
-        ProduceResponse response = await _client.CallAsync(
-            new ProduceRequest
-            {
-                Acks = -1,
-                TimeoutMs = 5000,
-                TopicData = [new() { Name = "t", PartitionData = [new() { Index = 0, Records = batch }] }],
-            }, 9);
+        ProduceResponse response = await _client.CallAsync(TestRequests.Produce("t", 0, batch), 9);
         Assert.Equal(ErrorCode.None, response.Responses[0].PartitionResponses[0].ErrorCode);
     }
 }

@@ -147,12 +147,7 @@ public sealed class PartitionHostTests : IDisposable
     private async Task<(ErrorCode Error, long Offset)> SearchAsync(long timestamp)
     {
         ListOffsetsRequest request =
-            new()
-            {
-                ReplicaId = -1,
-                Topics =
-                    [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, CurrentLeaderEpoch = -1, Timestamp = timestamp }] }],
-            };
+            TestRequests.ListOffset("t", 0, timestamp);
         using TimerQueue timers = new(TimeProvider.System);
         ListOffsetsResponse response = await new ListOffsetsHandler(_host, new DiskReadThreads(timers))
             .HandleAsync(AdministrationFixture.Context(ApiKey.ListOffsets, 7), request, default);

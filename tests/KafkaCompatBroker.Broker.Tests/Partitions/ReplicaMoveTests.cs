@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using static KafkaCompatBroker.Protocol.Messages.DescribeLogDirsResponse;
 
@@ -162,30 +164,13 @@ public sealed class ReplicaMoveTests : IAsyncLifetime
     private async Task AlterAsync(string name, string value)
     {
         IncrementalAlterConfigsResponse response = await _client.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources =
-                [
-                    new()
-                    {
-                        ResourceType = 4, ResourceName = "1",
-                        Configs = [new() { Name = name, Value = value }],
-                    },
-                ],
-            },
-            1);
+            ConfigRequests.Alter(ConfigResourceType.Broker, "1", [(name, value)]), 1);
         Assert.Equal(ErrorCode.None, response.Responses[0].ErrorCode);
     }
 
     private async Task ProduceAsync(int valueBytes)
     {
-        ProduceResponse response = await _client.CallAsync(
-            new ProduceRequest
-            {
-                Acks = -1,
-                TimeoutMs = 5000,
-                TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of(new string('v', valueBytes)) }] }],
-            }, 9);
+        ProduceResponse response = await _client.CallAsync(TestRequests.Produce("t", 0, Batches.Of(new string('v', valueBytes))), 9);
         Assert.Equal(
             (ErrorCode.None, _produced),
             (response.Responses[0].PartitionResponses[0].ErrorCode, response.Responses[0].PartitionResponses[0].BaseOffset));

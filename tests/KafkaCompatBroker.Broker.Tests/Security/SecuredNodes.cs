@@ -36,19 +36,7 @@ internal static class SecuredNodes
         await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0");
         if (ScramHash.Of(mechanism) is { } hash) await cluster.Brokers[0].AddUserAsync(hash, "node", "secret");
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse created = await client.CallAsync(new CreateTopicsRequest
-        {
-            Topics =
-            [
-                new CreateTopicsRequest.CreatableTopic
-                {
-                    Name = "t",
-                    NumPartitions = 1,
-                    ReplicationFactor = 2,
-                    Configs = [new CreateTopicsRequest.CreatableTopicConfig { Name = "min.insync.replicas", Value = "2" }],
-                },
-            ],
-        }, 7);
+        CreateTopicsResponse created = await client.CallAsync(TestRequests.CreateTopic("t", 1, 2, ("min.insync.replicas", "2")), 7);
         Assert.Equal(ErrorCode.None, Assert.Single(created.Topics).ErrorCode);
         ErrorCode[] responses = [await ProduceAsync(cluster.Brokers[0]), await ProduceAsync(cluster.Brokers[1])];
         Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], responses.Order());
@@ -63,12 +51,7 @@ internal static class SecuredNodes
 
     private static async Task<ErrorCode> ProduceAsync(TestClient client)
     {
-        ProduceResponse response = await client.CallAsync(new ProduceRequest
-        {
-            Acks = -1,
-            TimeoutMs = 15_000,
-            TopicData = [new() { Name = "t", PartitionData = [new() { Records = Batches.Of("x") }] }],
-        }, 9);
+        ProduceResponse response = await client.CallAsync(TestRequests.Produce("t", 0, Batches.Of("x"), timeoutMs: 15_000), 9);
         return response.Responses[0].PartitionResponses[0].ErrorCode;
     }
 }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Broker.Tests.Serving;
@@ -195,18 +196,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
     private static async Task AlterAsync(TestClient admin, string entityType, string? entityName, string key, double? value)
     {
         AlterClientQuotasResponse altered = await admin.CallAsync(
-            new AlterClientQuotasRequest
-            {
-                Entries =
-                [
-                    new()
-                    {
-                        Entity = [new AlterClientQuotasRequest.EntityData { EntityType = entityType, EntityName = entityName }],
-                        Ops = [new AlterClientQuotasRequest.OpData { Key = key, Value = value ?? 0, Remove = value is null }],
-                    },
-                ],
-            },
-            1);
+            ConfigRequests.AlterQuotas([(entityType, entityName)], [(key, value)]), 1);
         Assert.Equal(ErrorCode.None, altered.Entries[0].ErrorCode);
     }
 
@@ -214,12 +204,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
 
     private Task<ProduceResponse> ProduceAsync(short acks) => Client.CallAsync(Produce(acks), ProduceVersion);
 
-    private static ProduceRequest Produce(short acks) => new()
-    {
-        Acks = acks,
-        TimeoutMs = 5000,
-        TopicData = [new() { Name = "t", PartitionData = [new() { Index = 0, Records = Records }] }],
-    };
+    private static ProduceRequest Produce(short acks) => TestRequests.Produce("t", 0, Records, acks);
 
     private static Task<FetchResponse> FetchAsync(TestClient client, int sessionId, int epoch, long? offset = null) =>
         client.CallAsync(
@@ -251,12 +236,7 @@ public sealed class ClientQuotaTests : OneBrokerTests
     {
         using TestClient other = await Broker.ConnectAsync();
         other.ClientId = "other";
-        ListOffsetsResponse response = await other.CallAsync(
-            new ListOffsetsRequest
-            {
-                ReplicaId = -1,
-                Topics = [new() { Name = "t", Partitions = [new() { PartitionIndex = 0, Timestamp = -1, CurrentLeaderEpoch = -1 }] }],
-            }, 5);
+        ListOffsetsResponse response = await other.CallAsync(TestRequests.ListOffset("t", 0), 5);
         return response.Topics[0].Partitions[0].Offset;
     }
 }

@@ -1,4 +1,6 @@
 using System.Text;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
@@ -10,8 +12,6 @@ namespace KafkaCompatBroker.Broker.Tests.Shares;
 /// <summary>The share group "g" reads the topic "t" on broker 1; broker 2 keeps its state.</summary>
 public sealed class ShareDeliveryTests : IAsyncLifetime
 {
-    private const sbyte GroupResource = 32;
-
     private TestCluster _cluster = null!;
     private Uuid _topic;
 
@@ -192,22 +192,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         ("share.delivery.count.limit", "2"));
 
     private Task<IncrementalAlterConfigsResponse> SetAsync(params (string Name, string Value)[] configs) =>
-        CallAsync(1, new IncrementalAlterConfigsRequest
-        {
-            Resources =
-            [
-                new()
-                {
-                    ResourceType = GroupResource,
-                    ResourceName = "g",
-                    Configs =
-                    [
-                        .. configs.Select(
-                            config => new IncrementalAlterConfigsRequest.AlterableConfig { Name = config.Name, Value = config.Value }),
-                    ],
-                },
-            ],
-        }, 1);
+        CallAsync(1, ConfigRequests.Alter(ConfigResourceType.Group, "g", [.. configs]), 1);
 
     /// <summary>On return, broker 1 knows of the topic and of all earlier changes.</summary>
     private async Task<Uuid> CreateAsync(string name, int broker, params (string Name, string Value)[] configs)
@@ -229,12 +214,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     private Task<ProduceResponse> ProduceAsync(params string[] values) => ProduceAsync(Batches.Of(values), transactionalId: null);
 
     private Task<ProduceResponse> ProduceAsync(byte[] batch, string? transactionalId) => CallAsync(
-        1, new ProduceRequest
-        {
-            TransactionalId = transactionalId,
-            Acks = 1,
-            TopicData = [new() { Name = "t", PartitionData = [new() { Records = batch }] }],
-        }, 9);
+        1, TestRequests.Produce("t", 0, batch, acks: 1, transaction: transactionalId), 9);
 
     private async Task<FetchResponse.PartitionData> FetchAsync(int broker, string topic) => (await CallAsync(
         broker, new FetchRequest { Topics = [new() { Topic = topic, Partitions = [new() { PartitionMaxBytes = 100_000 }] }] }, 12))

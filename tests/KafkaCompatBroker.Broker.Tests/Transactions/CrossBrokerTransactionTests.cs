@@ -38,18 +38,7 @@ public sealed class CrossBrokerTransactionTests
 
     private static async Task CreateAsync(TestClient client, string topic, int broker)
     {
-        CreateTopicsResponse response = await client.CallAsync(
-            new CreateTopicsRequest
-            {
-                TimeoutMs = 10_000,
-                Topics =
-                    [new()
-                    {
-                        Name = topic, NumPartitions = -1, ReplicationFactor = -1,
-                        Assignments = [new() { PartitionIndex = 0, BrokerIds = [broker] }],
-                    }],
-            },
-            7);
+        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, [[broker]]), 7);
         Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
         // The controller responds before the forwarding broker knows of the topic.
         await UntilAsync(

@@ -117,14 +117,7 @@ public sealed class EpochBumpTests : IAsyncLifetime
         ReadOnlyMemory<byte> records = Batches.Build(options, [.. Enumerable.Repeat("r", count)]);
         ProduceResponse.PartitionProduceResponse response = await UntilSettledAsync(
             async () => (await _client.CallAsync(
-                new ProduceRequest
-                {
-                    TransactionalId = id,
-                    Acks = -1,
-                    TimeoutMs = 10_000,
-                    TopicData = [new() { Name = "t", PartitionData = [new() { Index = 0, Records = records }] }],
-                },
-                12)).Responses[0].PartitionResponses[0],
+                TestRequests.Produce("t", 0, records, transaction: id), 12)).Responses[0].PartitionResponses[0],
             static response => response.ErrorCode);
         return response.ErrorCode == ErrorCode.None ? $"0 at {response.BaseOffset}" : $"{(short)response.ErrorCode}";
     }

@@ -46,14 +46,7 @@ internal static class TransactionRequests
                 IsTransactional = true,
             };
         ProduceResponse response = await client.CallAsync(
-            new ProduceRequest
-            {
-                TransactionalId = id,
-                Acks = -1,
-                TimeoutMs = 10_000,
-                TopicData = [new() { Name = topic, PartitionData = [new() { Index = 0, Records = Batches.Build(options, values) }] }],
-            },
-            version);
+            TestRequests.Produce(topic, 0, Batches.Build(options, values), transaction: id), version);
         return response.Responses[0].PartitionResponses[0].ErrorCode;
     }
 

@@ -113,12 +113,7 @@ public sealed partial class FrozenDiskTests
 
             // The frozen node cannot learn of the topic, and a real client might ask it.
             using TestClient client = await TestClient.ConnectAsync(cluster.Address(1).Port);
-            ProduceRequest request = new()
-            {
-                Acks = -1,
-                TimeoutMs = 5_000,
-                TopicData = [new() { Name = "new", PartitionData = [new() { Records = Batches.Of("record") }] }],
-            };
+            ProduceRequest request = TestRequests.Produce("new", 0, Batches.Of("record"), timeoutMs: 5_000);
             await UntilAsync(
                 () => client.CallAsync(request, 9),
                 static response => response.Responses[0].PartitionResponses[0].ErrorCode == Protocol.Messages.ErrorCode.None);

@@ -1,4 +1,6 @@
 using System.Net.Sockets;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -12,7 +14,6 @@ internal sealed record TopicState(int Partitions, string RetentionMs);
 /// </summary>
 internal sealed class AdminConnection : IDisposable
 {
-    private const sbyte TopicResource = 2;
     private const string Retention = "retention.ms";
     private const int RequestTimeoutMs = 5_000;
 
@@ -66,13 +67,7 @@ internal sealed class AdminConnection : IDisposable
 
     public Task<ErrorCode?> SetRetentionAsync(string topic, string value) =>
         TryAsync(async () => (await _client.CallAsync(
-        new IncrementalAlterConfigsRequest
-        {
-            Resources = [new()
-        {
-            ResourceType = TopicResource, ResourceName = topic, Configs = [new() { Name = Retention, Value = value }],
-        }]
-        }, 1)).Responses.Single().ErrorCode);
+            ConfigRequests.Alter(ConfigResourceType.Topic, topic, [(Retention, value)]), 1)).Responses.Single().ErrorCode);
 
     /// <summary>Leader and epoch of the metadata quorum; -1 while there is none.</summary>
     public async Task<(int Id, int Epoch)> LeaderAsync()
@@ -125,15 +120,7 @@ internal sealed class AdminConnection : IDisposable
         {
             var metadata = await _client.CallAsync(new MetadataRequest { Topics = null }, 12);
             var configs = await _client.CallAsync(
-                new DescribeConfigsRequest
-                {
-                    Resources =
-                        [.. metadata.Topics.Select(static topic =>
-                            new DescribeConfigsRequest.DescribeConfigsResource
-                            {
-                                ResourceType = TopicResource, ResourceName = topic.Name!, ConfigurationKeys = [Retention],
-                            })],
-                }, 4);
+                ConfigRequests.Describe(ConfigResourceType.Topic, metadata.Topics.Select(static topic => topic.Name!), [Retention]), 4);
             // A topic that was deleted between the two requests has no configs.
             var retention = configs.Results.Where(static result => result.Configs.Length == 1)
                 .ToDictionary(static result => result.ResourceName, static result => result.Configs[0].Value!);

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Compatibility.Tests.Tools;
@@ -9,7 +11,6 @@ namespace KafkaCompatBroker.Compatibility.Tests.Tools;
 public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<RunningBroker>
 {
     private const int RecordCount = 700;
-    private const sbyte GroupResource = 32;
 
     /// <summary>
     /// The test does not read the first consumer's output, so that consumer still holds the records of its first poll when it is killed.
@@ -76,18 +77,7 @@ public sealed class ShareConsumerTests(RunningBroker broker) : IClassFixture<Run
     {
         using var client = await TestClient.ConnectAsync(broker.Port, "localhost");
         var response = await client.CallAsync(
-            new IncrementalAlterConfigsRequest
-            {
-                Resources =
-                [
-                    new()
-                    {
-                        ResourceType = GroupResource,
-                        ResourceName = group,
-                        Configs = [new() { Name = "share.auto.offset.reset", Value = "earliest" }],
-                    },
-                ],
-            }, 1);
+            ConfigRequests.Alter(ConfigResourceType.Group, group, [("share.auto.offset.reset", "earliest")]), 1);
         Assert.Equal(ErrorCode.None, response.Responses.Single().ErrorCode);
     }
 }

@@ -70,13 +70,7 @@ public sealed class GrowthTests
         });
         await broker.CreateTopicAsync("orders");
         using TestClient client = await broker.ConnectAsync();
-        ProduceRequest request = new()
-        {
-            Acks = -1,
-            TimeoutMs = 30_000,
-            TransactionalId = "gone",
-            TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Transactional("open") }] }],
-        };
+        ProduceRequest request = TestRequests.Produce("orders", 0, Batches.Transactional("open"), timeoutMs: 30_000, transaction: "gone");
         await client.CallAsync(request, 11);
 
         JsonNode[] found = await UntilFoundAsync(broker, "hangingTransaction unusedRule");
@@ -91,12 +85,7 @@ public sealed class GrowthTests
         await broker.CreateTopicAsync("orders");
         using (TestClient client = await broker.ConnectAsync())
         {
-            ProduceRequest request = new()
-            {
-                Acks = -1,
-                TimeoutMs = 30_000,
-                TopicData = [new() { Name = "orders", PartitionData = [new() { Records = Batches.Of("lost") }] }],
-            };
+            ProduceRequest request = TestRequests.Produce("orders", 0, Batches.Of("lost"), timeoutMs: 30_000);
             await client.CallAsync(request, 11);
         }
 
