@@ -1,4 +1,4 @@
-# What tests/proofs/wine shows under Wine, on real Windows and macOS.
+# What tests/proofs/wine/run shows under Wine, on real Windows and macOS.
 name: Windows and macOS
 
 on:

@@ -30,7 +30,7 @@ jobs:
         with:
           global-json-file: global.json
       - run: .github/release/make --tag "$GITHUB_REF_NAME"
-      - run: tests/proofs/release artifacts/release
+      - run: tests/proofs/release/run artifacts/release
       - uses: actions/upload-artifact@v4
         with:
           name: release

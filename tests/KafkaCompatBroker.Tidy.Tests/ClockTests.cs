@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace KafkaCompatBroker.Tidy.Tests;
 
-/// <summary>The wall clock steps, so a node measures durations with MonotonicMs. tests/proofs/clock-steps tries that out.</summary>
+/// <summary>The wall clock steps, so a node measures durations with MonotonicMs. tests/proofs/clock-steps/run tries that out.</summary>
 public sealed partial class ClockTests
 {
     // Add a file only if its time is stored, shown, or compared with a time from another machine.
