@@ -96,6 +96,27 @@ public class RecordFuzzTests
         }
     }
 
+    [Fact]
+    public void The_fast_path_passes_no_record_that_breaks_a_rule()
+    {
+        var random = new Random(505);
+        for (int round = 0; round < 2_000; round++)
+        {
+            ValidationRules rules = new() { IsCompacted = random.Next(2) == 0, TimestampBeforeMaxMs = 10, TimestampAfterMaxMs = 10 };
+            RecordBatchBuilder builder = new(new() { Codec = random.Next(2) == 0 ? CompressionType.None : CompressionType.Snappy });
+            List<int> refused = [];
+            for (int index = 0, count = random.Next(1, 12); index < count; index++)
+            {
+                (int ageMs, bool hasKey) = (random.Next(-11, 12), random.Next(12) > 0);
+                builder.Append(NowMs - ageMs, hasKey ? new byte[random.Next(3)] : null, new byte[random.Next(1 << random.Next(16))]);
+                if (Math.Abs(ageMs) > 10 || (rules.IsCompacted && !hasKey)) refused.Add(index);
+            }
+
+            var result = RecordBatchValidator.Validate(builder.Build(), rules, NowMs, isFromClient: true);
+            Assert.Equal(refused, result.Rejection?.RecordErrors.Select(static error => error.BatchIndex) ?? []);
+        }
+    }
+
     private static void Exercise(byte[] bytes, Random random, string name)
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
