@@ -88,7 +88,10 @@ public sealed class TestBroker : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_node.Server is not null) await Server.StopAsync();
+        DirectoryInfo data = new(Path.Combine(Directory, "data"));
+        FileInfo[] files = data.Exists ? data.GetFiles("*", SearchOption.AllDirectories) : [];
         await _node.DisposeAsync();
+        foreach (FileInfo file in files) DocumentedFiles.Require(file.Name);
         _loggers.ThrowIfEndless();
     }
 

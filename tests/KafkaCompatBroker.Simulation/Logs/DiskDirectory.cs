@@ -5,11 +5,23 @@ namespace KafkaCompatBroker.Simulation.Logs;
 /// </summary>
 internal sealed class DiskDirectory
 {
+    [ThreadStatic]
+    private static HashSet<string>? _fileNames;
+
     private readonly Dictionary<string, object> _entries = new(StringComparer.Ordinal);
     private readonly List<Action> _undo = [];
 
     public IEnumerable<DiskFile> AllFiles =>
         _entries.Values.SelectMany(entry => entry is DiskDirectory directory ? directory.AllFiles : [(DiskFile)entry]);
+
+    /// <summary>Every name that a file has during some histories, however briefly.</summary>
+    public static HashSet<string> CollectFileNames(Action histories)
+    {
+        HashSet<string> names = _fileNames = [];
+        histories();
+        _fileNames = null;
+        return names;
+    }
 
     public TEntry? Find<TEntry>(string name)
         where TEntry : class => _entries.GetValueOrDefault(name) as TEntry;
@@ -64,6 +76,7 @@ internal sealed class DiskDirectory
 
     private void Set(string name, object? entry)
     {
+        if (entry is DiskFile) _fileNames?.Add(name);
         if (entry is null) _entries.Remove(name);
         else _entries[name] = entry;
     }
