@@ -30,7 +30,7 @@ public sealed class RepairSchedule(long startedMs, long timeoutMs)
     // A device may fail reads for a while, for example until its path has failed over.
     private const long UnreadableMsMin = 30_000;
 
-    // Longer than a transaction may stay open by default. The log is not compacted meanwhile.
+    // Longer than a transaction may stay open by default.
     private const long CopyFailsMsMax = 20 * 60_000;
 
     private const long FirstBackoffMs = 500;

@@ -40,17 +40,18 @@ internal sealed class BatchCleaner(CleaningRound round)
 
         if (isUseless && (!batch.IsControl || IsPastHorizon(batch)))
         {
-            return StaysEmpty(batch) ? Empty(batch) : default;
+            return StaysEmpty(batch) ? BatchFilter.Empty(batch) : default;
         }
 
         int left = Choose(batch, out bool hasTombstones);
         if (left == 0)
         {
-            return StaysEmpty(batch) ? Empty(batch) : default;
+            return StaysEmpty(batch) ? BatchFilter.Empty(batch) : default;
         }
 
         bool needsHorizon = (hasTombstones || (isUseless && batch.IsControl)) && batch.DeleteHorizonMs is null;
-        return left == _stays.Count && !needsHorizon ? batch.Bytes : Rebuild(batch, needsHorizon);
+        long? horizonMs = needsHorizon ? Deadlines.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs;
+        return left == _stays.Count && !needsHorizon ? batch.Bytes : BatchFilter.Rebuild(batch, _stays, horizonMs);
     }
 
     // Fills _stays, a flag for each record.
@@ -86,50 +87,4 @@ internal sealed class BatchCleaner(CleaningRound round)
                 && round.LastBatches.TryGetValue(batch.ProducerId, out ProducerRecord last)
                 && (last.LastOffset >= 0
                     ? batch.LastOffset == last.LastOffset : batch.IsControl && batch.ProducerEpoch == last.ProducerEpoch));
-
-    private byte[] Rebuild(in RecordBatchView batch, bool needsHorizon)
-    {
-        RecordBatchBuilder? builder = null;
-        int at = 0;
-        using var records = new RecordReader(batch);
-        while (records.MoveNext())
-        {
-            if (_stays[at++])
-            {
-                // A compressed wrapper of the old formats names only its last offset.
-                builder ??= new RecordBatchBuilder(
-                    HeaderOf(batch) with
-                    {
-                        BaseOffset = batch.Magic < 2 ? records.Current.Offset : batch.BaseOffset,
-                        DeleteHorizonMs = needsHorizon ? Deadlines.After(round.NowMs, round.DeleteRetentionMs) : batch.DeleteHorizonMs,
-                    },
-                    batch.SizeInBytes);
-                builder.AppendCopy(records.Current.Offset, records.Current);
-            }
-        }
-
-        return builder!.Build();
-    }
-
-    private static byte[] Empty(in RecordBatchView batch)
-    {
-        byte[] bytes = new RecordBatchBuilder(HeaderOf(batch) with { Codec = CompressionType.None }).Build();
-        RecordBatchEdit.SetMaxTimestamp(bytes, batch.TimestampType, batch.MaxTimestamp);
-        return bytes;
-    }
-
-    private static RecordBatchOptions HeaderOf(in RecordBatchView batch) => new()
-    {
-        BaseOffset = batch.BaseOffset,
-        LastOffset = batch.LastOffset,
-        PartitionLeaderEpoch = batch.PartitionLeaderEpoch,
-        Codec = batch.Codec,
-        TimestampType = batch.TimestampType,
-        LogAppendTimeMs = batch.MaxTimestamp,
-        ProducerId = batch.ProducerId,
-        ProducerEpoch = batch.ProducerEpoch,
-        BaseSequence = batch.BaseSequence,
-        IsTransactional = batch.IsTransactional,
-        IsControl = batch.IsControl,
-    };
 }

@@ -37,7 +37,9 @@ public sealed class LogDamage
 
     public MissedTombstones Tombstones { get; }
 
-    /// <summary>Whether a repair is due. The cleaner waits for it, or the two would void each other's work.</summary>
+    /// <summary>A repair and the cleaner would void each other's work.</summary>
+    public bool PausesCleaner => IsKnown || Tombstones.PausesCleaner;
+
     public bool NeedsRepair => IsKnown || Tombstones.DoubtedEnd is not null;
 
     public bool IsKnown

@@ -28,6 +28,9 @@ public sealed class MissedTombstones
     public long? DoubtedEnd =>
         Math.Min(Volatile.Read(ref _doubtedEnd), _log.LogEndOffset) is var end && end > _log.LogStartOffset ? end : null;
 
+    /// <summary>Set while the log is compared with other replicas. Any thread.</summary>
+    public bool PausesCleaner { get => Volatile.Read(ref field) && DoubtedEnd is not null; set => Volatile.Write(ref field, value); }
+
     /// <summary>Called by a follower with each response, before it appends the batches.</summary>
     public void Inspect(ReadOnlySpan<byte> batches, long leaderHighWatermark, long nowMs)
     {
@@ -39,7 +42,7 @@ public sealed class MissedTombstones
         _log.Environment.Damaged.Add(_log.TopicPartition);
     }
 
-    /// <summary>The log was copied anew, or no replica can replace it.</summary>
+    /// <summary>The log was compared with the other replicas, or cannot be.</summary>
     public void Clear() => Volatile.Write(ref _doubtedEnd, None);
 
     private bool HasGap(ReadOnlySpan<byte> batches)

@@ -13,9 +13,9 @@ internal static partial class RepairLog
         + "broker {BrokerId}, which may have compacted it differently")]
     public static partial void CopiedAnew(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
 
-    [LoggerMessage(288, LogLevel.Information, "Copied {Partition} anew from broker {BrokerId}: its newest record here was older than "
-        + "delete.retention.ms, so it may have missed tombstones")]
-    public static partial void CopiedAfterAbsence(ILogger logger, TopicPartition partition, int brokerId);
+    [LoggerMessage(288, LogLevel.Information, "Wrote {Partition} anew without the values that the brokers {Brokers} have removed: its "
+        + "newest record here was older than delete.retention.ms, so it may have missed tombstones")]
+    public static partial void ComparedAfterAbsence(ILogger logger, TopicPartition partition, int[] brokers);
 
     [LoggerMessage(289, LogLevel.Warning, "{Partition} may still hold deleted keys below offset {Offset}, and could not be copied anew. "
         + "Look for a full disk, a hanging transaction or a replica that is down, and write the tombstones again")]

@@ -17,6 +17,7 @@ internal sealed class ReplicaRepair(
 {
     private readonly RepairSchedule _schedule = new(time.MonotonicMs(), timeoutMs);
     private readonly HashSet<(long Offset, string Brokers)> _loggedWaits = [];
+    private readonly HashSet<int> _comparedWith = [];
     private string? _lastWarning;
 
     public Partition Partition => partition;
@@ -25,6 +26,8 @@ internal sealed class ReplicaRepair(
     public int RepairedCount { get; private set; }
 
     public bool IsDone => !partition.Log.Damage.NeedsRepair;
+
+    private long WallClockMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Takes the step that is due. The enumeration throws the I/O exceptions of the log; see <see cref="Failed"/>.</summary>
     public IEnumerable<RepairFetch> Attempt()
@@ -45,7 +48,7 @@ internal sealed class ReplicaRepair(
         if (action == RepairAction.Wait) yield break;
 
         long fromOffset = 0;
-        while (replica.Log.Damage.BeginRepair(fromOffset, time.GetUtcNow().ToUnixTimeMilliseconds()) is { } segment)
+        while (replica.Log.Damage.BeginRepair(fromOffset, WallClockMs) is { } segment)
         {
             using (segment)
             {
@@ -79,23 +82,39 @@ internal sealed class ReplicaRepair(
     private IEnumerable<RepairFetch> DropErasedKeys(ReplicaReport replica)
     {
         PartitionLog log = replica.Log;
-        if (log.Damage is not { IsKnown: false, Tombstones.DoubtedEnd: { } end }) yield break;
-        if (!replica.Assignment.Isr.Contains(brokerId)) yield break;
-
-        // Checked before the attempt, which throws on a full disk. The cleaner must not wait for ever then.
-        if (_schedule.HasCopyFailedForGood(time.MonotonicMs()))
+        MissedTombstones doubt = log.Damage.Tombstones;
+        bool wasDisturbed = false;
+        try
         {
-            RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
-            log.Damage.Tombstones.Clear();
-            yield break;
-        }
+            if (log.Damage.IsKnown || doubt.DoubtedEnd is not { } end || !replica.Assignment.Isr.Contains(brokerId)) yield break;
+            // Checked before the attempt, which throws on a full disk.
+            if (_schedule.HasCopyFailedForGood(time.MonotonicMs()))
+            {
+                RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
+                doubt.Clear();
+                yield break;
+            }
 
-        int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
-        CompactedLogCopy anew = new(partition, log, Describe(replica), time.GetUtcNow().ToUnixTimeMilliseconds());
-        foreach (RepairFetch fetch in anew.Run(new(0, 0, end - 1, end), sources)) yield return fetch;
-        if (anew.Source is not { } source) yield break;
-        RepairLog.CopiedAfterAbsence(logger, partition.Name, source);
-        log.Damage.Tombstones.Clear();
+            // With each of them, because several may have missed the same tombstone.
+            int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
+            doubt.PausesCleaner = true;
+            foreach (int source in sources.Where(source => !_comparedWith.Contains(source)))
+            {
+                CompactedLogCopy copy = new(partition, log, Describe(replica), WallClockMs) { OnlyRemoves = true };
+                foreach (RepairFetch fetch in copy.Run(new(0, 0, end - 1, end), [source])) yield return fetch;
+                wasDisturbed |= copy.WasDisturbed;
+                if (copy.Source is not null) _comparedWith.Add(source);
+            }
+
+            if (sources.Length == 0 || !_comparedWith.IsSupersetOf(sources)) yield break;
+            RepairLog.ComparedAfterAbsence(logger, partition.Name, sources);
+            doubt.Clear();
+        }
+        finally
+        {
+            // Otherwise it runs between the attempts: the replica may need the space to catch up.
+            doubt.PausesCleaner = wasDisturbed;
+        }
     }
 
     private IEnumerable<RepairFetch> Repair(SegmentRepair segment, ReplicaReport replica)
@@ -142,7 +161,7 @@ internal sealed class ReplicaRepair(
         if (local.IsCompacted && !copies.HasEqual && sources.Length > 0 && range.NextOffset > local.LogStartOffset
             && range.NextOffset <= log.LastStableOffset)
         {
-            CompactedLogCopy anew = new(partition, log, local, time.GetUtcNow().ToUnixTimeMilliseconds());
+            CompactedLogCopy anew = new(partition, log, local, WallClockMs);
             foreach (RepairFetch fetch in anew.Run(range, sources)) yield return fetch;
             if (anew.Source is { } from)
             {
