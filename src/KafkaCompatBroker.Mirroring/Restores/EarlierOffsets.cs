@@ -13,6 +13,9 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 /// <param name="report">Gets the warning.</param>
 internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<FormerTopic> leftOut, CopyReport report)
 {
+    /// <summary>The partitions from which records were deleted that a group would have to read again.</summary>
+    public TopicPartition[] Purged { get; private set; } = [];
+
     /// <param name="point">The wanted topics. A partition that lacks records has a problem, and ends where they begin.</param>
     public IReadOnlyList<PointGroup> Choose(Point point)
     {
@@ -26,11 +29,19 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
         HashSet<string> replaced = [.. (cut?.TopicsLackingIn(point) ?? []).Select(static topic => topic.Name)];
         var before = PointGroup.Within(cut?.Groups ?? [], name => !replaced.Contains(name))
             .SelectMany(static group => group.Offsets.Select(offset => ((group.Id, offset.Key()), offset))).ToDictionary();
-        report.Warn(
-            $"The restore lacks records of {CopyReport.Some(names)}. So that no work is skipped, "
-            + (cut is null ? "groups begin at the start of their topics" : $"groups get their offsets of {CopyReport.Time(cut.TimeMs)}")
-            + ". A repeated restore that has those records, or leaves those topics out, sets the later offsets.");
+        Dictionary<TopicPartition, PointPartition> then = cut?.AllPartitions() ?? [];
+        Purged = [.. groups.SelectMany(group => group.Offsets.Where(each => IsPurged(group, each))).Select(each => each.Key()).Distinct()];
+        // The groups that wrote the purged records may write them again.
+        if (Purged.Length > 0) before.Clear();
+        Report(CopyReport.Some(names), cut);
         return groups.ToArray(group => group with { Offsets = group.Offsets.ToArray(each => Lower(group, each)) });
+
+        bool IsPurged(PointGroup group, GroupOffset offset)
+        {
+            long oldStart = replaced.Contains(offset.Topic) ? 0 : then.GetValueOrDefault(offset.Key())?.Start ?? 0;
+            long old = Math.Max(oldStart, before.GetValueOrDefault((group.Id, offset.Key()))?.Offset ?? 0);
+            return old < Math.Min(offset.Offset, partitions.GetValueOrDefault(offset.Key())?.Start ?? 0);
+        }
 
         GroupOffset Lower(PointGroup group, GroupOffset offset)
         {
@@ -38,6 +49,23 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
             long start = partitions.GetValueOrDefault(offset.Key())?.Start ?? 0;
             return old.Offset >= offset.Offset ? offset : old with { Offset = Math.Max(old.Offset, start) };
         }
+    }
+
+    private void Report(string lacking, Point? cut)
+    {
+        const string Repeat = "A repeated restore that has those records, or leaves those topics out, sets the later offsets.";
+        const string FromStart = "groups begin at the start of their topics";
+        string? time = cut is null ? null : CopyReport.Time(cut.TimeMs);
+        if (Purged.Length == 0)
+        {
+            string offsets = time is null ? FromStart : $"groups get their offsets of {time}";
+            report.Warn($"The restore lacks records of {lacking}. So that no work is skipped, {offsets}. {Repeat}");
+            return;
+        }
+
+        report.Problem(
+            $"The restore lacks records of {lacking}, so {FromStart}. Their work on the deleted records of {CopyReport.Some(Purged)} may "
+            + $"still be lacking. {Repeat}{(time is null ? "" : $" Or delete the topics and restore with --at {time}")}");
     }
 
     /// <summary>Whether a topic has all that an earlier point needs of it. A point that does not know it was made before it.</summary>

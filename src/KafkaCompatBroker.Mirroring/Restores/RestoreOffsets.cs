@@ -36,6 +36,7 @@ internal sealed class RestoreOffsets(ICluster cluster, RestoreTerms terms, Resto
         });
         IReadOnlyList<PointGroup> groups = earlier.Choose(point with { Topics = restored });
         HashSet<string> lowered = [.. Positions(groups).Except(Positions(point.Groups)).Select(static each => each.Offset.Topic)];
+        lowered.UnionWith(earlier.Purged.Select(static partition => partition.Topic));
         Held.UnionWith(topics.Where(topic => lowered.Contains(topic.Source.Name)).Select(static topic => topic.Note.Name));
         return point with { Groups = groups };
 
