@@ -182,11 +182,13 @@ class Consumer:
         self.position, self.is_behind_transaction = -1, False
         # Why it did not reach the end by itself.
         self.obstacle = self._last_error = ""
+        self.stuck_at: set[int] = set()
 
     def read(self, fallback_offsets: list[int]) -> "Consumer":
         """Where it is stuck, it goes on at the next fallback offset, as other consumers would that had been further."""
         while not self._read_while_advancing(READ_AGAIN_SECONDS if self.obstacle else READ_SECONDS):
             self.obstacle = self.obstacle or self._last_error
+            self.stuck_at.add(self.position)
             further = [offset for offset in fallback_offsets if offset > self.position]
             if not further or self.is_behind_transaction:
                 break

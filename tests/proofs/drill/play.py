@@ -326,7 +326,13 @@ class Play:
     def _examine_records(self, writing: list[load.Producer]) -> list[Flaw]:
         def read(producer: load.Producer) -> load.Consumer:
             firsts = [record.offset or 0 for phase in range(self.phase + 1) for record in producer.acknowledged(phase)[:1]]
-            return load.Consumer(cluster, producer.topic, producer.index).read(firsts)
+            left = only_on_dead_node(producer)
+            return load.Consumer(cluster, producer.topic, producer.index).read([*firsts, *{offset + 1 for offset in left} - left])
+
+        def only_on_dead_node(producer: load.Producer) -> set[int]:
+            return {record.offset for record in producer.sent
+                    if record.offset is not None and not record.is_deleted
+                    and self.losses.forced.get((producer.name, record.number)) == LEFT}
 
         cluster, flaws = self.cluster, []
         with concurrent.futures.ThreadPoolExecutor(len(self.producers)) as pool:
@@ -337,7 +343,8 @@ class Play:
             if consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
                 self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
             elif consumer.obstacle:
-                flaws.append(Flaw(STUCK, producer.topic, detail=f"{producer.name} {consumer.obstacle}"))
+                forced = LEFT if consumer.stuck_at <= only_on_dead_node(producer) else ""
+                flaws.append(Flaw(STUCK, producer.topic, forced=forced, detail=f"{producer.name} {consumer.obstacle}"))
         for producer in self.producers:
             served = consumers[producer].served if producer in consumers else None
             flaws += examine(producer.name, producer.sent, served, stored, self.losses)
