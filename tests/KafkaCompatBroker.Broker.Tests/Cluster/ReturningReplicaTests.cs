@@ -1,10 +1,10 @@
+using System.Buffers.Binary;
 using System.Text;
 using KafkaCompatBroker.Broker.Partitions.Repair;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Storage.Damage;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
@@ -48,51 +48,50 @@ public sealed class ReturningReplicaTests
         await UntilAsync(() => ReadKeysAsync(follower), static keys => keys == "kept later");
     }
 
-    [Fact]
-    public void The_comparison_adds_no_value_and_removes_no_tombstone()
+    [Theory]
+    [InlineData(false, "both first tombstone")]
+    [InlineData(true, "both first")]
+    public void Only_what_all_others_lack_is_removed_and_a_tombstone_only_if_it_may_be_aborted(bool wasOpen, string expected)
     {
         using ScratchDirectory home = new();
-        using LogStore logs = LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
-        PartitionLog log = logs.GetOrCreate(new(Topic, 0), Uuid.One, new() { IsCompacted = true, SegmentBytes = 150 });
-        log.AppendFromLeader(BatchOf(0, ("kept", [1]), ("erased there", [1]), ("erased here", null)), NowMs);
-        log.AppendFromLeader(BatchOf(9, ("later", [1])), NowMs);
-        log.UpdateHighWatermark(10);
-
-        using (SegmentRepair repair = log.Damage.BeginCopy(log.Damage.ListStableSegments(NowMs)[0], NowMs)!)
+        LogConfig config = new() { IsCompacted = true, DeleteRetentionMs = 1 };
+        RecordBatchOptions producer = new() { IsTransactional = wasOpen, ProducerId = 7, ProducerEpoch = 0, BaseSequence = 0 };
+        using (LogStore before = Open())
         {
-            CommonRecords common = new(log, repair);
-            common.Take([BatchOf(0, ("kept", [1]))], knownEnd: 1);
-            common.Take([BatchOf(5, ("only there", [1]))], knownEnd: 9);
-            Assert.True(repair.TryCommit());
+            byte[] own = BatchOf(producer, ("both", [1]), ("first", [1]), ("neither", [1]), ("tombstone", null));
+            before.GetOrCreate(new(Topic, 0), Uuid.One, config).AppendFromLeader(own, NowMs);
+        }
+
+        using LogStore logs = Open();
+        logs.Load(_ => config);
+        PartitionLog log = logs.Logs.Single();
+        byte[] later = ControlRecords.EndTransactionMarker(commit: true, 7, 0, 0, NowMs);
+        BinaryPrimitives.WriteInt64BigEndian(later, 9);
+        log.Damage.Tombstones.Inspect(later, leaderHighWatermark: 10, NowMs + 1000);
+        log.AppendFromLeader(later, NowMs);
+        log.UpdateHighWatermark(10);
+        Assert.Equal((true, wasOpen), (log.Damage.NeedsRepair, log.Damage.PausesCleaner));
+
+        byte[] first = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1]), ("first", [1])), .. later];
+        byte[] second = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1])), .. BatchOf(new() { BaseOffset = 5 }, ("new", [1])), .. later];
+        ErasedValues erased = new(log, new(0, 10, IsCompacted: true, log.EpochOf), NowMs);
+        foreach (RepairFetch fetch in erased.Remove(4, [2, 1]))
+        {
+            FetchResponse.PartitionData data = new() { HighWatermark = 10, Records = fetch.BrokerId == 1 ? first : second };
+            fetch.Response = new() { Responses = [new() { Partitions = [data] }] };
         }
 
         LogSlice slice = log.Read(0, 1000, 9, atLeastOneBatch: true);
         using var lease = slice.Lease;
         RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch);
-        Assert.Equal(["kept", "erased here"], KeysOf(batch));
-        Assert.Equal(batch.SizeInBytes, slice.Length);
+        Assert.Equal((true, expected, batch.SizeInBytes), (erased.AreRemoved, string.Join(' ', KeysOf(batch)), slice.Length));
+
+        LogStore Open() => LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
     }
 
-    [Fact]
-    public void The_cleaner_does_not_wait_for_a_comparison_that_has_not_begun()
+    private static byte[] BatchOf(RecordBatchOptions options, params (string Key, byte[]? Value)[] records)
     {
-        using ScratchDirectory home = new();
-        LogConfig config = new() { IsCompacted = true, DeleteRetentionMs = 1 };
-        using (LogStore before = LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance))
-        {
-            before.GetOrCreate(new(Topic, 0), Uuid.One, config).AppendFromLeader(BatchOf(0, ("old", [1])), NowMs);
-        }
-
-        using LogStore logs = LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
-        logs.Load(_ => config);
-        LogDamage damage = logs.Logs.Single().Damage;
-        damage.Tombstones.Inspect(BatchOf(9, ("later", [1])), leaderHighWatermark: 10, NowMs + 1000);
-        Assert.Equal((true, false), (damage.NeedsRepair, damage.PausesCleaner));
-    }
-
-    private static byte[] BatchOf(long offset, params (string Key, byte[]? Value)[] records)
-    {
-        RecordBatchBuilder batch = new(new() { BaseOffset = offset, PartitionLeaderEpoch = 0 });
+        RecordBatchBuilder batch = new(options with { PartitionLeaderEpoch = 0 });
         foreach ((string key, byte[]? value) in records) batch.Append(NowMs, Encoding.UTF8.GetBytes(key), value);
         return batch.Build();
     }

@@ -7,20 +7,20 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>
 /// Rewrites a segment with those of its own values that another replica has too. That replica may have missed tombstones itself, so nothing
-/// is taken from it, and all tombstones and markers stay.
+/// is taken from it, and tombstones and markers stay.
 /// </summary>
 internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
 {
     private const int ReadBytes = 1024 * 1024;
 
-    // The offsets of the other replica's records, from _nextOffset on.
+    // The offsets of the other replicas' records, from _nextOffset on.
     private readonly HashSet<long> _theirs = [];
 
-    // The last offsets of its batches. One without records keeps the state of a producer.
+    // The last offsets of their batches. One without records keeps the state of a producer.
     private readonly HashSet<long> _theirBatchEnds = [];
     private long _nextOffset = Math.Max(into.BaseOffset, log.LogStartOffset);
 
-    /// <summary>Takes the other replica's next batches. With those before, they are all that it has below an offset.</summary>
+    /// <summary>Takes a replica's next batches. With those before, they are all that the others have below an offset.</summary>
     /// <exception cref="IOException">A batch cannot be read, or there is no room.</exception>
     public void Take(List<ReadOnlyMemory<byte>> batches, long knownEnd)
     {
@@ -55,7 +55,9 @@ internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
         for (ReadOnlySpan<byte> rest = slice.Memory.Span; !rest.IsEmpty;)
         {
             if (RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid()) throw Unreadable();
-            ReadOnlySpan<byte> kept = BatchFilter.KeepValues(batch, _theirs, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
+            // If the marker that aborted it was missed, such a tombstone would erase a committed value.
+            bool mayBeAborted = batch.IsTransactional && batch.LastOffset >= log.Damage.Tombstones.FirstUndecided;
+            var kept = BatchFilter.Keep(batch, _theirs, !mayBeAborted, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
             if (!kept.IsEmpty) into.Add(kept);
             _nextOffset = batch.NextOffset;
             rest = rest[batch.SizeInBytes..];

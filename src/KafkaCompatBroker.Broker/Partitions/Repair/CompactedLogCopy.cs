@@ -11,15 +11,9 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 /// only that range could bring back an erased key: its tombstone may have expired on one side, while the other still has an older value.
 /// The log is served meanwhile, except for the damage.
 /// </summary>
-internal sealed class CompactedLogCopy(Partition partition, PartitionLog log, DamagedReplica local, long nowMs)
+internal sealed class CompactedLogCopy(PartitionLog log, DamagedReplica local, long nowMs)
 {
     private bool _hasAll;
-
-    /// <summary>Set for a log that is intact: it then keeps the <see cref="CommonRecords"/> below the end of the range.</summary>
-    public bool OnlyRemoves { get; init; }
-
-    /// <summary>Whether a segment was compacted or truncated during its copy.</summary>
-    public bool WasDisturbed { get; private set; }
 
     /// <summary>The broker whose log was copied; null if that has not succeeded.</summary>
     public int? Source { get; private set; }
@@ -34,7 +28,6 @@ internal sealed class CompactedLogCopy(Partition partition, PartitionLog log, Da
     public IEnumerable<RepairFetch> Run(DamagedRange damaged, int[] sources)
     {
         List<LocalSegment> segments = log.Damage.ListStableSegments(nowMs);
-        if (OnlyRemoves) segments.RemoveAll(segment => segment.BaseOffset >= damaged.NextOffset);
         long endOffset = segments.Select(static segment => segment.NextOffset).DefaultIfEmpty().Max();
         MustRetry = endOffset < damaged.NextOffset;
         foreach (int source in sources.TakeWhile(_ => Source is null && !MustRetry))
@@ -51,7 +44,7 @@ internal sealed class CompactedLogCopy(Partition partition, PartitionLog log, Da
                     yield return fetch;
                 }
 
-                MustRetry = WasDisturbed = _hasAll && repair?.TryCommit() != true;
+                MustRetry = _hasAll && repair?.TryCommit() != true;
             }
 
             if (_hasAll && !MustRetry) Source = source;
@@ -61,14 +54,11 @@ internal sealed class CompactedLogCopy(Partition partition, PartitionLog log, Da
     private IEnumerable<RepairFetch> Fetch(int source, long firstOffset, long nextOffset, SegmentRepair? into)
     {
         RangeCopy copy = new(firstOffset, nextOffset, local, [source]) { IsProbe = into is null };
-        CommonRecords? common = OnlyRemoves && into is not null ? new(log, into) : null;
         while (_hasAll && !copy.IsDone && copy.Source is not null)
         {
-            RepairFetch fetch = new(source, partition, copy.Offset, readsCommitted: true);
+            RepairFetch fetch = new(source, log, copy.Offset, readsCommitted: true);
             yield return fetch;
-            List<ReadOnlyMemory<byte>> batches = copy.Take(fetch.Result);
-            if (common is not null) common.Take(batches, copy.Offset);
-            else batches.ForEach(batch => into?.Add(batch.Span));
+            copy.Take(fetch.Result).ForEach(batch => into?.Add(batch.Span));
         }
 
         _hasAll &= copy.IsDone;

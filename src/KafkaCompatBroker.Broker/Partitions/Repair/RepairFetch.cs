@@ -2,20 +2,21 @@ using KafkaCompatBroker.Broker.Partitions.Fetching;
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>
 /// One Fetch request of a repair. The caller sends it and sets <see cref="Response"/>, which stays null if none is received.
 /// </summary>
-internal sealed class RepairFetch(int brokerId, Partition partition, long offset, bool readsCommitted)
+internal sealed class RepairFetch(int brokerId, PartitionLog log, long offset, bool readsCommitted)
 {
     private const int BytesMax = 1024 * 1024;
 
     public int BrokerId => brokerId;
 
     public FetchRequest Request { get; } =
-        new PartitionFetch(new(partition.Name.Topic, partition.TopicId, partition.Name.Partition, brokerId), offset, BytesMax)
+        new PartitionFetch(new(log.TopicPartition.Topic, log.TopicId, log.TopicPartition.Partition, brokerId), offset, BytesMax)
         {
             IsRepair = true,
             IsReadCommitted = readsCommitted,

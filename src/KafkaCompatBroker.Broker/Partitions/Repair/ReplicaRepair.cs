@@ -17,7 +17,6 @@ internal sealed class ReplicaRepair(
 {
     private readonly RepairSchedule _schedule = new(time.MonotonicMs(), timeoutMs);
     private readonly HashSet<(long Offset, string Brokers)> _loggedWaits = [];
-    private readonly HashSet<int> _comparedWith = [];
     private string? _lastWarning;
 
     public Partition Partition => partition;
@@ -95,18 +94,12 @@ internal sealed class ReplicaRepair(
                 yield break;
             }
 
-            // With each of them, because several may have missed the same tombstone.
             int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
             doubt.PausesCleaner = true;
-            foreach (int source in sources.Where(source => !_comparedWith.Contains(source)))
-            {
-                CompactedLogCopy copy = new(partition, log, Describe(replica), WallClockMs) { OnlyRemoves = true };
-                foreach (RepairFetch fetch in copy.Run(new(0, 0, end - 1, end), [source])) yield return fetch;
-                wasDisturbed |= copy.WasDisturbed;
-                if (copy.Source is not null) _comparedWith.Add(source);
-            }
-
-            if (sources.Length == 0 || !_comparedWith.IsSupersetOf(sources)) yield break;
+            ErasedValues erased = new(log, Describe(replica), WallClockMs);
+            foreach (RepairFetch fetch in erased.Remove(end, sources)) yield return fetch;
+            wasDisturbed = erased.WasDisturbed;
+            if (!erased.AreRemoved) yield break;
             RepairLog.ComparedAfterAbsence(logger, partition.Name, sources);
             doubt.Clear();
         }
@@ -161,7 +154,7 @@ internal sealed class ReplicaRepair(
         if (local.IsCompacted && !copies.HasEqual && sources.Length > 0 && range.NextOffset > local.LogStartOffset
             && range.NextOffset <= log.LastStableOffset)
         {
-            CompactedLogCopy anew = new(partition, log, local, WallClockMs);
+            CompactedLogCopy anew = new(log, local, WallClockMs);
             foreach (RepairFetch fetch in anew.Run(range, sources)) yield return fetch;
             if (anew.Source is { } from)
             {
@@ -185,7 +178,7 @@ internal sealed class ReplicaRepair(
         {
             if (copy.Source is { } source)
             {
-                RepairFetch fetch = new(source, partition, copy.Offset, readsCommitted);
+                RepairFetch fetch = new(source, partition.Log, copy.Offset, readsCommitted);
                 yield return fetch;
                 copy.Take(fetch.Result).ForEach(batch => segment.Add(batch.Span));
                 lastSource = source;
@@ -230,7 +223,7 @@ internal sealed class ReplicaRepair(
             RangeCopy trial = new(range.FirstOffset, range.NextOffset, local, [source]);
             while (!trial.IsDone && trial.Source is not null)
             {
-                RepairFetch fetch = new(source, partition, trial.Offset, readsCommitted: false);
+                RepairFetch fetch = new(source, partition.Log, trial.Offset, readsCommitted: false);
                 yield return fetch;
                 _ = trial.Take(fetch.Result);
             }
