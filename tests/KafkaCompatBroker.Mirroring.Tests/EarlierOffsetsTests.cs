@@ -22,6 +22,26 @@ public sealed class EarlierOffsetsTests
         Assert.Equal(isNamed, report.Text.Contains("middle-0", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("created anew", true)]
+    [InlineData("created anew", false)]
+    [InlineData("deleted", true)]
+    [InlineData("without its group", true)]
+    public void So_they_do_if_the_topic_or_its_group_was_deleted(string middle, bool hadGroup)
+    {
+        Point point = PointOf(120, 100, middleStart: middle == "created anew" ? 0 : 100, "no leader");
+        point = middle switch
+        {
+            "created anew" => point with { Topics = [point.Topics[0], point.Topics[1] with { Id = new(2, 2) }, point.Topics[2]] },
+            "deleted" => point with { Topics = [point.Topics[0], point.Topics[2]] },
+            _ => point with { Groups = [point.Groups[0]] },
+        };
+        Point before = PointOf(100, 10, middleStart: 0, problem: null);
+        EarlierOffsets earlier = new([hadGroup ? before : before with { Groups = [before.Groups[0]] }], [], new Problems());
+
+        Assert.Equal(0, earlier.Choose(point)[0].Offsets[0].Offset);
+    }
+
     private static Point PointOf(long first, long second, long middleStart, string? problem) => new("c", first,
     [
         new("input", new(1, 1), [new(0, first)]), new("middle", new(1, 2), [new(middleStart, first)]),
@@ -39,7 +59,7 @@ public sealed class EarlierOffsetsTests
 
         public override void Problem(string text) => Text += text;
 
-        public override void Warn(string text) => Assert.Contains("no work is skipped", text, StringComparison.Ordinal);
+        public override void Warn(string text) => Assert.Contains("To repeat the work", text, StringComparison.Ordinal);
 
         public override void Say(string line) => throw new NotSupportedException();
 

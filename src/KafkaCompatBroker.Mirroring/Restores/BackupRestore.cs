@@ -60,7 +60,8 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         };
 
         // A topic that a selection has left out was not meant to be in the cut. One that could not be read was.
-        EarlierOffsets earlier = new(choice.Before(point), lacking.FindAll(former => former.IsLeftOut && point.Problems.Count > 0), report);
+        EarlierOffsets earlier = new(
+            choice.Before(point).Select(Wanted), lacking.FindAll(former => former.IsLeftOut && point.Problems.Count > 0), report);
         CopiedTopic[] topics = run.Run(source, origin, terms.SkipsGroups ? null : earlier);
         if (terms.Pattern is null && (topics.Length > 0 || !terms.AddsGroups)) RestoreSettings(point.Settings);
         if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;

@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 /// The offsets for a restore that lacks records. Any group may have written its results there, so all get the offsets of the last point
 /// of which nothing is lacking.
 /// </summary>
-/// <param name="earlier">The points before the restored one, newest first.</param>
+/// <param name="earlier">The wanted topics of the points before the restored one, newest first.</param>
 /// <param name="leftOut">The wanted topics that only earlier points have.</param>
 /// <param name="report">Gets the warning.</param>
 internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<FormerTopic> leftOut, CopyReport report)
@@ -30,7 +30,11 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
         var before = PointGroup.Within(cut?.Groups ?? [], name => !replaced.Contains(name))
             .SelectMany(static group => group.Offsets.Select(offset => ((group.Id, offset.Key()), offset))).ToDictionary();
         Dictionary<TopicPartition, PointPartition> then = cut?.AllPartitions() ?? [];
-        Purged = [.. groups.SelectMany(group => group.Offsets.Where(each => IsPurged(group, each))).Select(each => each.Key()).Distinct()];
+        var now = groups.SelectMany(static group => group.Offsets.Select(offset => (group.Id, offset.Key()))).ToHashSet();
+        var readers = (cut?.Groups ?? []).SelectMany(static group => group.Offsets.Select(offset => (group.Id, At: offset)))
+            .ToLookup(static each => each.At.Key());
+        var purged = groups.SelectMany(group => group.Offsets.Where(each => IsPurged(group, each))).Select(static each => each.Key());
+        Purged = [.. purged.Union(then.Keys.Where(WasLeftUnread))];
         // The groups that wrote the purged records may write them again.
         if (Purged.Length > 0) before.Clear();
         Report(CopyReport.Some(names), cut);
@@ -41,6 +45,17 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
             long oldStart = replaced.Contains(offset.Topic) ? 0 : then.GetValueOrDefault(offset.Key())?.Start ?? 0;
             long old = Math.Max(oldStart, before.GetValueOrDefault((group.Id, offset.Key()))?.Offset ?? 0);
             return old < Math.Min(offset.Offset, partitions.GetValueOrDefault(offset.Key())?.Start ?? 0);
+        }
+
+        // The topic or the group's offset was deleted since, so it is unknown how far the group has come.
+        bool WasLeftUnread(TopicPartition key)
+        {
+            (long start, long end) = then[key];
+            if (leftOut.Any(former => former.Name == key.Topic)) return false;
+            return replaced.Contains(key.Topic)
+                ? Math.Max(start, readers[key].Select(static each => each.At.Offset).DefaultIfEmpty().Min()) < end
+                : readers[key].Any(each => !now.Contains((each.Id, key))
+                    && Math.Max(start, each.At.Offset) < partitions.GetValueOrDefault(key)?.Start);
         }
 
         GroupOffset Lower(PointGroup group, GroupOffset offset)
@@ -59,7 +74,7 @@ internal sealed class EarlierOffsets(IEnumerable<Point> earlier, IReadOnlyList<F
         if (Purged.Length == 0)
         {
             string offsets = time is null ? FromStart : $"groups get their offsets of {time}";
-            report.Warn($"The restore lacks records of {lacking}. So that no work is skipped, {offsets}. {Repeat}");
+            report.Warn($"The restore lacks records of {lacking}. To repeat the work that wrote them, {offsets}. {Repeat}");
             return;
         }
 
