@@ -25,7 +25,9 @@ public sealed class MixedClusterTests
     [KafkaToolsFact]
     public async Task One_of_ours_and_two_of_the_real_Kafka_form_one_quorum()
     {
-        await using var cluster = await StartAsync(Real(), Real(), Ours());
+        // With equal timeouts it takes many restarts until ours has won an election.
+        NodePlan real = Real() with { Properties = ["controller.quorum.fetch.timeout.ms=5000"] };
+        await using var cluster = await StartAsync(real, real, Ours());
         await cluster.CreateTopicAsync("first", partitions: 6, broker: 3);
         await cluster.UseTopicAsync("first", writer: 3, reader: 1);
         Assert.Equal([1, 2, 3], (await cluster.LeadersAsync("first", broker: 3)).Distinct().Order());
