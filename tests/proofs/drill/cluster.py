@@ -5,6 +5,7 @@ import pathlib
 import random
 import signal
 import socket
+import subprocess
 import time
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
@@ -132,6 +133,14 @@ class Cluster:
                 self.nodes[id].spawn()
         for node in (self.nodes[id] for id in ids if id in self.history.voters):
             until(lambda: not node.is_running or socket.create_connection(("127.0.0.1", node.port + 1), 2).close() is None, START_SECONDS)
+
+    def rebuild_tier_if_advised(self) -> bool:
+        """Only after a mishap that has removed the list of remote segments."""
+        advising = [self.nodes[id] for id in self.present_brokers if "kafka-broker tier rebuild" in self.nodes[id].log()]
+        if not advising or all(mishap.topic != "__remote_log_metadata" for mishap in self.history.mishaps):
+            return False
+        options = ["--bootstrap-server", advising[0].address, "--config", advising[0].work / "server.properties"]
+        return subprocess.run([f"{self.site.home}/kafka-broker", "tier", "rebuild", *options], capture_output=True).returncode == 0
 
     def signal(self, ids: Iterable[int], number: signal.Signals) -> None:
         for id in ids:

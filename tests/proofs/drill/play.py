@@ -337,6 +337,9 @@ class Play:
         cluster, flaws = self.cluster, []
         with concurrent.futures.ThreadPoolExecutor(len(self.producers)) as pool:
             consumers = dict(zip(writing, pool.map(read, writing)))
+            # Waiting for a person is allowed if it brings the records back, which the second reading has to show.
+            if any(consumer.obstacle for consumer in consumers.values()) and cluster.rebuild_tier_if_advised():
+                consumers = dict(zip(writing, pool.map(read, writing)))
         with cluster.frozen(cluster.nodes):
             stored = cluster.stored(cluster.nodes)
         for producer, consumer in consumers.items():
