@@ -28,18 +28,8 @@ public sealed class MissedTombstones
     public long? DoubtedEnd =>
         Math.Min(Volatile.Read(ref _doubtedEnd), _log.LogEndOffset) is var end && end > _log.LogStartOffset ? end : null;
 
-    /// <summary>Where the first transaction began whose marker may have been missed; long.MaxValue if none was open.</summary>
-    public long FirstUndecided { get; private set; } = long.MaxValue;
-
-    /// <summary>
-    /// Set while the log is compared with other replicas. Aborted records that look committed must not replace others either, so the
-    /// cleaner also waits for their removal while the disk has room. Any thread.
-    /// </summary>
-    public bool PausesCleaner
-    {
-        get => DoubtedEnd is { } end && (Volatile.Read(ref field) || (FirstUndecided < end && !_log.Environment.Reserve.IsReached));
-        set => Volatile.Write(ref field, value);
-    }
+    /// <summary>Set while the log is compared with other replicas. Any thread.</summary>
+    public bool PausesCleaner { get => Volatile.Read(ref field) && DoubtedEnd is not null; set => Volatile.Write(ref field, value); }
 
     /// <summary>Called by a follower with each response, before it appends the batches.</summary>
     public void Inspect(ReadOnlySpan<byte> batches, long leaderHighWatermark, long nowMs)
@@ -48,7 +38,6 @@ public sealed class MissedTombstones
         bool isDoubted = _log.Config.IsCompacted && HasGap(batches) && IsOlderThanTombstones(nowMs);
         _isReturning = !isDoubted && _log.LogEndOffset < leaderHighWatermark;
         if (!isDoubted) return;
-        if (_log.FirstUnstableOffset >= 0) FirstUndecided = _log.FirstUnstableOffset;
         Volatile.Write(ref _doubtedEnd, _log.LogEndOffset);
         _log.Environment.Damaged.Add(_log.TopicPartition);
     }

@@ -16,10 +16,13 @@ public sealed class ReturningReplicaTests
 
     private long _timestampMs = NowMs;
 
-    [Fact]
-    public async Task A_replica_that_has_missed_an_expired_tombstone_drops_its_key_and_keeps_the_others()
+    [Theory]
+    [InlineData(3, "kept later")]
+    [InlineData(2, "erased kept later")]
+    public async Task A_replica_that_has_missed_a_tombstone_drops_its_key_only_if_two_others_lack_it(int replicas, string expected)
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(2, new()
+        LineLog log = new();
+        await using TestCluster cluster = await TestCluster.StartAsync(replicas, loggers: log, properties: new()
         {
             ["log.cleanup.policy"] = "compact",
             ["log.roll.ms"] = "1",
@@ -29,7 +32,7 @@ public sealed class ReturningReplicaTests
         });
         (TestBroker leader, TestBroker follower) = (cluster.Brokers[0], cluster.Brokers[1]);
         using TestClient client = await leader.ConnectAsync();
-        await client.CallAsync(TestRequests.CreateTopic(Topic, [[1, 2]]), 7);
+        await client.CallAsync(TestRequests.CreateTopic(Topic, [[.. Enumerable.Range(1, replicas)]]), 7);
         await WriteAsync(client, "kept", [1]);
         await WriteAsync(client, "erased", [1]);
         await UntilAsync(() => ReadKeysAsync(follower), static keys => keys == "erased kept");
@@ -45,13 +48,15 @@ public sealed class ReturningReplicaTests
             static keys => keys == "kept later");
         await follower.RunAsync();
 
-        await UntilAsync(() => ReadKeysAsync(follower), static keys => keys == "kept later");
+        await UntilAsync(() => log.Lines.Any(static line => line.Contains("delete.retention.ms", StringComparison.Ordinal)
+            && line.Contains($"{Topic}-0", StringComparison.Ordinal)));
+        await UntilAsync(() => ReadKeysAsync(follower), keys => keys == expected);
     }
 
     [Theory]
-    [InlineData(false, "both first tombstone")]
-    [InlineData(true, "both first")]
-    public void Only_what_all_others_lack_is_removed_and_a_tombstone_only_if_it_may_be_aborted(bool wasOpen, string expected)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_values_that_all_others_lack_are_removed(bool wasOpen)
     {
         using ScratchDirectory home = new();
         LogConfig config = new() { IsCompacted = true, DeleteRetentionMs = 1 };
@@ -70,7 +75,7 @@ public sealed class ReturningReplicaTests
         log.Damage.Tombstones.Inspect(later, leaderHighWatermark: 10, NowMs + 1000);
         log.AppendFromLeader(later, NowMs);
         log.UpdateHighWatermark(10);
-        Assert.Equal((true, wasOpen), (log.Damage.NeedsRepair, log.Damage.PausesCleaner));
+        Assert.Equal((true, false), (log.Damage.NeedsRepair, log.Damage.PausesCleaner));
 
         byte[] first = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1]), ("first", [1])), .. later];
         byte[] second = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1])), .. BatchOf(new() { BaseOffset = 5 }, ("new", [1])), .. later];
@@ -84,7 +89,7 @@ public sealed class ReturningReplicaTests
         LogSlice slice = log.Read(0, 1000, 9, atLeastOneBatch: true);
         using var lease = slice.Lease;
         RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch);
-        Assert.Equal((true, expected, batch.SizeInBytes), (erased.AreRemoved, string.Join(' ', KeysOf(batch)), slice.Length));
+        Assert.Equal((true, "both first tombstone", batch.SizeInBytes), (erased.AreRemoved, string.Join(' ', KeysOf(batch)), slice.Length));
 
         LogStore Open() => LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
     }

@@ -55,9 +55,7 @@ internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
         for (ReadOnlySpan<byte> rest = slice.Memory.Span; !rest.IsEmpty;)
         {
             if (RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid()) throw Unreadable();
-            // If the marker that aborted it was missed, such a tombstone would erase a committed value.
-            bool mayBeAborted = batch.IsTransactional && batch.LastOffset >= log.Damage.Tombstones.FirstUndecided;
-            var kept = BatchFilter.Keep(batch, _theirs, !mayBeAborted, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
+            var kept = BatchFilter.Keep(batch, _theirs, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
             if (!kept.IsEmpty) into.Add(kept);
             _nextOffset = batch.NextOffset;
             rest = rest[batch.SizeInBytes..];

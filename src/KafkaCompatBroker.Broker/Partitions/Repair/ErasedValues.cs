@@ -5,11 +5,13 @@ using KafkaCompatBroker.Storage.Damage;
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>
-/// Removes from a log that may have missed tombstones the values that none of some other replicas has. That one of them lacks a value is
+/// Removes from a log that may have missed tombstones the values that none of the other replicas has. That one of them lacks a value is
 /// no evidence: it may have lost it.
 /// </summary>
 internal sealed class ErasedValues(PartitionLog log, DamagedReplica local, long nowMs)
 {
+    public const int SourcesMin = 2;
+
     public bool AreRemoved { get; private set; }
 
     /// <summary>Whether a segment was compacted or truncated during its comparison.</summary>
@@ -19,7 +21,7 @@ internal sealed class ErasedValues(PartitionLog log, DamagedReplica local, long 
     public IEnumerable<RepairFetch> Remove(long endOffset, int[] sources)
     {
         var segments = log.Damage.ListStableSegments(nowMs).FindAll(segment => segment.BaseOffset < endOffset);
-        if (sources.Length == 0 || !segments.Exists(segment => segment.NextOffset >= endOffset)) yield break;
+        if (!segments.Exists(segment => segment.NextOffset >= endOffset)) yield break;
         foreach (var segment in segments)
         {
             using SegmentRepair? repair = log.Damage.BeginCopy(segment, nowMs);

@@ -17,8 +17,9 @@ internal static partial class RepairLog
         + "newest record here was older than delete.retention.ms, so it may have missed tombstones")]
     public static partial void ComparedAfterAbsence(ILogger logger, TopicPartition partition, int[] brokers);
 
-    [LoggerMessage(289, LogLevel.Warning, "{Partition} may still hold deleted keys below offset {Offset}, and could not be copied anew. "
-        + "Look for a full disk, a hanging transaction or a replica that is down, and write the tombstones again")]
+    [LoggerMessage(289, LogLevel.Warning, "{Partition} may still hold deleted keys below offset {Offset}: it was away for longer "
+        + "than delete.retention.ms, and could not be compared with two other replicas. Write the tombstones again. With three or more "
+        + "replicas, also look for a full disk, a hanging transaction or a replica that is down")]
     public static partial void MayHaveErasedKeys(ILogger logger, TopicPartition partition, long offset);
 
     [LoggerMessage(281, LogLevel.Error, "Offsets {FirstOffset} to {LastOffset} of {Partition} are lost: they were damaged and no replica "

@@ -86,15 +86,16 @@ internal sealed class ReplicaRepair(
         try
         {
             if (log.Damage.IsKnown || doubt.DoubtedEnd is not { } end || !replica.Assignment.Isr.Contains(brokerId)) yield break;
+            int[] sources = Sources(replica.Assignment);
             // Checked before the attempt, which throws on a full disk.
-            if (_schedule.HasCopyFailedForGood(time.MonotonicMs()))
+            if (sources.Length < ErasedValues.SourcesMin || _schedule.HasCopyFailedForGood(time.MonotonicMs()))
             {
                 RepairLog.MayHaveErasedKeys(logger, partition.Name, end);
                 doubt.Clear();
                 yield break;
             }
 
-            int[] sources = [.. Sources(replica.Assignment).Intersect(replica.Assignment.Isr)];
+            if (!sources.All(replica.Assignment.Isr.Contains)) yield break;
             doubt.PausesCleaner = true;
             ErasedValues erased = new(log, Describe(replica), WallClockMs);
             foreach (RepairFetch fetch in erased.Remove(end, sources)) yield return fetch;
