@@ -142,6 +142,17 @@ class Cluster:
         options = ["--bootstrap-server", advising[0].address, "--config", advising[0].work / "server.properties"]
         return subprocess.run([f"{self.site.home}/kafka-broker", "tier", "rebuild", *options], capture_output=True).returncode == 0
 
+    def accept_metadata_loss_if_advised(self) -> bool:
+        """Only after mishaps that have removed the metadata segments of every voter. Leaves the voters stopped."""
+        voters = {*self.history.voters} - self.gone
+        harmed = {id for mishap in self.history.mishaps if mishap.what == "metadata segments" for id in mishap.nodes}
+        if not voters <= harmed or not all("metadata-accept-loss" in self.nodes[id].log() for id in voters):
+            return False
+        self.stop(voters)
+        for id in voters:
+            (self.disks[id].metadata.directory / "metadata-accept-loss").touch()
+        return True
+
     def signal(self, ids: Iterable[int], number: signal.Signals) -> None:
         for id in ids:
             with contextlib.suppress(ProcessLookupError):

@@ -13,6 +13,7 @@ NO_WRITES, NO_RETENTION, NOT_IN_SYNC = "takes no writes", "retention deletes not
 STUCK = "a consumer is stuck"
 # Why no broker could have done better.
 TAKEN, FORGOTTEN, LEFT = "a mishap took every copy", "a mishap took the topic from every voter", "only a dead node has a copy"
+UNSEEN = "a node died before the others could see that its copy is gone too"
 
 
 @dataclass(frozen=True)
@@ -57,7 +58,9 @@ class Losses:
     """What the mishaps themselves did, seen on the disks just before and after each."""
 
     forced: dict[Mark, str] = field(default_factory=dict)
-    # The records next to those, whose transaction may have lost its marker.
+    # Every copy of those is gone, but the nodes have not all been up together since, which they need to find that out.
+    uncompared: set[Mark] = field(default_factory=set)
+    # The records next to lost ones, whose transaction may have lost its marker.
     unmarked: set[Mark] = field(default_factory=set)
     # Every copy of a marker, or of the coordinator's state, may be gone. Whether a transaction was open just then is chance.
     may_leave_transaction_open: bool = False

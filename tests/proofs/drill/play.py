@@ -13,7 +13,7 @@ from . import disks, load
 from .client import TOPIC_ALREADY_EXISTS, Refused
 from .cluster import DAY_MS, Cluster, Site, until
 from .history import SEGMENTS, History, Mishap, parse
-from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, STUCK, TAKEN, Flaw, Losses, Outcome, examine
+from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, STUCK, TAKEN, UNSEEN, Flaw, Losses, Outcome, examine
 
 # How long the next mishap waits for the cluster, and how long the cluster has to come back after the last one.
 SETTLE_SECONDS, RECOVERY_SECONDS = 12, 30
@@ -49,6 +49,9 @@ class Play:
             self._add_topics([topic for topic in self.history.topics if topic == "late"])
         self._end_lasting_mishaps()
         self._recover()
+        # Older metadata may bring back revoked rights and shorter retentions, so a person decides. All else must then be as on Kafka.
+        if self._lagging(1) and FORGOTTEN not in self.losses.forced.values() and cluster.accept_metadata_loss_if_advised():
+            self._recover()
         self.outcome.last_phase = self.phase + 1
         flaws = self._check(shortens_retention=True)
         if ends_with_kill and not self.outcome.is_down:
@@ -115,6 +118,7 @@ class Play:
     def _prepare(self, place: int) -> None:
         """The two phases before a mishap."""
         self._wait(lambda: not self._lagging(load.RECORDS_PER_PHASE) and not self._out_of_sync(), SETTLE_SECONDS)
+        self._let_replicas_compare()
         stuck = self._lagging(1)
         self._elect_preferred_leaders()
         self._next_phase()
@@ -130,6 +134,14 @@ class Play:
             if producer.topic == "trimmed":
                 producer.delete_records()
         self.outcome.was_always_in_sync &= not self._lagging(1) and not self._out_of_sync()
+
+    def _let_replicas_compare(self) -> None:
+        """After this, a wait for a node that dies later has no excuse."""
+        cluster = self.cluster
+        if self.history.gone and self.losses.uncompared and all(node.is_running for node in cluster.nodes.values()):
+            with concurrent.futures.ThreadPoolExecutor(len(self.producers)) as pool:
+                list(pool.map(lambda producer: load.Consumer(cluster, producer.topic, producer.index).read([]), self.producers))
+            self.losses.uncompared.clear()
 
     def _copies(self, place: int, mishap: Mishap) -> list[tuple[pathlib.Path, pathlib.Path]]:
         """Each directory that a mishap rolls back, and its copy."""
@@ -235,6 +247,8 @@ class Play:
         self.forgotten |= topics - cluster.topics_in_metadata()
         lost = reachable - (cluster.stored(remaining) if cluster.gone else after)
         forced.update(dict.fromkeys(lost, LEFT) | dict.fromkeys(before - after, TAKEN))
+        if self.history.gone and not cluster.gone:
+            self.losses.uncompared |= before - after
         for producer in self.producers:
             if producer.topic == "transactional":
                 edges = [number for name, number in lost if name == producer.name] + [len(producer.sent)] * bool(lost)
@@ -321,12 +335,19 @@ class Play:
         acknowledged = {(each.name, record.number) for each in self.producers for record in each.sent if record.offset is not None}
         stored = acknowledged & self.cluster.stored(self.cluster.nodes)
         causes = {self.losses.forced.get(mark) for mark in stored if self.outcome.is_down or mark[0] == producer.name}
+        if self._unseen_losses(producer):
+            return UNSEEN
         return LEFT if LEFT in causes else FORGOTTEN if FORGOTTEN in causes and self.outcome.is_down else ""
+
+    def _unseen_losses(self, producer: load.Producer) -> set[int]:
+        """To the other nodes this looks exactly like a dead node that has these offsets, or that a person is giving its files back."""
+        return {record.offset for record in producer.sent
+                if record.offset is not None and (producer.name, record.number) in self.losses.uncompared}
 
     def _examine_records(self, writing: list[load.Producer]) -> list[Flaw]:
         def read(producer: load.Producer) -> load.Consumer:
             firsts = [record.offset or 0 for phase in range(self.phase + 1) for record in producer.acknowledged(phase)[:1]]
-            left = only_on_dead_node(producer)
+            left = only_on_dead_node(producer) | self._unseen_losses(producer)
             return load.Consumer(cluster, producer.topic, producer.index).read([*firsts, *{offset + 1 for offset in left} - left])
 
         def only_on_dead_node(producer: load.Producer) -> set[int]:
@@ -346,7 +367,8 @@ class Play:
             if consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
                 self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
             elif consumer.obstacle:
-                forced = LEFT if consumer.stuck_at <= only_on_dead_node(producer) else ""
+                unexplained = consumer.stuck_at - only_on_dead_node(producer)
+                forced = LEFT if not unexplained else UNSEEN if unexplained <= self._unseen_losses(producer) else ""
                 flaws.append(Flaw(STUCK, producer.topic, forced=forced, detail=f"{producer.name} {consumer.obstacle}"))
         for producer in self.producers:
             served = consumers[producer].served if producer in consumers else None
