@@ -3,7 +3,6 @@ using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;

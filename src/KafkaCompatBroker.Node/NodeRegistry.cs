@@ -10,7 +10,6 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Tls;
 using KafkaCompatBroker.Registry;
 using KafkaCompatBroker.RegistryClient;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;

@@ -1,7 +1,7 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Registry;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Threading;

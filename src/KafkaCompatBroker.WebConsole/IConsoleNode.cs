@@ -8,7 +8,6 @@ using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;

@@ -4,10 +4,10 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Metadata.Quotas;
-using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Metadata.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

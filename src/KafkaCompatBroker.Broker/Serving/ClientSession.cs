@@ -4,7 +4,6 @@ using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

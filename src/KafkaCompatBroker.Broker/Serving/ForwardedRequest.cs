@@ -1,7 +1,7 @@
 using System.Net;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

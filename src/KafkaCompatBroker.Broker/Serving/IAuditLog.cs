@@ -1,9 +1,9 @@
 using System.Net;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Serving;
 

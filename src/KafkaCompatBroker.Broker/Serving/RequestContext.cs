@@ -3,7 +3,6 @@ using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Broker.Serving;

@@ -1,11 +1,11 @@
 using KafkaCompatBroker.Broker.Serving.Authentication;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Broker.Serving.Quotas;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using Microsoft.Extensions.Logging;
 

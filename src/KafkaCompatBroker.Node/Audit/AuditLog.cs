@@ -10,7 +10,6 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 

@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security.Listeners;

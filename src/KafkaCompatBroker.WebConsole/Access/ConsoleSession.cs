@@ -1,5 +1,5 @@
 using System.Net;
-using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;

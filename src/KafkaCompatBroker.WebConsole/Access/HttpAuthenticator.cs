@@ -3,7 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using KafkaCompatBroker.Http;
-using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Threading;

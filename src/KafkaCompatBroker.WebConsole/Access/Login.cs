@@ -1,5 +1,5 @@
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 

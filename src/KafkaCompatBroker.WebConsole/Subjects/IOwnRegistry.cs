@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Http;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.RegistryClient;
-using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.WebConsole.Subjects;
 

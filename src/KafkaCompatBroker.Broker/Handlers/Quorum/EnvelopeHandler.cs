@@ -7,7 +7,6 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Quorum;

@@ -3,7 +3,6 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;

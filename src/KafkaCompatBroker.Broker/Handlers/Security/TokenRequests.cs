@@ -1,6 +1,6 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
-using KafkaCompatBroker.Security;
 
 namespace KafkaCompatBroker.Broker.Handlers.Security;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Serving.Authorization;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Serving.Authentication;

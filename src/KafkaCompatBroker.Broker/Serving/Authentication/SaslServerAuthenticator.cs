@@ -1,10 +1,10 @@
 using System.Buffers.Binary;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Threading;

@@ -1,4 +1,4 @@
-namespace KafkaCompatBroker.Security;
+namespace KafkaCompatBroker.Metadata.Security;
 
 /// <summary>The identity of a connection, for authorization and quotas.</summary>
 public sealed record Principal(string Type, string Name)
