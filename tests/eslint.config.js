@@ -26,6 +26,8 @@ module.exports = [
         },
     },
     { files: ['**/*.js'], ignores: ['src/**'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
+    // A translation has a line for each text.
+    { files: ['src/**/texts-*.js'], rules: { 'max-lines': 'off' } },
     // These also hand functions to the browser.
     { files: ['tests/console/*.js'], languageOptions: { globals: globals.browser } },
     { files: ['**/*.html'], plugins: { html }, language: 'html/html', rules: html.configs.recommended.rules },

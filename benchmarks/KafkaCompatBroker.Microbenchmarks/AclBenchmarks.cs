@@ -42,7 +42,7 @@ public class AclBenchmarks
     public bool Decide()
     {
         AccessControlEntryRecord asked = _acls[_next = (_next + 1) % Count];
-        return _authorizer.Decide(_index, asked.Principal, _address, AclOperation.Write, AclResourceType.Topic, asked.ResourceName)
+        return _authorizer.Decide(_index, new(asked.Principal), _address, AclOperation.Write, AclResourceType.Topic, asked.ResourceName)
             .IsAllowed;
     }
 }

@@ -96,6 +96,13 @@ internal static class AclCommand
             return Invalid($"Could not parse principal from `{creation.Principal}`: no colon separates its type from its name");
         }
 
+        if (permission == AclPermission.Deny && GroupSet.IsGroup(creation.Principal) && !context.Image.AclIndex.Contains(creation)
+            && context.Rules.Groups.AreGroupsConfigured(context.Image))
+        {
+            return Invalid($"Groups only grant: a denial for {creation.Principal} would not bind a member whose token lacks the group, "
+                + "or who uses a delegation token. Deny single users, or allow less.");
+        }
+
         return CheckHost(context, creation.Host);
     }
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Controller;
@@ -16,7 +17,7 @@ internal sealed record ControllerContext(
     public required ReportedLogs Logs { get; init; }
 
     /// <summary>The client's principal, which a rule may exempt; null when a node acts by itself.</summary>
-    public string? Principal { get; init; }
+    public Principal? Principal { get; init; }
 
     /// <summary>This node's properties; also the defaults of topics.</summary>
     public ConfigResolver Resolver => Settings.Resolver;

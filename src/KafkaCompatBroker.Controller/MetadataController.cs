@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Quotas;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -24,7 +25,7 @@ public sealed class MetadataController
     private readonly ReportedLogs _reportedLogs;
 
     private TopicRules _rules = TopicRules.None;
-    private string? _principal;
+    private Principal? _principal;
 
     /// <param name="settings">This node's settings.</param>
     /// <param name="newTopicId">Generates random topic ids, never a reserved one.</param>
@@ -49,7 +50,7 @@ public sealed class MetadataController
     };
 
     /// <summary>Decides a command on behalf of a client, whom topic rules may exempt.</summary>
-    public TResult DecideFor<TResult>(string? principal, Func<TResult> command)
+    public TResult DecideFor<TResult>(Principal? principal, Func<TResult> command)
     {
         _principal = principal;
         try

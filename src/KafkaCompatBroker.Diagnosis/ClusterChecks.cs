@@ -122,6 +122,8 @@ public sealed class ClusterChecks(ClusterFacts cluster)
         }
 
         yield return ReleaseMix.Find(cluster.Members);
+        yield return OfDetails(Findings.GroupDenial, cluster.GroupDenials);
+        yield return OfDetails(Findings.IgnoredGroups, cluster.IgnoredGroups);
         yield return OfDetails(Findings.UnusedRule, cluster.UnusedRules);
         yield return OfTopics(Findings.MirrorBehind, static (topic, _) => topic.MirrorAgeMs > MirrorAgeMsMax);
         if (cluster.BackupAgeMs is > BackupAgeMsMax and long ageMs)

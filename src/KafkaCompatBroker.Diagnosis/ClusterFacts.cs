@@ -17,6 +17,12 @@ public sealed record ClusterFacts(IReadOnlyList<MemberFacts> Members, IReadOnlyL
     /// <summary>A sentence for each rule that is invalid or matches no topic.</summary>
     public IReadOnlyList<string> UnusedRules { get; init; } = [];
 
+    /// <summary>The ACLs that deny something to a group, if groups are configured.</summary>
+    public IReadOnlyList<string> GroupDenials { get; init; } = [];
+
+    /// <summary>A sentence for each node that knows no groups, and for each invalid list of members.</summary>
+    public IReadOnlyList<string> IgnoredGroups { get; init; } = [];
+
     /// <summary>Null if no backup was recorded.</summary>
     public long? BackupAgeMs { get; init; }
 }

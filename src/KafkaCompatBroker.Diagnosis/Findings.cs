@@ -128,6 +128,15 @@ public static class Findings
         "mixedVersions", IsCritical: false, "The nodes run different releases.",
         "Finish the upgrade. Until then, features of the later release may be off.");
 
+    public static readonly Finding GroupDenial = new(
+        "groupDenial", IsCritical: false, "An ACL denies something to a group.",
+        "It does not bind a member whose token lacks the group, or who uses a delegation token. Deny single users, or allow less.")
+    { Command = "kafka-acls.sh --list" };
+
+    public static readonly Finding IgnoredGroups = new(
+        "ignoredGroups", IsCritical: false, "Some users lack the rights of their groups.",
+        "Upgrade the nodes, or correct the lists. Until then, give these users ACLs of their own.");
+
     public static readonly Finding UnusedRule = new(
         "unusedRule", IsCritical: false, "A rule for topics has no effect.",
         "Correct the rule, or delete it.")
@@ -147,6 +156,6 @@ public static class Findings
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
-        ExpiringCertificate, MixedVersions, UnusedRule, OldBackup, MirrorBehind,
+        ExpiringCertificate, MixedVersions, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
     ];
 }

@@ -45,8 +45,8 @@ internal sealed class MetricsGuard
     }
 
     // While the node starts, its ACLs may be those of an old snapshot.
-    private bool IsAuthorized(Principal user, IPAddress host) => _node.Authorizer is not { } rules || rules.IsSuperUser(user.Text)
-        || (_node.IsRunning && rules.Decide(
-            _node.Image.AclIndex, user.Text, ClientAddress.Of(host), AclOperation.Describe, AclResourceType.Cluster, AclNames.Cluster)
-            .IsAllowed);
+    private bool IsAuthorized(Principal user, IPAddress host) => _node.Authorizer is not { } rules || rules.IsSuperUserByName(user)
+        || (_node is { IsRunning: true, Image: var image } && rules.Decide(
+            image.AclIndex, rules.IdentityOf(image, user), ClientAddress.Of(host), AclOperation.Describe, AclResourceType.Cluster,
+            AclNames.Cluster).IsAllowed);
 }

@@ -13,5 +13,5 @@ public static class NodePropertyNames
     public static bool Contains(string name) =>
         BrokerConfigRules.IsKnown(name) || AddedProperties.Contains(name) || TieringOptions.Owns(name) || ConfigProviders.Owns(name)
         || Authorizer.Owns(name) || BearerTokenFile.Owns(name) || JavaOptions.SecurityNames.Contains(name)
-        || name is InitialQuorum.Property;
+        || AclGroupProperties.IsOfTokens(name) || name is InitialQuorum.Property;
 }

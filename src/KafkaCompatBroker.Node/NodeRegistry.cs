@@ -37,7 +37,7 @@ internal sealed partial class NodeRegistry(NodeFacade node, NetworkServer networ
 
     public IRegistryTransport Unrestricted => new OwnTransport(this, new(
         HttpService.Console.Name,
-        new(null, MetadataImage.Empty, node.Config.Registry.Topic, Principal.Anonymous.Text, ClientAddress.Of(IPAddress.Loopback)),
+        new(null, MetadataImage.Empty, node.Config.Registry.Topic, Principal.Anonymous, ClientAddress.Of(IPAddress.Loopback)),
         static (_, _) => { }));
 
     public NodeService CreateService()

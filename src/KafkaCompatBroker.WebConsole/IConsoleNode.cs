@@ -63,7 +63,7 @@ internal interface IConsoleNode
 
     /// <summary>The rights of a user in the Schema Registry.</summary>
     SubjectRights RightsOf(Principal user, IPAddress host) =>
-        new(Authorizer, Image, Config.Registry.Topic, user.Text, ClientAddress.Of(host));
+        new(Authorizer, Image, Config.Registry.Topic, user, ClientAddress.Of(host));
 
     /// <summary>The remote size of a tiered partition; null if it is not known, as on a controller.</summary>
     Task<long?> FindRemoteBytesAsync(TopicIdPartition partition);

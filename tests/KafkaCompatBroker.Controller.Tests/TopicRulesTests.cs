@@ -46,9 +46,9 @@ public sealed class TopicRulesTests
         Assert.Null(Create("test.a", partitions: 50, factor: 1, []));
         Assert.Null(Create(TopicName.GroupMetadata, partitions: 50, factor: 1, []));
         Assert.Null(Create(RemoteLogRecords.Topic, partitions: 50, factor: 1, []));
-        Assert.Null(_cluster.Controller.DecideFor("User:admin", () => Create("prod.a", partitions: 50, factor: 1, [])));
+        Assert.Null(_cluster.Controller.DecideFor(new("User", "admin"), () => Create("prod.a", partitions: 50, factor: 1, [])));
         Assert.NotNull(Create("prod.b", partitions: 50, factor: 1, []));
-        Assert.Contains("'all'", _cluster.Controller.DecideFor("User:admin", () => Create("Other", partitions: 1, factor: 2, [])));
+        Assert.Contains("'all'", _cluster.Controller.DecideFor(new("User", "admin"), () => Create("Other", partitions: 1, factor: 2, [])));
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class TopicRulesTests
             Assert.Equal("Rule 'prod' forbids deleting topic 'prod.orders'.", result.ErrorMessage);
         }
 
-        _cluster.Run(_cluster.Controller.DecideFor("User:admin", () => _cluster.Controller.DeleteTopics(byId)));
+        _cluster.Run(_cluster.Controller.DecideFor(new("User", "admin"), () => _cluster.Controller.DeleteTopics(byId)));
         Assert.Null(_cluster.Image.Topic("prod.orders"));
     }
 
@@ -119,7 +119,7 @@ public sealed class TopicRulesTests
     [InlineData("policy.a.require", "cleanup.policy=remove")]
     [InlineData("policy.a.refuse", "create")]
     [InlineData("policy.a.except", "admin")]
-    [InlineData("policy.a.except", "User:admin; Group:platform")]
+    [InlineData("policy.a.except", "User:admin; Role:platform")]
     public void An_invalid_rule_is_refused_when_it_is_set(string name, string value)
     {
         Assert.Contains(name, Assert.Single(BrokerConfigRules.CheckStatic(new Dictionary<string, string> { [name] = value })));
@@ -132,7 +132,7 @@ public sealed class TopicRulesTests
         _cluster.Commit([new ConfigRecord { ResourceType = 4, ResourceName = "", Name = "policy.bad.topics", Value = "(" }]);
         TopicRules rules = TopicRules.None.Update(new(new Dictionary<string, string>()), _cluster.Image);
         Assert.Contains("'bad' is invalid", Assert.Single(rules.Warnings));
-        Assert.NotNull(rules.CheckDeleteRecords("prod.orders", "User:ann"));
+        Assert.NotNull(rules.CheckDeleteRecords("prod.orders", new("User", "ann")));
     }
 
     [Theory]

@@ -22,6 +22,8 @@ public sealed class ClusterChecksTests
         ["singleInternalReplica singleReplica"] = Healthy with { Topics = [Topic("logs", 1, 2), Topic("__consumer_offsets", 1, 2)] },
         ["minIsrOne"] = Healthy with { Topics = [Topic("orders", 3, 1), Topic("pair", 2, 1)] },
         ["minIsrBlocks"] = Healthy with { Topics = [Topic("orders", 3, 3)] },
+        ["groupDenial"] = Healthy with { GroupDenials = ["Deny Group:guests"] },
+        ["ignoredGroups"] = Healthy with { IgnoredGroups = ["node 1 knows no groups"] },
         ["unusedRule"] = Healthy with { UnusedRules = ["policy.a.topics matches no topic."] },
         ["oldBackup"] = Healthy with { BackupAgeMs = 27 * 3_600_000L },
         ["mirrorBehind"] = Healthy with { Topics = [Topic("orders", 3, 2) with { MirrorAgeMs = 601_000 }] },

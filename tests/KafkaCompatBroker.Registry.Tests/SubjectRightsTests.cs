@@ -99,7 +99,8 @@ public sealed class SubjectRightsTests
         MetadataImage Image() => broker.Server.Metadata.Image;
 
         bool Allows(string user, string subject) =>
-            new SubjectRights(new(new HashSet<string>(), true), Image(), "_schemas", $"User:{user}", ClientAddress.Of(IPAddress.Loopback))
+            new SubjectRights(
+                new(new HashSet<string>(), true), Image(), "_schemas", new("User", user), ClientAddress.Of(IPAddress.Loopback))
                 .Allows(AclOperation.Write, subject);
     }
 

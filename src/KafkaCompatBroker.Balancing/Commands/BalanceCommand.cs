@@ -2,6 +2,7 @@ using KafkaCompatBroker.Balancing.Control;
 using KafkaCompatBroker.Balancing.Planning;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -30,7 +31,7 @@ public enum BalanceOperation : sbyte
 /// finish. NOT_ENOUGH_REPLICAS means that it cannot begin yet.
 /// </summary>
 public sealed class BalanceCommand(
-    BalanceEngine engine, BalanceView view, QuorumState quorum, AlterBalanceRequest request, string? principal = null)
+    BalanceEngine engine, BalanceView view, QuorumState quorum, AlterBalanceRequest request, Principal? principal = null)
 {
     private const string MakeDynamic = "kafka-features.sh upgrade --feature kraft.version=1";
 

@@ -63,7 +63,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
                 if (epoch == NotActive) throw new NotLeaderException("This node is not the active controller.");
                 long turnTicks = Stopwatch.GetTimestamp();
                 before = controller.Image;
-                decision = controller.DecideFor(client?.Principal.Text, () => command(controller, _clock.NowMs));
+                decision = controller.DecideFor(client?.Principal, () => command(controller, _clock.NowMs));
                 Times.Decided(arrivedTicks, turnTicks);
             }
 

@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Handlers.Data;
 using KafkaCompatBroker.Broker.Handlers.Mirrors;
+using KafkaCompatBroker.Broker.Handlers.Security;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Broker.Partitions.Fetching;
@@ -32,6 +33,7 @@ public sealed class DataHandlers(
         .Add(new FetchDeletedHandler(logs, WaitingFetches.Disk))
         .Add(new DescribeStraysHandler(logs, host.DataDirectories, WaitingFetches.Disk, timers.Time))
         .Add(new FlushReplicasHandler(logs, WaitingFetches.Disk))
+        .Add(new DescribeIdentityHandler(cluster))
         .Add(new DescribeProducersHandler(host))
         .Add(new DescribeLogDirsHandler(
             logs, host.DataDirectories, directory => host.Directories.IsRecordedAsCordoned(host.Image, directory)))

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -97,7 +98,9 @@ public sealed class BrokerLifecycle(
                 [.. cluster.Supported.ToArray(static feature => new BrokerRegistrationRequest.Feature
                 {
                     Name = feature.Name, MinSupportedVersion = feature.Lowest, MaxSupportedVersion = feature.Highest,
-                }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level }],
+                }), new() { Name = OwnNodes.Feature, MaxSupportedVersion = OwnNodes.Level },
+                .. AclGroupProperties.AreSetIn(cluster.Configs.StaticConfigs)
+                    ? [new() { Name = OwnNodes.GroupsFeature, MaxSupportedVersion = 1 }] : (BrokerRegistrationRequest.Feature[])[]],
             Rack = rack,
             LogDirs = [.. logDirs],
             PreviousBrokerEpoch = previousEpoch,

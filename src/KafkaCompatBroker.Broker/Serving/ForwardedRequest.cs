@@ -38,8 +38,13 @@ internal static class ForwardedRequest
     {
         using var buffer = new WireBuffer();
         buffer.WriteInt16(PrincipalVersion);
-        new DefaultPrincipalData { Type = principal.Type, Name = principal.Name, TokenAuthenticated = principal.IsByToken }
-            .Write(buffer, PrincipalVersion);
+        new PrincipalWithGroups
+        {
+            Type = principal.Type,
+            Name = principal.Name,
+            TokenAuthenticated = principal.IsByToken,
+            Groups = principal.Groups.Names,
+        }.Write(buffer, PrincipalVersion);
         return buffer.ToArray();
     }
 
@@ -49,8 +54,8 @@ internal static class ForwardedRequest
     {
         var reader = new WireReader(bytes);
         if (reader.ReadInt16() != PrincipalVersion) throw new WireFormatException("The principal is in an unknown version.");
-        DefaultPrincipalData data = DefaultPrincipalData.Read(ref reader, PrincipalVersion);
-        return new Principal(data.Type, data.Name) { IsByToken = data.TokenAuthenticated };
+        PrincipalWithGroups data = PrincipalWithGroups.Read(ref reader, PrincipalVersion);
+        return new Principal(data.Type, data.Name) { IsByToken = data.TokenAuthenticated, Groups = new(data.Groups) };
     }
 
     /// <summary>Encodes the response to a request that came in an Envelope.</summary>

@@ -11,9 +11,9 @@ public static class OwnSettings
 {
     // Each entry returns the definition of a name that it owns. The definition's validator checks the value.
     private static readonly Func<string, ConfigDefinition?>[] Families =
-        [BalanceDefinitions.Find, TopicRule.FindDefinition, DeletionDefinitions.Find];
+        [BalanceDefinitions.Find, TopicRule.FindDefinition, DeletionDefinitions.Find, AclGroupProperties.FindList];
 
-    /// <summary>All settings but the rules for topics, whose names the operator chooses.</summary>
+    /// <summary>All settings but the rules for topics and the groups, whose names the operator chooses.</summary>
     internal static IEnumerable<ConfigDefinition> WithFixedNames => BalanceDefinitions.All.Append(DeletionDefinitions.KeepMs);
 
     internal static bool Has(string name) => Find(name) is not null;

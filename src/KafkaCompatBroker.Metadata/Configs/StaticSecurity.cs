@@ -26,5 +26,6 @@ public static class StaticSecurity
     }
 
     private static bool IsStatic(string name) => Prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal))
+        || AclGroupProperties.IsOfTokens(name)
         || OfAuthorizer.Any(property => name == property || name.EndsWith($".{property}", StringComparison.Ordinal));
 }

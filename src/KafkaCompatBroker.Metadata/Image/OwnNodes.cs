@@ -8,10 +8,13 @@ public static class OwnNodes
 {
     public const string Feature = "kafka.compat.broker";
 
+    /// <summary>Tells the controller that a broker's properties file puts users into groups.</summary>
+    public const string GroupsFeature = "kafka.compat.broker.acl.groups";
+
     /// <summary>
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
-    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>. Each release
-    /// raises it, so that a cluster of mixed releases is recognized.
+    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, and ACLs
+    /// may name groups. Each release raises it, so that a cluster of mixed releases is recognized.
     /// </summary>
     public const short Level = 4;
 
@@ -19,6 +22,7 @@ public static class OwnNodes
     private const short LevelOfMirrors = 3;
     private const short LevelOfFindings = 3;
     private const short LevelOfUsedNumbers = 4;
+    private const short LevelOfGroups = 4;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
 
@@ -40,17 +44,22 @@ public static class OwnNodes
         LevelOfController(image, controllerId) >= LevelOfUsedNumbers;
 
     /// <summary>The ids of the registered brokers and controllers that ignore <see cref="MirrorNotes"/>, in order.</summary>
-    public static int[] NodesWithoutMirrors(this MetadataImage image) =>
-    [
-        .. image.Brokers.Select(static broker => (Id: broker.Key, broker.Value.Features))
-            .Concat(image.Controllers.Select(static controller => (Id: controller.Key, controller.Value.Features)))
-            .Where(static node => !(node.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfMirrors))
-            .Select(static node => node.Id).Distinct().Order(),
-    ];
+    public static int[] NodesWithoutMirrors(this MetadataImage image) => NodesBelow(image, LevelOfMirrors);
+
+    /// <summary>The same for those at which a user has no groups.</summary>
+    public static int[] NodesWithoutGroups(this MetadataImage image) => NodesBelow(image, LevelOfGroups);
 
     /// <summary>Whether a controller is known not to be ours. Controllers do not register before metadata.version 3.7.</summary>
     public static bool IsForeignController(this MetadataImage image, int id) =>
         (image.Controllers.GetValueOrDefault(id)?.IsOwn() ?? image.Brokers.GetValueOrDefault(id)?.IsOwn()) == false;
+
+    private static int[] NodesBelow(MetadataImage image, short level) =>
+    [
+        .. image.Brokers.Select(static broker => (Id: broker.Key, broker.Value.Features))
+            .Concat(image.Controllers.Select(static controller => (Id: controller.Key, controller.Value.Features)))
+            .Where(node => !(node.Features.GetValueOrDefault(Feature)?.Highest >= level))
+            .Select(static node => node.Id).Distinct().Order(),
+    ];
 
     private static short? LevelOfController(MetadataImage image, int id) =>
         (image.Controllers.GetValueOrDefault(id)?.Features ?? image.Brokers.GetValueOrDefault(id)?.Features)

@@ -11,18 +11,19 @@ namespace KafkaCompatBroker.Metadata.Policies;
 /// <param name="authorizer">Null allows everything.</param>
 /// <param name="image">Has the ACLs.</param>
 /// <param name="topic">The registry's topic.</param>
-/// <param name="principal">Type and name, as in ACLs.</param>
 /// <param name="host">The client's address.</param>
-public sealed class SubjectRights(AclAuthorizer? authorizer, MetadataImage image, string topic, string principal, ClientAddress host)
+public sealed class SubjectRights(AclAuthorizer? authorizer, MetadataImage image, string topic, Principal principal, ClientAddress host)
 {
     /// <summary>In place of a subject: the config and mode of the whole registry.</summary>
     public const string Registry = "";
 
+    private readonly Identity _client = authorizer?.IdentityOf(image, principal) ?? new(principal.Text);
+
     public bool Allows(AclOperation operation, string subject)
     {
         if (authorizer is null) return true;
-        AclVerdict ofTopic = authorizer.Decide(image.AclIndex, principal, host, operation, AclResourceType.Topic, topic);
-        AclVerdict ofSubject = authorizer.Decide(image.AclIndex, principal, host, operation, AclResourceType.Topic, ResourceOf(subject));
+        AclVerdict ofTopic = authorizer.Decide(image.AclIndex, _client, host, operation, AclResourceType.Topic, topic);
+        AclVerdict ofSubject = authorizer.Decide(image.AclIndex, _client, host, operation, AclResourceType.Topic, ResourceOf(subject));
 
         // Where no ACL matches, allow.everyone.if.no.acl.found must hold for both.
         return (ofTopic.IsAllowed || (ofTopic.Acl is null && ofSubject.Acl is not null))
@@ -31,13 +32,12 @@ public sealed class SubjectRights(AclAuthorizer? authorizer, MetadataImage image
 
     /// <summary>Whether there is a subject for which the operation is allowed.</summary>
     public bool AllowsAny(AclOperation operation) => Allows(operation, Registry) || image.Acls.Values.Any(acl =>
-        (acl.Principal == principal || acl.Principal == AclNames.AnyUser)
-        && acl.ResourceName.StartsWith(ResourceOf(Registry), StringComparison.Ordinal)
+        _client.Matches(acl.Principal) && acl.ResourceName.StartsWith(ResourceOf(Registry), StringComparison.Ordinal)
         && Allows(operation, acl.ResourceName[(topic.Length + 1)..]));
 
     /// <summary>The message that refuses a request.</summary>
     public string Explain(AclOperation operation, string subject) =>
-        $"This needs {operation} on topic {topic} or on the topic resource {ResourceOf(subject)}, which {principal} does not have.";
+        $"This needs {operation} on topic {topic} or on the topic resource {ResourceOf(subject)}, which {_client.User} does not have.";
 
     private string ResourceOf(string subject) => $"{topic}/{subject}";
 }

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Configs.Rules;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 
@@ -32,6 +33,9 @@ public sealed class TopicRules
     }
 
     public static TopicRules None { get; } = new([], [], null, null);
+
+    /// <summary>Of the same properties, because a rule may exempt a group.</summary>
+    public GroupLists Groups { get; private init; } = GroupLists.None;
 
     public bool IsEmpty => _rules.Length == 0;
 
@@ -70,7 +74,7 @@ public sealed class TopicRules
             }
         }
 
-        return new([.. rules], warnings, dynamic, properties.RegistryTopic);
+        return new([.. rules], warnings, dynamic, properties.RegistryTopic) { Groups = Groups.Update(properties.StaticConfigs, image) };
     }
 
     /// <summary>A sentence for each rule that names topics, of which none exists.</summary>
@@ -79,18 +83,18 @@ public sealed class TopicRules
         where rule.Topics is { } pattern && !image.TopicsByName.Keys.Any(pattern.Matches)
         select $"{TopicRule.Prefix}{rule.Name}.topics matches no topic.";
 
-    public string? CheckDeleteRecords(string topic, string? principal) =>
+    public string? CheckDeleteRecords(string topic, Principal? principal) =>
         CheckOperation(topic, principal, TopicRule.DeleteRecords, "deleting records of");
 
-    public string? CheckReplicationFactor(string topic, string? principal, int factor) =>
+    public string? CheckReplicationFactor(string topic, Principal? principal, int factor) =>
         Check(topic, principal, name => name == Requirement.ReplicationFactor ? Print(factor) : null);
 
-    public string? CheckDelete(string topic, string? principal) => CheckOperation(topic, principal, TopicRule.Delete, "deleting");
+    public string? CheckDelete(string topic, Principal? principal) => CheckOperation(topic, principal, TopicRule.Delete, "deleting");
 
-    public string? CheckPartitions(string topic, string? principal, int count) =>
+    public string? CheckPartitions(string topic, Principal? principal, int count) =>
         Check(topic, principal, name => name == Requirement.Partitions ? Print(count) : null);
 
-    public string? CheckCreate(string topic, string? principal, int partitions, int factor, IEnumerable<ConfigValues> onEachBroker)
+    public string? CheckCreate(string topic, Principal? principal, int partitions, int factor, IEnumerable<ConfigValues> onEachBroker)
     {
         if (IsEmpty || IsOwn(topic)) return null;
         if (RulesFor(topic, principal).FirstOrDefault(rule => rule.AllowedNames?.Pattern.Matches(topic) == false) is { } naming)
@@ -103,7 +107,7 @@ public sealed class TopicRules
     }
 
     /// <summary>Checks only the values that change or take effect, so that a topic that breaks a rule can still be changed.</summary>
-    public string? CheckConfigs(string topic, string? principal, ConfigValues before, ConfigValues after) =>
+    public string? CheckConfigs(string topic, Principal? principal, ConfigValues before, ConfigValues after) =>
         Check(topic, principal, name => ChangedValue(before, after, name))
         ?? (before.Get(TopicDefinitions.RemoteStorageEnable) && !after.Get(TopicDefinitions.RemoteStorageEnable)
         ? CheckRemoteDeletion(topic, principal) : null);
@@ -122,7 +126,7 @@ public sealed class TopicRules
     /// <param name="before">Gives the values of a topic that has some properties of its own.</param>
     /// <param name="after">The same with the new defaults.</param>
     public string? CheckDefaults(
-        MetadataImage image, string? principal, Func<IReadOnlyDictionary<string, string>, ConfigValues> before,
+        MetadataImage image, Principal? principal, Func<IReadOnlyDictionary<string, string>, ConfigValues> before,
         Func<IReadOnlyDictionary<string, string>, ConfigValues> after)
     {
         Dictionary<string, string> none = [];
@@ -169,7 +173,7 @@ public sealed class TopicRules
     };
 
     /// <param name="valueOf">The value that a property would have; null for one that is not to be checked.</param>
-    private string? Check(string topic, string? principal, Func<string, string?> valueOf)
+    private string? Check(string topic, Principal? principal, Func<string, string?> valueOf)
     {
         if (IsOwn(topic)) return null;
         foreach (TopicRule rule in RulesFor(topic, principal))
@@ -186,7 +190,7 @@ public sealed class TopicRules
     }
 
     // Local retention may have removed any record, so the remote one counts as its only copy.
-    private string? CheckRemoteDeletion(string topic, string? principal) =>
+    private string? CheckRemoteDeletion(string topic, Principal? principal) =>
         RulesFor(topic, principal).FirstOrDefault(static rule => rule.ProtectsRecords) is { } protecting
             ? $"{MessagePrefix}{protecting.Name}' protects the records of topic '{topic}', and {Tiering}=false would delete the remote "
                 + "ones. Set remote.log.copy.disable=true instead."
@@ -195,10 +199,11 @@ public sealed class TopicRules
     // Nodes create these topics with names and settings that they depend on. A rule may still protect them from deletion.
     private bool IsOwn(string topic) => topic == RemoteLogRecords.Topic || topic == _registryTopic;
 
-    private string? CheckOperation(string topic, string? principal, string operation, string description) =>
+    private string? CheckOperation(string topic, Principal? principal, string operation, string description) =>
         RulesFor(topic, principal).FirstOrDefault(rule => rule.RefusedOperations.Contains(operation)) is { } refusing
             ? $"{MessagePrefix}{refusing.Name}' forbids {description} topic '{topic}'." : null;
 
-    private IEnumerable<TopicRule> RulesFor(string topic, string? principal) =>
-        IsEmpty || TopicName.IsInternal(topic) ? [] : _rules.Where(rule => rule.AppliesTo(topic, principal));
+    private IEnumerable<TopicRule> RulesFor(string topic, Principal? principal) =>
+        IsEmpty || TopicName.IsInternal(topic) ? []
+        : _rules.Where(rule => rule.AppliesTo(topic, principal is null ? null : Groups.IdentityOf(principal)));
 }

@@ -1,10 +1,14 @@
+using System.Collections.ObjectModel;
+using KafkaCompatBroker.Metadata.Image;
+
 namespace KafkaCompatBroker.Metadata.Security;
 
 /// <summary>
 /// Authorizes operations as Kafka's StandardAuthorizer does. Super users may do everything; otherwise any matching DENY wins over any
-/// matching ALLOW. An ACL matches by literal name, by prefix or by <c>*</c>. It allocates nothing.
+/// matching ALLOW. An ACL matches by literal name, by prefix or by <c>*</c>. The ACLs of a user's groups count like the
+/// user's own. It allocates nothing. Thread-safe.
 /// </summary>
-/// <param name="superUsers">Principals such as <c>User:admin</c>.</param>
+/// <param name="superUsers">Principals such as <c>User:admin</c> or <c>Group:platform</c>.</param>
 /// <param name="allowsUnprotected">allow.everyone.if.no.acl.found</param>
 public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUnprotected)
 {
@@ -13,16 +17,37 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
     // Kafka authorizes a topic of this name to find the result for a resource that has no ACL of its own.
     private const string AnyName = "hardcode";
 
-    public bool IsSuperUser(string principal) => superUsers.Contains(principal);
+    private readonly string[] _superGroups = [.. superUsers.Where(GroupSet.IsGroup)];
+    private volatile GroupLists _lists = GroupLists.None;
+
+    /// <summary>The node's properties file, for its lists of groups.</summary>
+    public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    public Identity IdentityOf(MetadataImage image, Principal principal)
+    {
+        GroupLists lists = _lists.Update(Properties, image);
+        if (lists != _lists) _lists = lists;
+        return lists.IdentityOf(principal);
+    }
+
+    /// <summary>Whether the user itself is listed, as nodes must be. That does not depend on the metadata or on an issuer.</summary>
+    public bool IsSuperUserByName(Principal principal) => superUsers.Contains(principal.Text);
+
+    public bool IsSuperUser(Identity client)
+    {
+        foreach (string group in _superGroups)
+        {
+            if (client.IsMemberOf(group)) return true;
+        }
+
+        return superUsers.Contains(client.User);
+    }
 
     /// <summary>Authorizes one operation on one resource.</summary>
-    /// <param name="acls">The current ACLs.</param>
-    /// <param name="principal">Type and name, as in ACLs.</param>
-    /// <param name="host">The client's address.</param>
-    public AclVerdict Decide(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type, string name)
+    public AclVerdict Decide(AclIndex acls, Identity client, ClientAddress host, AclOperation operation, AclResourceType type, string name)
     {
-        if (superUsers.Contains(principal)) return new AclVerdict(true, SuperUser, null);
-        var search = new Search(principal, host, operation);
+        if (IsSuperUser(client)) return new AclVerdict(true, SuperUser, null);
+        var search = new Search(client, host, operation);
         AclNode node = acls.Of(type);
         ReadOnlySpan<char> star = AclNames.Wildcard;
         if (name != AclNames.Wildcard && node.Next(ref star) is { } wildcard && star.IsEmpty && search.Look(wildcard.Literal))
@@ -39,10 +64,10 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         return search.Verdict(allowsUnprotected);
     }
 
-    /// <summary>Whether the principal may perform the operation on at least one resource of the type.</summary>
-    public bool IsAllowedForAnyResource(AclIndex acls, string principal, ClientAddress host, AclOperation operation, AclResourceType type)
+    /// <summary>Whether the client may perform the operation on at least one resource of the type.</summary>
+    public bool IsAllowedForAnyResource(AclIndex acls, Identity client, ClientAddress host, AclOperation operation, AclResourceType type)
     {
-        if (Decide(acls, principal, host, operation, type, AnyName).IsAllowed) return true;
+        if (Decide(acls, client, host, operation, type, AnyName).IsAllowed) return true;
         AclNode root = acls.Of(type);
         ReadOnlySpan<char> star = AclNames.Wildcard;
         AclSet wildcard = root.Next(ref star) is { } node && star.IsEmpty ? node.Literal : AclSet.Empty;
@@ -65,12 +90,17 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
 
         bool Has(AclSet set, bool isDeny)
         {
-            foreach (AclEntry entry in set.Of(principal))
+            foreach (string group in set.Groups)
             {
-                if (entry.IsDeny == isDeny && entry.Names(operation, host)) return true;
+                if (client.IsMemberOf(group) && IsAmong(set.Of(group), isDeny)) return true;
             }
 
-            foreach (AclEntry entry in set.Of(AclNames.AnyUser))
+            return IsAmong(set.Of(client.User), isDeny) || IsAmong(set.Of(AclNames.AnyUser), isDeny);
+        }
+
+        bool IsAmong(ReadOnlySpan<AclEntry> entries, bool isDeny)
+        {
+            foreach (AclEntry entry in entries)
             {
                 if (entry.IsDeny == isDeny && entry.Names(operation, host)) return true;
             }
@@ -79,7 +109,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         }
     }
 
-    private ref struct Search(string principal, ClientAddress host, AclOperation operation)
+    private ref struct Search(Identity client, ClientAddress host, AclOperation operation)
     {
         private AclEntry? _allowing;
         private AclEntry? _denying;
@@ -90,7 +120,7 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
         {
             if (set.IsEmpty) return false;
             _isProtected = true;
-            return Look(set.Of(principal)) || Look(set.Of(AclNames.AnyUser));
+            return Look(set.Of(client.User)) || Look(set.Of(AclNames.AnyUser)) || Look(set, client.OfToken) || Look(set, client.OfLists);
         }
 
         public readonly AclVerdict Verdict(bool allowsUnprotected) =>
@@ -98,6 +128,18 @@ public sealed class AclAuthorizer(IReadOnlySet<string> superUsers, bool allowsUn
             : _allowing is not null ? new AclVerdict(true, null, _allowing.Record)
             : !_isProtected && allowsUnprotected ? new AclVerdict(true, "DefaultAllow", null)
             : new AclVerdict(false, "DefaultDeny", null);
+
+        // Either side may have hundreds of groups, but rarely both.
+        private bool Look(AclSet set, GroupSet own)
+        {
+            if (own.Count == 0) return false;
+            foreach (string group in set.Groups.Count < own.Count ? set.Groups : own.Principals)
+            {
+                if (own.Principals.Contains(group) && Look(set.Of(group))) return true;
+            }
+
+            return false;
+        }
 
         private bool Look(ReadOnlySpan<AclEntry> entries)
         {

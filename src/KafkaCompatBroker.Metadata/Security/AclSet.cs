@@ -10,10 +10,14 @@ internal sealed class AclSet
     public static readonly AclSet Empty = new(ImmutableDictionary.Create<string, AclEntry[]>(StringComparer.Ordinal));
 
     private readonly ImmutableDictionary<string, AclEntry[]> _byPrincipal;
+    private HashSet<string>? _groups;
 
     private AclSet(ImmutableDictionary<string, AclEntry[]> byPrincipal) => _byPrincipal = byPrincipal;
 
     public bool IsEmpty => _byPrincipal.IsEmpty;
+
+    /// <summary>The groups that have ACLs here. Made on first use, because loading the metadata makes a set for each ACL.</summary>
+    public HashSet<string> Groups => _groups ??= [.. _byPrincipal.Keys.Where(GroupSet.IsGroup)];
 
     public ReadOnlySpan<AclEntry> Of(string principal) => _byPrincipal.TryGetValue(principal, out AclEntry[]? entries) ? entries : [];
 

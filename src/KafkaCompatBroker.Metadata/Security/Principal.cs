@@ -12,6 +12,12 @@ public sealed record Principal(string Type, string Name)
     /// <summary>Whether the client authenticated with a delegation token, in which case it may not request another.</summary>
     public bool IsByToken { get; init; }
 
+    /// <summary>Those of the client's OAuth token. Lists may add more, so rights go by the <see cref="Identity"/>.</summary>
+    public GroupSet Groups { get; init; } = GroupSet.Empty;
+
+    /// <summary>Why the token gave no groups although the listener expects some, to follow "the token".</summary>
+    public string? GroupsProblem { get; init; }
+
     public static Principal Anonymous { get; } = new(UserType, "ANONYMOUS");
 
     public override string ToString() => Text;

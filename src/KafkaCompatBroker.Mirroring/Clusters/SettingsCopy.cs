@@ -65,6 +65,7 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
         string[] unknown =
         [
             .. steps.Where(static step => !step.IsRemoval).SelectMany(static step => step.Acls).Select(static acl => acl.Principal)
+                .Where(static principal => !GroupSet.IsGroup(principal))
                 .Except([AclNames.AnyUser, .. users.Select(static user => $"User:{user}")]),
         ];
         if (unknown.Length > 0)

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Metadata.Security;
-using KafkaCompatBroker.Mirroring.Points;
 
 namespace KafkaCompatBroker.Mirroring.Rules;
 
@@ -14,14 +13,20 @@ public static class AclChanges
 {
     /// <summary>
     /// The ACLs of the principals of acls.principals, or all without it. A denial for everyone binds these principals too. It becomes a
-    /// denial for each of them, so that it takes nothing from the destination's other users.
+    /// denial for each of them, so that it takes nothing from the destination's other users. Anybody may be in a group, so a
+    /// group's ACL is left out if it overlaps a denial that is not chosen.
     /// </summary>
     public static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter)
     {
         if (!filter.HasPrincipals) return [.. source];
-        Acl[] chosen = [.. source.Where(acl => filter.HasPrincipal(acl.Principal))];
+        Acl[] otherDenials = [.. source.Where(acl => IsDenial(acl) && !filter.HasPrincipal(acl.Principal))];
+        Acl[] chosen =
+        [
+            .. source.Where(acl => filter.HasPrincipal(acl.Principal)
+                && !(GroupSet.IsGroup(acl.Principal) && otherDenials.Any(denial => Overlap(denial, acl)))),
+        ];
         if (filter.HasPrincipal(AclNames.AnyUser)) return chosen;
-        string[] principals = [.. chosen.Select(static acl => acl.Principal).Distinct()];
+        string[] principals = [.. chosen.Select(static acl => acl.Principal).Where(static name => !GroupSet.IsGroup(name)).Distinct()];
         return
         [
             .. chosen.Union(
@@ -92,8 +97,10 @@ public static class AclChanges
     }
 
     private static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && one.Permission != other.Permission
-        && (one.Principal == other.Principal || one.Principal == AclNames.AnyUser || other.Principal == AclNames.AnyUser)
+        && (one.Principal == other.Principal || MayMeanAnybody(one) || MayMeanAnybody(other))
         && (one.Matches(other.ResourceName) || other.Matches(one.ResourceName));
+
+    private static bool MayMeanAnybody(Acl acl) => acl.Principal == AclNames.AnyUser || GroupSet.IsGroup(acl.Principal);
 
     private static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
 }

@@ -64,6 +64,11 @@ internal sealed record AuditLine(string Event, AuditActor Actor, AuditedAction A
                     foreach (int id in ids) json.WriteNumberValue(id);
                     json.WriteEndArray();
                     break;
+                case string[] texts:
+                    json.WriteStartArray();
+                    foreach (string text in texts) json.WriteStringValue(Shorten(text));
+                    json.WriteEndArray();
+                    break;
                 default:
                     json.WriteStringValue(value is null ? null : Shorten(Convert.ToString(value, CultureInfo.InvariantCulture)));
                     break;

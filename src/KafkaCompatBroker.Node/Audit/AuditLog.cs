@@ -28,6 +28,7 @@ internal sealed partial class AuditLog : IAuditLog
     private readonly Func<MetadataImage> _image;
     private readonly ITimer _timer;
     private readonly ConcurrentDictionary<Access, bool> _accesses = new();
+    private volatile GroupLists _lists = GroupLists.None;
     private int _accessCount;
     private int _minutes;
 
@@ -40,6 +41,8 @@ internal sealed partial class AuditLog : IAuditLog
         _timer = time.CreateTimer(_ => OnMinute(), null, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1));
     }
 
+    private IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Returns null when the audit log is off.</summary>
     /// <param name="image">The newest image, for the names of topics.</param>
     /// <param name="loggers">Without the node's levels and rate limits, which must not drop audit lines.</param>
@@ -51,7 +54,7 @@ internal sealed partial class AuditLog : IAuditLog
         ILogger logger = loggers.CreateLogger(AuditConfig.LoggerName);
         RollingFile? file = audit.File is null ? null : new(audit.File, audit.FileBytes, audit.RolledFiles);
         if (file?.Append([]) is { } problem) throw new BrokerStartException($"{AuditConfig.FileProperty}: {problem}");
-        return new(audit.Events, new(config.NodeId, time, Write), image, time);
+        return new(audit.Events, new(config.NodeId, time, Write), image, time) { Properties = config.Resolver.StaticConfigs };
 
         bool Write(byte[] line)
         {
@@ -135,6 +138,10 @@ internal sealed partial class AuditLog : IAuditLog
                 Details = [.. action.Details, ("claimed", AuditLine.Shorten(principal?.Text)), ("reason", AuditLine.Shorten(failure))],
             };
         }
+        else if (principal is not null && GroupsOf(principal) is [_, ..] groups)
+        {
+            action = action with { Details = [.. action.Details, ("groups", groups)] };
+        }
 
         _repeated.Add(new("login", actor, action, failure is null ? Success : "failure"));
     }
@@ -151,6 +158,9 @@ internal sealed partial class AuditLog : IAuditLog
         ? default : new(client.Principal.Text, client.ClientHost, client.IsForwarded ? null : client.ListenerName, client.ClientId);
 
     private bool Has(AuditEvents events) => (_events & events) != 0;
+
+    private string[] GroupsOf(Principal principal) =>
+        [.. principal.Groups.Names.Union((_lists = _lists.Update(Properties, _image())).IdentityOf(principal).OfLists.Names)];
 
     private void AddChanges(RequestContext? client, IEnumerable<AuditedAction> changes)
     {
@@ -169,7 +179,10 @@ internal sealed partial class AuditLog : IAuditLog
         else if (_accesses.TryAdd(key, true))
         {
             Interlocked.Increment(ref _accessCount);
-            _writer.Add(new("access", ActorOf(context), new(isWrite ? "write" : "read", $"topic:{topic}"), Success));
+            Acl? acl = context.Authorizer.FindGroupAcl(
+                context, isWrite ? AclOperation.Write : AclOperation.Read, AclResourceType.Topic, topic);
+            AuditedAction action = new(isWrite ? "write" : "read", $"topic:{topic}", acl is null ? [] : [("acl", acl)]);
+            _writer.Add(new("access", ActorOf(context), action, Success));
         }
     }
 

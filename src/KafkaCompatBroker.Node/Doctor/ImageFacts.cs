@@ -1,9 +1,9 @@
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Diagnosis;
-using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Node.Doctor;
@@ -19,11 +19,27 @@ internal static class ImageFacts
     {
         MetadataImage image = cluster.Image;
         TopicSettingsSource settings = new(cluster.Configs, cluster.NodeId);
-        return new(image.Brokers.Keys.Union(voters).Order().ToArray(DescribeMember), image.TopicsByName.Values.ToArray(DescribeTopic))
+        int[] members = [.. image.Brokers.Keys.Union(voters).Order()];
+        GroupLists lists = cluster.TopicRules.Groups;
+        bool hasGroups = lists.AreGroupsConfigured(image);
+        return new(members.ToArray(DescribeMember), image.TopicsByName.Values.ToArray(DescribeTopic))
         {
             HasController = cluster.ActiveControllerId >= 0,
             HasBalancer = !image.IsForeignController(cluster.ActiveControllerId),
             UnusedRules = [.. cluster.TopicRules.Warnings, .. cluster.TopicRules.FindUnmatched(image)],
+            GroupDenials =
+            [
+                .. from acl in hasGroups ? image.Acls.Values : []
+                   where acl.PermissionType == (sbyte)AclPermission.Deny && GroupSet.IsGroup(acl.Principal)
+                   select $"{Acl.Of(acl)}",
+            ],
+            IgnoredGroups =
+            [
+                .. lists.Warnings,
+                .. from id in hasGroups ? image.NodesWithoutGroups().Intersect(members) : []
+                   select $"node {id} runs Apache Kafka or an earlier release, and knows no groups" + (id != cluster.ActiveControllerId ? ""
+                       : ". It is the active controller, so groups give no right to change topics, configs or ACLs"),
+            ],
             BackupAgeMs = image.BackupCompleteAtMs() is >= 0 and var backupMs ? nowMs - backupMs : null,
         };
 

@@ -21,8 +21,14 @@ public sealed record JwtRules(string? Issuer, IReadOnlyList<string> Audiences, l
 
     public string ScopeClaim { get; init; } = "scope";
 
+    /// <summary>Null if tokens have no groups.</summary>
+    public GroupsClaim? Groups { get; init; }
+
     /// <summary>Selects the rules of Kafka's validator for signed tokens instead of those for unsigned ones.</summary>
     public bool IsForSigned { get; init; }
+
+    /// <summary>Without groups only sasl.server.max.receive.size limits a token, as in Kafka.</summary>
+    public bool IsTooLong(string token) => Groups is not null && token.Length > GroupsClaim.TokenLengthMax;
 
     /// <summary>The name of the user; empty when the token has none.</summary>
     public string SubjectOf(JwtToken token)

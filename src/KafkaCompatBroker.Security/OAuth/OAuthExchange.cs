@@ -17,13 +17,22 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
 
     private SaslStep? _refusal;
 
+    /// <summary>Is told of a valid token with a <see cref="SaslIdentity.GroupsProblem"/>.</summary>
+    public Action<SaslIdentity>? LacksGroups { get; init; }
+
     /// <summary>The token in a client's first message, or null.</summary>
-    public static JwtToken? TokenOf(ReadOnlySpan<byte> message) => Read(message) is var (_, text) ? JwtToken.Parse(text) : null;
+    public static JwtToken? TokenOf(ReadOnlySpan<byte> message, JwtRules? rules = null) =>
+        Read(message) is var (_, text) && rules?.IsTooLong(text) != true ? JwtToken.Parse(text) : null;
 
     public SaslStep Evaluate(ReadOnlySpan<byte> message)
     {
         if (_refusal is { } refusal) return refusal;
         if (Read(message) is not var (authorizationId, text)) return SaslStep.Invalid(SaslMechanisms.OAuth);
+        if (rules.IsTooLong(text))
+        {
+            return RejectToken(InvalidToken, $"has a size of {text.Length} bytes, and at most {GroupsClaim.TokenLengthMax} are allowed");
+        }
+
         if (JwtToken.Parse(text) is not { } token) return RejectToken(InvalidToken, "is no JWT");
         if ((findSignatureProblem(token) ?? rules.FindProblem(token, nowMs())) is { } problem) return RejectToken(InvalidToken, problem);
         if (rules.Scopes.Except(token.Texts(rules.ScopeClaim).SelectMany(static name => name.Split(' '))).Any())
@@ -31,7 +40,10 @@ public sealed class OAuthExchange(JwtRules rules, Func<JwtToken, string?> findSi
             return RejectToken($$"""{"status":"insufficient_scope", "scope":"[{{string.Join(", ", rules.Scopes)}}]"}""", "lacks a scope");
         }
 
-        SaslIdentity identity = new(rules.SubjectOf(token), EndsAtMs: token.EndsAtMs);
+        (string[] groups, string? missing) = rules.Groups?.Read(token) ?? ([], null);
+        if (GroupsClaim.FindExcess(groups) is { } excess) return RejectToken(InvalidToken, excess);
+        SaslIdentity identity = new(rules.SubjectOf(token), EndsAtMs: token.EndsAtMs) { Groups = new(groups), GroupsProblem = missing };
+        if (missing is not null) LacksGroups?.Invoke(identity);
         return authorizationId.Length == 0 || authorizationId == identity.Name ? SaslStep.Done([], identity) : SaslStep.Fail(
             "Authentication failed: Client requested an authorization id that is different from the token's principal name");
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.Sasl;
@@ -8,7 +9,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 /// Decides which OAUTHBEARER tokens a listener accepts (KIP-768): those signed by a key of the issuer or, if the listener names no
 /// issuer, unsigned ones. The latter is Kafka's default and is for testing only.
 /// </summary>
-internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time)
+internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider time, Action<string> warn)
 {
     private const string Mechanism = SaslMechanisms.OAuth;
     private const string KeysProperty = "sasl.oauthbearer.jwks.endpoint.url";
@@ -18,6 +19,11 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     private const string AnyAudience = "sasl.oauthbearer.allow.unverified.audience";
     private const string Validator = "OAuthBearerValidatorCallbackHandler";
     private const string UnsecuredValidator = "OAuthBearerUnsecuredValidatorCallbackHandler";
+
+    private const int WarnedMax = 10_000;
+
+    // Services without groups may connect all the time.
+    private readonly ConcurrentDictionary<int, bool> _warned = new();
 
     /// <summary>Completes when the keys have been fetched, or the failure has been logged.</summary>
     public Task Opened => keys?.Fetching ?? Task.CompletedTask;
@@ -35,7 +41,12 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
     public static TokenIssuer? From(ListenerProperties properties, TimeProvider time, Action<string> failed)
     {
         JaasModule? module = properties.JaasModule(Mechanism);
-        if (!RequiresSignatures(properties)) return module is null ? null : new TokenIssuer(UnsecuredRules(module), null, time);
+        GroupsClaim? groups = GroupsClaim.From(properties);
+        if (!RequiresSignatures(properties))
+        {
+            return module is null ? null : new TokenIssuer(UnsecuredRules(module) with { Groups = groups }, null, time, failed);
+        }
+
         if (HandlerOf(properties) != Validator && !IsSet(properties, KeysProperty))
         {
             string named = IsSet(properties, IssuerProperty) ? IssuerProperty : AudienceProperty;
@@ -50,7 +61,14 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
             TakesAnyAudience = properties.IsOn(AnyAudience, Mechanism),
             ScopeClaim = properties.Text("sasl.oauthbearer.scope.claim.name", Mechanism) ?? "scope",
             IsForSigned = true,
+            Groups = groups,
         };
+        if (rules.SubjectClaim is "preferred_username" or "email")
+        {
+            failed($"Listener {properties.Listener} names users by the claim {rules.SubjectClaim}. If the issuer lets them change it, "
+                + "they can take the rights of any user: prefer sasl.oauthbearer.sub.claim.name=sub.");
+        }
+
         if (rules.Issuer is null && !properties.IsOn(AnyIssuer, Mechanism))
         {
             failed($"Listener {properties.Listener} does not check who issued a token: set {IssuerProperty}, or {AnyIssuer}=true.");
@@ -63,7 +81,7 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
 
         try
         {
-            return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time);
+            return new TokenIssuer(rules, new IssuerKeys(properties, module, time, failed), time, failed);
         }
         catch (BrokerConfigException cause) when (HandlerOf(properties) != Validator)
         {
@@ -74,22 +92,30 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
         TokenIssuer RefuseAll(string reason)
         {
             failed($"Listener {properties.Listener} refuses every token, because {reason}");
-            return new TokenIssuer(new JwtRules(null, [], 0, "sub") { IsForSigned = true }, null, time);
+            return new TokenIssuer(new JwtRules(null, [], 0, "sub") { IsForSigned = true }, null, time, failed);
         }
     }
 
     /// <summary>Begins an authentication.</summary>
     public ISaslExchange Begin() => new OAuthExchange(
-        rules, keys is null ? FindProblemWithoutKeys : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds());
+        rules, keys is null ? FindProblemWithoutKeys : keys.FindSignatureProblem, () => time.GetUtcNow().ToUnixTimeMilliseconds())
+    { LacksGroups = WarnOnce };
 
     /// <summary>Completes when a client's message can be validated.</summary>
     public Task PrepareFor(ReadOnlySpan<byte> message) =>
-        keys is not null && OAuthExchange.TokenOf(message) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
+        keys is not null && OAuthExchange.TokenOf(message, rules) is { } token ? keys.RefreshFor(token) : Task.CompletedTask;
 
     private static string? HandlerOf(ListenerProperties properties) =>
         properties.ClassName("sasl.server.callback.handler.class", Mechanism);
 
     private static bool IsSet(ListenerProperties properties, string name) => !string.IsNullOrWhiteSpace(properties.Text(name, Mechanism));
+
+    private void WarnOnce(SaslIdentity user)
+    {
+        if (_warned.Count >= WarnedMax) _warned.Clear();
+        if (!_warned.TryAdd(HashCode.Combine(user.Name, user.GroupsProblem), true)) return;
+        warn($"User:{JsonText.Printable(user.Name)} may lack the rights of groups: the token {user.GroupsProblem}.");
+    }
 
     private string? FindProblemWithoutKeys(JwtToken token) =>
         rules.IsForSigned ? $"cannot be verified, because this listener lacks a usable {KeysProperty}"

@@ -1,10 +1,21 @@
+using KafkaCompatBroker.Metadata.Security;
+
 namespace KafkaCompatBroker.Security.Sasl;
 
 /// <summary>The authenticated user.</summary>
 /// <param name="Name">The user's name; with a token, its owner's.</param>
 /// <param name="IsByToken">Whether the client authenticated with a delegation token instead of a password.</param>
 /// <param name="EndsAtMs">When the credential expires, in milliseconds since 1970; null if it does not.</param>
-public sealed record SaslIdentity(string Name, bool IsByToken = false, long? EndsAtMs = null);
+public sealed record SaslIdentity(string Name, bool IsByToken = false, long? EndsAtMs = null)
+{
+    public GroupSet Groups { get; init; } = GroupSet.Empty;
+
+    /// <inheritdoc cref="Principal.GroupsProblem"/>
+    public string? GroupsProblem { get; init; }
+
+    public Principal ToPrincipal() =>
+        new(Principal.UserType, Name) { IsByToken = IsByToken, Groups = Groups, GroupsProblem = GroupsProblem };
+}
 
 /// <summary>The result of one SASL message: authentication continues, has succeeded or has failed.</summary>
 /// <param name="Response">The response for the client.</param>

@@ -125,7 +125,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         // The user with the most sessions loses one, so that nobody can log the others out.
         if (_sessions.Count >= SessionsMax)
         {
-            End(_sessions.GroupBy(static entry => entry.Value.Principal).MaxBy(static all => all.Count())!
+            End(_sessions.GroupBy(static entry => entry.Value.Principal.Text).MaxBy(static all => all.Count())!
                 .MinBy(static entry => entry.Value.UsedAtMs).Key);
         }
 
@@ -154,7 +154,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
             $"The ACLs of {principal} depend on the client's host, which a proxy hides. Open the console without one.");
     }
 
-    private bool IsBoundToHosts(Principal principal) => node.Authorizer is { } rules && !rules.IsSuperUser(principal.Text)
-        && node.Image.Acls.Values.Any(
-            acl => acl.Host != AclNames.Wildcard && (acl.Principal == principal.Text || acl.Principal == AclNames.AnyUser));
+    private bool IsBoundToHosts(Principal principal) => node.Authorizer is { } rules
+        && rules.IdentityOf(node.Image, principal) is var client && !rules.IsSuperUser(client)
+        && node.Image.Acls.Values.Any(acl => acl.Host != AclNames.Wildcard && client.Matches(acl.Principal));
 }

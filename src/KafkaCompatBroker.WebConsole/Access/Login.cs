@@ -21,8 +21,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
         if (Exchange(sasl, client, refused) is not { } identity) return null;
         long lifetimeMs = sasl.LifetimeMs(client.Mechanism);
         long endsAtMs = lifetimeMs > 0 ? Deadlines.After(nowMs, lifetimeMs) : long.MaxValue;
-        Principal user = new(Principal.UserType, identity.Name);
-        return new(user, sasl, newClient, users, Math.Min(endsAtMs, identity.EndsAtMs ?? long.MaxValue));
+        return new(identity.ToPrincipal(), sasl, newClient, users, Math.Min(endsAtMs, identity.EndsAtMs ?? long.MaxValue));
     }
 
     /// <summary>Whether it holds without another exchange.</summary>

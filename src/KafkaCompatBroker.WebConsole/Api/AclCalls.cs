@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;
@@ -25,7 +26,7 @@ internal static class AclCalls
         string host = given.TextOrNull("host") ?? "";
         AclAuthorizer rules = call.Node.Authorizer ?? throw RefusedCallException.Invalid(ErrorCode.SecurityDisabled.Message());
         AclVerdict verdict = rules.Decide(
-            call.Node.Image.AclIndex, given.Text("principal"),
+            call.Node.Image.AclIndex, rules.IdentityOf(call.Node.Image, PrincipalOf(call)),
             IPAddress.TryParse(host, out IPAddress? address) ? ClientAddress.Of(address) : ClientAddress.Of(host),
             given.Choice<AclOperation>("operation"), given.Choice<AclResourceType>("type"), given.Text("name"));
         JsonObject? decisive = verdict.Acl is { } by ? Describe(Acl.Of(by)) : null;
@@ -42,6 +43,15 @@ internal static class AclCalls
     {
         await call.Link.SendCheckedAsync(AclRequests.Delete([AclFilter.Of(Read(call.Given))])).WithoutHostPool();
         return [];
+    }
+
+    // The node knows the token of the caller, but of no other user.
+    private static Principal PrincipalOf(ConsoleCall call)
+    {
+        string text = call.Given.Text("principal");
+        string[] groups = PropertyValues.Items(call.Given.TextOrNull("groups") ?? "");
+        if (groups.Length == 0 && text == call.Session.Principal.Text) return call.Session.Principal;
+        return text.Split(':', 2) is [var type, var name] ? new(type, name) { Groups = new(groups) } : new("", text);
     }
 
     private static Acl Read(Arguments given) => new(

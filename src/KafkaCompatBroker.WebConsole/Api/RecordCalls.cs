@@ -133,7 +133,7 @@ internal static class RecordCalls
         // The response has no message.
         string Explain() => call.Node.Image.CopyRefusal(topic.Name!)
             ?? TopicRules.None.Update(call.Node.Config.Resolver, call.Node.Image)
-                .CheckDeleteRecords(topic.Name!, call.Session.Principal.Text)
+                .CheckDeleteRecords(topic.Name!, call.Session.Principal)
             ?? "Only a topic whose cleanup.policy includes delete can be emptied.";
     }
 

@@ -67,7 +67,12 @@ function check(view) {
     const verdict = h('div', { role: 'status' });
     const dialog = openForm({
         title: t('Check access'),
-        content: [accessFields(operations), field(t('Host'), input('host', { placeholder: '*' })), verdict],
+        content: [
+            accessFields(operations),
+            field(t('Host'), input('host', { placeholder: '*' })),
+            session.takesTokens && field(t('Groups in the token, separated by commas'), input('groups')),
+            verdict,
+        ],
         action: t('Check'),
         async submit(values) {
             const { isAllowed, rule, acl } = await view.ask('acls/check', withPrincipal(values));

@@ -397,4 +397,7 @@ export default {
     'Cancel balancing': 'Ausgleich abbrechen',
     'Quorum': 'Quorum',
     'Voter': 'Stimmberechtigt',
+    'An ACL denies something to a group.': 'Eine ACL verbietet einer Gruppe etwas.',
+    'Some users lack the rights of their groups.': 'Einigen Benutzern fehlen die Rechte ihrer Gruppen.',
+    'Groups in the token, separated by commas': 'Gruppen im Token, durch Kommas getrennt',
 };

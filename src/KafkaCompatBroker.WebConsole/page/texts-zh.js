@@ -375,4 +375,7 @@ export default {
     'Cancel balancing': '取消均衡',
     'Quorum': '仲裁',
     'Voter': '投票节点',
+    'An ACL denies something to a group.': '有 ACL 对用户组设置了拒绝。',
+    'Some users lack the rights of their groups.': '部分用户缺少其用户组的权限。',
+    'Groups in the token, separated by commas': '令牌中的用户组，以逗号分隔',
 };

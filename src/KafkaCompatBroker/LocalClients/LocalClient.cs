@@ -135,6 +135,7 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
 
     // The active controller authorizes the requests that another node forwards to it.
     private static Principal SuperUserOf(LocalNode node) =>
-        node.Config.Resolver.StaticConfigs.GetValueOrDefault("super.users", "").Split(';')[0].Trim().Split(':', 2) is [var type, var name]
+        node.Config.Resolver.StaticConfigs.GetValueOrDefault("super.users", "").Split(';', StringSplitOptions.TrimEntries)
+            .FirstOrDefault(static user => !GroupSet.IsGroup(user))?.Split(':', 2) is [var type, var name]
             ? new(type, name) : Principal.Anonymous;
 }

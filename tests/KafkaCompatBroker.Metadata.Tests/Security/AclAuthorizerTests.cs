@@ -45,14 +45,15 @@ public sealed class AclAuthorizerTests
     public void Hosts_are_texts_or_ranges(string host, string client, bool matches) => Assert.Equal(
         matches,
         Rules.Decide(
-            Index(Acl(host: host)), "User:ann", ClientAddress.Of(IPAddress.Parse(client)), AclOperation.Read, AclResourceType.Topic, "t")
+            Index(Acl(host: host)), new("User:ann"), ClientAddress.Of(IPAddress.Parse(client)), AclOperation.Read,
+            AclResourceType.Topic, "t")
             .IsAllowed);
 
     [Fact]
     public void A_super_user_is_not_denied_and_reasons_are_reported()
     {
         AclIndex acls = Index(Acl(principal: "User:*", operation: AclOperation.All, permission: AclPermission.Deny));
-        Assert.Equal("SuperUser", Rules.Decide(acls, "User:root", Here, AclOperation.Read, AclResourceType.Topic, "t").Reason);
+        Assert.Equal("SuperUser", Rules.Decide(acls, new("User:root"), Here, AclOperation.Read, AclResourceType.Topic, "t").Reason);
         Assert.Equal(
             "MatchingAcl(acl=StandardAcl[resourceType=TOPIC, resourceName=t, patternType=LITERAL, principal=User:*, host=*, operation=ALL, "
             + "permissionType=DENY])",
@@ -95,8 +96,8 @@ public sealed class AclAuthorizerTests
             string user = users[random.Next(2)];
             AclOperation operation = operations[random.Next(3)];
             (bool expected, bool expectedOpen) = Look(all, user, operation, name);
-            Assert.Equal(expected, Rules.Decide(index, user, Here, operation, AclResourceType.Topic, name).IsAllowed);
-            Assert.Equal(expectedOpen, open.Decide(index, user, Here, operation, AclResourceType.Topic, name).IsAllowed);
+            Assert.Equal(expected, Rules.Decide(index, new(user), Here, operation, AclResourceType.Topic, name).IsAllowed);
+            Assert.Equal(expectedOpen, open.Decide(index, new(user), Here, operation, AclResourceType.Topic, name).IsAllowed);
         }
 
         T Pick<T>(T[] from) => from[random.Next(from.Length)];
@@ -114,7 +115,7 @@ public sealed class AclAuthorizerTests
         Assert.False(Somewhere(Acl("t"), Acl("t", operation: AclOperation.Write, permission: AclPermission.Deny)));
 
         static bool Somewhere(params AccessControlEntryRecord[] acls) =>
-            Rules.IsAllowedForAnyResource(Index(acls), "User:ann", Here, AclOperation.Write, AclResourceType.Topic);
+            Rules.IsAllowedForAnyResource(Index(acls), new("User:ann"), Here, AclOperation.Write, AclResourceType.Topic);
     }
 
     /// <summary>Every combination of three ACLs on nested names, against the definition: some topic can be written.</summary>
@@ -134,8 +135,8 @@ public sealed class AclAuthorizerTests
         foreach (AclIndex acls in from first in all from second in all from third in all select Index(first, second, third))
         {
             Assert.Equal(
-                topics.Any(topic => Rules.Decide(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic, topic).IsAllowed),
-                Rules.IsAllowedForAnyResource(acls, "User:ann", Here, AclOperation.Write, AclResourceType.Topic));
+                topics.Any(topic => Rules.Decide(acls, new("User:ann"), Here, AclOperation.Write, AclResourceType.Topic, topic).IsAllowed),
+                Rules.IsAllowedForAnyResource(acls, new("User:ann"), Here, AclOperation.Write, AclResourceType.Topic));
         }
     }
 
@@ -145,7 +146,7 @@ public sealed class AclAuthorizerTests
         AclIndex acls = Index([.. Enumerable.Range(0, 1000).Select(n => Acl($"topic-{n}", id: new Uuid(1, (ulong)n + 1)))]);
         VerdictOf(acls, AclOperation.Read);
         long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int n = 0; n < 100; n++) Rules.Decide(acls, "User:ann", Here, AclOperation.Read, AclResourceType.Topic, "topic-77");
+        for (int n = 0; n < 100; n++) Rules.Decide(acls, new("User:ann"), Here, AclOperation.Read, AclResourceType.Topic, "topic-77");
         Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
     }
 
@@ -162,7 +163,7 @@ public sealed class AclAuthorizerTests
     }
 
     private static AclVerdict VerdictOf(AclIndex acls, AclOperation operation) =>
-        Rules.Decide(acls, "User:ann", Here, operation, AclResourceType.Topic, "t");
+        Rules.Decide(acls, new("User:ann"), Here, operation, AclResourceType.Topic, "t");
 
     private static AclIndex Index(params AccessControlEntryRecord[] acls) =>
         acls.Aggregate(AclIndex.Empty, static (index, acl) => index.Add(acl));

@@ -42,8 +42,8 @@ public sealed class ReferenceTests
         // The reference lacks these formats. Files that Apache Kafka or an earlier release wrote prove them.
         Assert.Equal(
             [
-                "DeletedTopicFile", "ProducerSnapshot", "RemoteLogSegmentMetadataRecord", "RemoteLogSegmentMetadataSnapshotRecord",
-                "RemoteLogSegmentMetadataUpdateRecord", "RemotePartitionDeleteMetadataRecord",
+                "DeletedTopicFile", "PrincipalWithGroups", "ProducerSnapshot", "RemoteLogSegmentMetadataRecord",
+                "RemoteLogSegmentMetadataSnapshotRecord", "RemoteLogSegmentMetadataUpdateRecord", "RemotePartitionDeleteMetadataRecord",
             ],
             ours.Keys.Order(StringComparer.Ordinal));
         Assert.True(compared > 250, $"only {compared} messages compared");

@@ -100,7 +100,7 @@ public sealed class GoldenWireTests
         [
             "DescribeBalance", "AlterBalance", "ReportDisks", "ReportReplicas", "AlterMirrors", "DescribeMirrors", "AppendMirrored",
             "DescribeDeleted", "FetchDeleted", "DescribeFindings", "DescribeStrays", "FlushReplicas", "RemoteLogSegment", "RemotePartition",
-            "DeletedTopicFile",
+            "DeletedTopicFile", "PrincipalWithGroups", "DescribeIdentity",
         ];
         IEnumerable<string> missing =
             from codec in MessageCodec.All

@@ -88,7 +88,7 @@ public sealed class ControllerBalancer
             (engine, view, quorum) =>
             {
                 Decision<AlterBalanceResponse> decision =
-                    new BalanceCommand(engine, view, StateOf(quorum), request, client.Principal.Text)
+                    new BalanceCommand(engine, view, StateOf(quorum), request, client.Principal)
                         .Decide(new DiskReports([.. Reports(), .. given]));
                 return _controller.ExecuteAsync(client, (_, _) => decision, token);
             },

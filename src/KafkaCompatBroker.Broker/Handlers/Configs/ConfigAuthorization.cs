@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Serving;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
@@ -14,14 +15,14 @@ internal static class ConfigAuthorization
     private const sbyte Logger = (sbyte)ConfigResourceType.BrokerLogger;
 
     /// <summary>Splits resources into those that the client may alter and the errors for the others.</summary>
-    /// <remarks>Topic rules restrict users as ACLs do, so changing them needs ALTER on the cluster as well.</remarks>
+    /// <remarks>Topic rules and groups decide what users may do, as ACLs do, so changing them needs ALTER on the cluster too.</remarks>
     public static (T[] Allowed, Refusal[] Refused) SplitAlterable<T>(
         RequestContext context, T[] resources, Func<T, (sbyte Type, string Name)> keyOf, Func<T, IEnumerable<string>> namesOf)
     {
         bool isAtBroker = context.Listener.Kind == ApiListeners.Broker;
         (T[] allowed, T[] refused) = Split(resources, resource => keyOf(resource) is var (type, name)
             && May(context, type == Logger && !isAtBroker ? AclOperation.ClusterAction : AclOperation.AlterConfigs, type, name)
-            && (type != (sbyte)ConfigResourceType.Broker || !namesOf(resource).Any(TopicRules.IsProperty)
+            && (type != (sbyte)ConfigResourceType.Broker || !namesOf(resource).Any(ChangesRights)
                 || context.MayCluster(AclOperation.Alter)));
         HashSet<(sbyte, string)> twice = Duplicates(refused.Select(keyOf));
         return (allowed, refused.Select(keyOf).ToArray(entry => Refuse(entry.Type, entry.Name)));
@@ -47,6 +48,8 @@ internal static class ConfigAuthorization
         ConfigResourceType.Group => ErrorCode.GroupAuthorizationFailed,
         _ => ErrorCode.ClusterAuthorizationFailed,
     };
+
+    private static bool ChangesRights(string property) => TopicRules.IsProperty(property) || AclGroupProperties.IsList(property);
 
     public sealed record Refusal(sbyte Type, string Name, ErrorCode Code, string? Text);
 }

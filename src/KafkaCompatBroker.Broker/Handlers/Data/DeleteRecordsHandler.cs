@@ -51,7 +51,7 @@ public sealed class DeleteRecordsHandler(PartitionHost host, ClusterView cluster
         foreach ((int at, DeleteRecordsRequest.DeleteRecordsTopic topic) in request.Topics.Index())
         {
             List<DeleteRecordsResponse.DeleteRecordsPartitionResult> results = [];
-            string? violation = cluster.TopicRules.CheckDeleteRecords(topic.Name, context.Principal.Text)
+            string? violation = cluster.TopicRules.CheckDeleteRecords(topic.Name, context.Principal)
                 ?? cluster.Image.CopyRefusal(topic.Name);
             if (violation is not null)
             {

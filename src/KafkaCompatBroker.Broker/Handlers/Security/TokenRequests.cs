@@ -7,7 +7,8 @@ namespace KafkaCompatBroker.Broker.Handlers.Security;
 /// <summary>Delegation token requests are allowed only for clients that have authenticated, and not with a token.</summary>
 internal static class TokenRequests
 {
-    public static bool IsAllowed(RequestContext context) => !context.Principal.IsByToken && context.Principal != Principal.Anonymous;
+    public static bool IsAllowed(RequestContext context) =>
+        !context.Principal.IsByToken && context.Principal.Text != Principal.Anonymous.Text;
 
     /// <summary>Parses a principal as it is stored in a token.</summary>
     public static (string Type, string Name) Parse(string principal)

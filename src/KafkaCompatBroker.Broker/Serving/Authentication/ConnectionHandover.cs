@@ -26,7 +26,7 @@ internal static class ConnectionHandover
     {
         var session = (ClientSession)connection.State!;
         if (head is not { Key: ApiKey.Envelope, Version: 0 } || connection.OpenRequests > 0) return false;
-        if (session.Principal.IsByToken || authorizer?.Rules?.IsSuperUser(session.Principal.Text) != true) return false;
+        if (session.Principal.IsByToken || authorizer?.Rules?.IsSuperUserByName(session.Principal) != true) return false;
 
         WireReader reader = new(head.ReadBody(session, out _));
         EnvelopeRequest envelope = EnvelopeRequest.Read(ref reader, head.Version);

@@ -58,6 +58,9 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         Refused,
     }
 
+    /// <summary>Null if the session does not expire.</summary>
+    public long? SessionMsLeft => _endsMs == long.MaxValue ? null : Math.Max(0, _endsMs - NowMs());
+
     private bool IsReauthentication => _firstMechanism is not null;
 
     /// <summary>Inspects a frame before it is dispatched.</summary>
@@ -221,7 +224,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
     private void Respond(
         Connection connection, ClientSession session, ResponseSlot slot, SaslStep step, (short Version, int CorrelationId)? head)
     {
-        if (step.Identity is { } identity && IsReauthentication && new Principal(Principal.UserType, identity.Name) is var other
+        if (step.Identity is { } identity && IsReauthentication && identity.ToPrincipal() is var other
             && other.Text != session.Principal.Text)
         {
             step = SaslStep.Fail(
@@ -262,7 +265,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         }
 
         _endsMs = lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - 1 - nowMs) : long.MaxValue;
-        Principal principal = new(Principal.UserType, identity.Name) { IsByToken = identity.IsByToken };
+        Principal principal = identity.ToPrincipal();
         // The quota cache compares principals by reference, so an equal one is kept.
         if (session.Principal != principal) session.Principal = principal;
         // This comes last: from here on requests are served, perhaps on another thread.

@@ -70,8 +70,8 @@ public sealed class Authorizer
 
         bool allowsUnprotected = string.Equals(
             given.GetValueOrDefault(AllowIfNone, "").Trim(), "true", StringComparison.OrdinalIgnoreCase);
-        return new Authorizer(
-            new AclAuthorizer(superUsers, allowsUnprotected), publisher, initialHighWatermark, loggers.CreateLogger(AuditLogger));
+        AclAuthorizer rules = new(superUsers, allowsUnprotected) { Properties = given };
+        return new Authorizer(rules, publisher, initialHighWatermark, loggers.CreateLogger(AuditLogger));
     }
 
     /// <summary>Authorizes one operation and logs the decision.</summary>
@@ -97,8 +97,8 @@ public sealed class Authorizer
     public bool AllowsAnyResource(RequestContext context, AclOperation operation, AclResourceType type)
     {
         if (_rules is null) return true;
-        bool isAllowed = MayDecide(_rules, context) && _rules.IsAllowedForAnyResource(
-            _publisher!.Image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type);
+        bool isAllowed = MayDecide(_rules, context) && _publisher!.Image is var image && _rules.IsAllowedForAnyResource(
+            image.AclIndex, _rules.IdentityOf(image, context.Principal), context.ClientAddress, operation, type);
         AclVerdict verdict = new(isAllowed, isAllowed ? "MatchingAcl" : "DefaultDeny", null);
         Write(isAllowed ? LogLevel.Debug : LogLevel.Information, context, verdict, operation, type, AclNames.Wildcard, 1);
         return isAllowed;
@@ -113,9 +113,14 @@ public sealed class Authorizer
         return verdict.IsAllowed;
     }
 
+    /// <summary>The ACL of a group that allows an operation; null if anything else decides.</summary>
+    public Acl? FindGroupAcl(RequestContext context, AclOperation operation, AclResourceType type, string name) =>
+        _rules is not null && Decide(_rules, context, operation, type, name) is { IsAllowed: true, Acl: { } acl }
+        && GroupSet.IsGroup(acl.Principal) ? Acl.Of(acl) : null;
+
     private AclVerdict Decide(AclAuthorizer rules, RequestContext context, AclOperation operation, AclResourceType type, string name) =>
-        MayDecide(rules, context)
-            ? rules.Decide(_publisher!.Image.AclIndex, context.Principal.Text, context.ClientAddress, operation, type, name)
+        MayDecide(rules, context) && _publisher!.Image is var image
+            ? rules.Decide(image.AclIndex, rules.IdentityOf(image, context.Principal), context.ClientAddress, operation, type, name)
             : new AclVerdict(false, "AclsNotLoadedYet", null);
 
     /// <summary>
@@ -125,7 +130,7 @@ public sealed class Authorizer
     private bool MayDecide(AclAuthorizer rules, RequestContext context)
     {
         if (!_hasCaughtUp && _publisher!.Image.Offset + 1 >= _initialHighWatermark!()) _hasCaughtUp = true;
-        return _hasCaughtUp || rules.IsSuperUser(context.Principal.Text);
+        return _hasCaughtUp || rules.IsSuperUserByName(context.Principal);
     }
 
     private void Write(
