@@ -47,9 +47,19 @@ public sealed record ConsoleConfig(ConsoleMode Mode, string? Listener, IReadOnly
         "http.on.kafka.listeners", Flag, "Serve HTTP on the broker's plaintext listeners too, for setups that publish only port 9092")
     { Default = "false" };
 
-    public static IReadOnlyList<AddedProperty> Properties { get; } = [Tls, Sharing, ModeProperty, ListenerProperty, HostsProperty];
+    public static IReadOnlyList<AddedProperty> Properties { get; } =
+        [Tls, Sharing, ModeProperty, ListenerProperty, HostsProperty, .. SignOnConfig.Properties];
 
-    internal static ConsoleConfig Read(IReadOnlyDictionary<string, string> properties) => new(
-        ModeProperty.Read(properties), ListenerProperty.Read(properties), HostsProperty.Read(properties) ?? [], Sharing.Read(properties),
-        Tls.Read(properties));
+    /// <summary>Null if single sign-on is off.</summary>
+    public SignOnConfig? SignOn { get; init; }
+
+    internal static ConsoleConfig Read(IReadOnlyDictionary<string, string> properties)
+    {
+        string[] hosts = HostsProperty.Read(properties) ?? [];
+        if (SignOnConfig.UrlProperty.Read(properties) is { } url) hosts = [.. hosts, url.IdnHost];
+        return new(ModeProperty.Read(properties), ListenerProperty.Read(properties), hosts, Sharing.Read(properties), Tls.Read(properties))
+        {
+            SignOn = SignOnConfig.Read(properties),
+        };
+    }
 }

@@ -16,6 +16,7 @@ using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.RegistryClient;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole;
 using KafkaCompatBroker.WebConsole.Access;
@@ -93,9 +94,10 @@ internal sealed class NodeFacade(
     public NodeService CreateService(NodeRegistry? registry)
     {
         ConsoleRoutes? routes = null;
+        ConsoleIssuer? issuer = ConsoleIssuer.From(Config, reason => NodeLog.ProtectionRefused(Logger, reason));
         return NodeService.Of("console", static () => { }, () => routes?.Dispose()) with
         {
-            CreateRoutes = () => (routes = new(this, registry)).CreateRoutes(),
+            CreateRoutes = () => (routes = new(this, registry, issuer)).CreateRoutes(),
         };
     }
 

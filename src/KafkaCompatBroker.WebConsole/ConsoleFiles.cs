@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Net;
 using KafkaCompatBroker.Http;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -9,6 +10,17 @@ internal static class ConsoleFiles
     // Without a policy of trusted types no script can make markup of text: what users have named or sent stays text.
     private const string Policy = "Content-Security-Policy: default-src 'self'; base-uri 'none'; form-action 'none'; "
         + "frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'";
+
+    /// <summary>A page without scripts in the folder of the API. Its address may have a code, which no other site must learn.</summary>
+    public static HttpResponse Page(HttpStatusCode status, string markup, params string[] headers)
+    {
+        const string Head = """
+            <!DOCTYPE html><html lang="en"><meta name="viewport" content="width=device-width"><title>Broker console</title>
+            <link rel="icon" href="../icon.svg"><link rel="stylesheet" href="../style.css">
+            """;
+        HttpResponse page = HttpResponse.Of((int)status, Head + markup, "text/html; charset=utf-8");
+        return page with { Headers = [Policy, "Referrer-Policy: no-referrer", .. headers] };
+    }
 
     public static HttpResponse Find(string name)
     {

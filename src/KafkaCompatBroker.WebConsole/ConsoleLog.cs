@@ -17,4 +17,10 @@ internal static partial class ConsoleLog
 
     [LoggerMessage(653, LogLevel.Information, "{Principal} from {Host} made a change in the console: {Call} {Subject}")]
     public static partial void ChangedByConsole(ILogger logger, string principal, IPAddress host, string call, string subject);
+
+    [LoggerMessage(654, LogLevel.Warning, "The console could not refresh the token of {Principal}, and retries until it expires: {Cause}")]
+    public static partial void RefreshFailed(ILogger logger, string principal, string cause);
+
+    [LoggerMessage(655, LogLevel.Information, "The log-in of {Principal} to the console has ended: {Cause}")]
+    public static partial void SignOnEnded(ILogger logger, string principal, string cause);
 }

@@ -6,10 +6,10 @@ using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Schemas;
+using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Access;
 using KafkaCompatBroker.WebConsole.Api;
-using KafkaCompatBroker.WebConsole.Cluster;
 using KafkaCompatBroker.WebConsole.Subjects;
 
 namespace KafkaCompatBroker.WebConsole;
@@ -18,23 +18,22 @@ namespace KafkaCompatBroker.WebConsole;
 /// The routes of the console: its files, and the API calls that the user may make. Files, log-ins and the calls of anonymous users on other
 /// machines each have a small budget of their own, so none of them delays a user who has logged in.
 /// </summary>
-internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry) : IDisposable
+internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry, ConsoleIssuer? issuer) : IDisposable
 {
     private const string ApiTemplate = "/console/api/{*call}";
 
     // The arguments of a change that go to the log: what it was about, never a password or a record.
     private static readonly string[] SubjectNames = ["principal", "type", "name", "topic", "group", "user", "subject"];
 
-    private readonly ConsoleSessions _sessions = new(node);
+    private readonly ConsoleSessions _sessions = new(node, issuer?.Listener);
+    private readonly ConsoleCookies _cookies = new(node);
     private readonly ConsoleRegistry _registry = new(node, ownRegistry);
 
     private ConsoleConfig Config => node.Config.Observation.Console;
 
-    // Browsers keep cookies by host, not by port, and several nodes may share a machine.
-    private string CookieName => $"kafka-console-{Uri.EscapeDataString(node.ClusterId)}-{node.Config.NodeId}";
-
     public HttpRoute[] CreateRoutes() => Config.Mode == ConsoleMode.Off ? [] :
     [
+        .. issuer is null ? [] : RoutesOf(new(node, issuer, _sessions)),
         new("POST", ApiTemplate, new RequestQueue(4, 0.1, node.Time), RespondAsync) { When = IsLogIn },
         new("GET POST", ApiTemplate, new RequestQueue(64, null, node.Time), RespondAsync) { When = IsTrusted },
         new("GET POST", ApiTemplate, new RequestQueue(8, 0.25, node.Time), RespondAsync),
@@ -68,13 +67,34 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
 
     // Only chooses the queue. What the user may do is decided for each call.
     private bool IsTrusted(HttpRequest request) => Config.Mode == ConsoleMode.Full || request.ClientCertificate is not null
-        || RequestOrigin.IsThisMachine(request) || _sessions.IsLoggedIn(KeyOf(request));
+        || RequestOrigin.IsThisMachine(request) || _sessions.IsLoggedIn(_cookies.SessionOf(request));
 
-    private async Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation)
+    // They have a queue of their own, so that a slow issuer delays no other log-in.
+    private HttpRoute[] RoutesOf(SignOnCalls signOn)
+    {
+        RequestQueue queue = new(8, 0.1, node.Time);
+        return
+        [
+            new("POST", "/console/api/sign-on", queue, (request, _) => OrRefusalAsync(BeginAsync(request))),
+            new("GET", "/console/api/callback", queue, (request, _) => signOn.FinishAsync(request)),
+        ];
+
+        async Task<HttpResponse> BeginAsync(HttpRequest request)
+        {
+            RequestOrigin.Check(request, node.Config);
+            (string address, string cookie) = await signOn.BeginAsync(request).WithoutHostPool();
+            return Json(new() { ["address"] = address }) with { Headers = [cookie] };
+        }
+    }
+
+    private Task<HttpResponse> RespondAsync(HttpRequest request, CancellationToken cancellation) =>
+        OrRefusalAsync(CallAsync(request.PathParameters["call"], request, cancellation));
+
+    private static async Task<HttpResponse> OrRefusalAsync(Task<HttpResponse> call)
     {
         try
         {
-            return await CallAsync(request.PathParameters["call"], request, cancellation).WithoutHostPool();
+            return await call.WithoutHostPool();
         }
         catch (Exception cause) when (cause is RefusedCallException or WorkBudgetException || RequestFailures.IsNoResponse(cause))
         {
@@ -95,7 +115,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         ConsoleListener access = _sessions.FindListener();
         bool mayChange = Config.Mode == ConsoleMode.Full
             || (Config.Mode == ConsoleMode.Auto && (access.AuthenticatesUsers || RequestOrigin.IsThisMachine(request)));
-        Caller caller = new(KeyOf(request), request);
+        Caller caller = new(_cookies.SessionOf(request), request);
         switch (name)
         {
             case "login" when request.Method == "POST":
@@ -162,8 +182,12 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
     private async Task<JsonObject> DescribeAsync(ConsoleListener access, Caller caller, bool mayChange)
     {
         JsonObject response = new() { ["takesPasswords"] = access.TakesPasswords, ["takesTokens"] = access.TakesTokens };
+        if (issuer is not null) response["signOnAt"] = issuer.Config.Url.AbsoluteUri;
         if (_sessions.Find(caller) is not { } session) return response;
         response["user"] = session.Principal.Name;
+        Identity client = GroupLists.None.Update(node.Config.Resolver.StaticConfigs, node.Image).IdentityOf(session.Principal);
+        response["groups"] = client.OfToken.Names.Union(client.OfLists.Names).ToJson(static name => name);
+        response["groupsProblem"] = session.Principal.GroupsProblem;
         response["isKnown"] = access.AuthenticatesUsers;
         response["cluster"] = node.ClusterId;
         response["node"] = node.Config.NodeId;
@@ -181,14 +205,10 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         return response;
     }
 
-    private string? KeyOf(HttpRequest request) => request.Header("Cookie")?.Split(';', StringSplitOptions.TrimEntries)
-        .Select(static cookie => cookie.Split('=', 2)).FirstOrDefault(pair => pair[0] == CookieName)?.ElementAtOrDefault(1);
-
     private HttpResponse WithCookie(HttpRequest request, string? key)
     {
-        long seconds = key is null ? 0 : ConsoleSession.LifetimeMs / 1000;
-        string secure = request.Header("Origin")?.StartsWith("https:", StringComparison.Ordinal) ?? Config.HasTls ? "; Secure" : "";
-        return Json([]) with { Headers = [$"Set-Cookie: {CookieName}={key}; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}"] };
+        bool isSecure = request.Header("Origin")?.StartsWith("https:", StringComparison.Ordinal) ?? Config.HasTls;
+        return Json([]) with { Headers = [_cookies.SetSession(key, isSecure)] };
     }
 
     private static HttpResponse Json(JsonObject body, HttpStatusCode status = HttpStatusCode.OK) =>

@@ -202,7 +202,7 @@ public sealed class ConsoleAccessTests
                 "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub=\"node\";"));
         using Browser browser = new(broker);
         Assert.Equal(401, await browser.StatusAsync("login", new { token = "nonsense" }));
-        Assert.Equal(400, await browser.StatusAsync("login", new { token = new string('x', 17_000) }));
+        Assert.Equal(400, await browser.StatusAsync("login", new { token = new string('x', 600_000) }));
         string groups = new('g', 12_000);
         var unsigned = new { token = $"{Part(new { alg = "none" })}.{Part(new { sub = "ann", exp = 9e9, groups })}." };
         using Browser remote = new(broker);

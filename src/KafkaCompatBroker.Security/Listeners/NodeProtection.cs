@@ -8,6 +8,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Security.Tls;
 
 namespace KafkaCompatBroker.Security.Listeners;
@@ -138,6 +139,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             Try(() => RequireWayToAuthenticate(sasl.OfType<SaslListener>(), _made.GetValueOrDefault(HttpListener)));
         }
 
+        Try(() => ConsoleIssuer.From(config, warn)?.WarnIfUnusable(warn));
         if (config.IsBroker) Try(() => ForBrokerConnections());
         Try(() => ForControllerConnections());
         return [.. problems.Distinct(StringComparer.Ordinal)];

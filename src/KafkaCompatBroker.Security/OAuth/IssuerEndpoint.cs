@@ -8,7 +8,7 @@ using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
 
-/// <summary>An issuer's JWKS or token endpoint: a file, or an HTTP URL that uses the ssl.* options of the login module.</summary>
+/// <summary>An endpoint of an issuer: a file, or an HTTP URL that uses the ssl.* options of the login module.</summary>
 internal sealed class IssuerEndpoint
 {
     // Key sets and tokens are a few thousand bytes long.
@@ -23,13 +23,13 @@ internal sealed class IssuerEndpoint
 
     /// <exception cref="BrokerConfigException">The property is not a valid URL.</exception>
     public IssuerEndpoint(ListenerProperties properties, string property, JaasModule? module, Action<string> warn)
+        : this(properties, property, AllowedUrl(properties, property), module, warn)
     {
-        string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
-        if (properties.SystemProperty(JavaOptions.AllowedOAuthUrls)?.Split(',', StringSplitOptions.TrimEntries).Contains(text) == false)
-        {
-            throw new BrokerConfigException($"{property}: the URL is not among those of -D{JavaOptions.AllowedOAuthUrls}.");
-        }
+    }
 
+    /// <summary>For a URL that is no property of Kafka's, such as one in the issuer's discovery document.</summary>
+    public IssuerEndpoint(ListenerProperties properties, string property, string text, JaasModule? module, Action<string> warn)
+    {
         // Java writes file:/path, which .NET does not accept as a URL.
         if (text.StartsWith("file:/", StringComparison.Ordinal)) text = "file:///" + text["file:".Length..].TrimStart('/');
         _address = Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" or "file"
@@ -56,6 +56,9 @@ internal sealed class IssuerEndpoint
     /// <summary>The value of the Accept header.</summary>
     public string AcceptedTypes { private get; init; } = "application/json";
 
+    /// <summary>What the request contains and no message may repeat. Some issuers quote the token that they refuse.</summary>
+    public IReadOnlyList<string> Secrets { private get; init; } = [];
+
     /// <summary>The initial backoff after a retriable failure; it doubles with each retry.</summary>
     public required long BackoffMs { private get; init; }
 
@@ -81,21 +84,24 @@ internal sealed class IssuerEndpoint
         using HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
         for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
         {
+            string? error = null;
             try
             {
                 using HttpRequestMessage request = new(HttpMethod.Get, _address) { Headers = { { "Accept", AcceptedTypes } } };
                 fill?.Invoke(request);
                 using HttpResponseMessage response = await client.SendAsync(request).WithoutHostPool();
                 byte[] body = await response.Content.ReadAsByteArrayAsync().WithoutHostPool();
-                return response.IsSuccessStatusCode ? System.Text.Encoding.UTF8.GetString(body) : throw new HttpRequestException(
-                    $"the response has the status {(int)response.StatusCode} ({response.StatusCode}){ErrorIn(body)}", inner: null,
-                    response.StatusCode);
+                if (response.IsSuccessStatusCode) return System.Text.Encoding.UTF8.GetString(body);
+                (error, string details) = ErrorIn(body);
+                throw new HttpRequestException(
+                    $"the response has the status {(int)response.StatusCode} ({response.StatusCode}){details}", null, response.StatusCode);
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
                 if (distrust is not null || pauseMs > leftMs || !IsRetriable(cause))
                 {
-                    throw new IOException(distrust ?? cause.Message, cause);
+                    throw error is null || IsRetriable(cause)
+                        ? new IOException(distrust ?? cause.Message, cause) : new IssuerRefusedException(error, cause.Message);
                 }
             }
 
@@ -103,20 +109,30 @@ internal sealed class IssuerEndpoint
         }
     }
 
+    private static string AllowedUrl(ListenerProperties properties, string property)
+    {
+        string text = properties.Text(property, SaslMechanisms.OAuth)?.Trim() ?? "";
+        return properties.SystemProperty(JavaOptions.AllowedOAuthUrls)?.Split(',', StringSplitOptions.TrimEntries).Contains(text) != false
+            ? text : throw new BrokerConfigException($"{property}: the URL is not among those of -D{JavaOptions.AllowedOAuthUrls}.");
+    }
+
     // Only the fields of RFC 6749, 5.2: an error page may repeat the request with its secret.
-    private static string ErrorIn(byte[] body)
+    private (string? Error, string Details) ErrorIn(byte[] body)
     {
         try
         {
             JsonElement fields = JsonText.ObjectOf(body);
             string?[] parts = [fields.Text("error"), fields.Text("error_description")];
-            return string.Concat(parts.OfType<string>().Select(static part => $": {JsonText.Printable(part)}"));
+            return (parts[0], string.Concat(parts.OfType<string>().Select(part => $": {JsonText.Printable(Redact(part))}")));
         }
         catch (FormatException)
         {
-            return "";
+            return (null, "");
         }
     }
+
+    private string Redact(string text) =>
+        Secrets.Aggregate(text, static (rest, secret) => rest.Replace(secret, "[hidden]", StringComparison.Ordinal));
 
     // A timeout is not retried, because it has already taken long enough.
     private static bool IsRetriable(Exception failure) =>

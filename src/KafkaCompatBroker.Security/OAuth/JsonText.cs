@@ -27,7 +27,7 @@ public static class JsonText
     }
 
     /// <summary>A text from outside as part of a message: one line of bounded length.</summary>
-    internal static string Printable(string text)
+    public static string Printable(string text)
     {
         const int LengthMax = 500;
         string line = string.Concat(text.Take(LengthMax).Select(static letter => char.IsControl(letter) ? ' ' : letter));

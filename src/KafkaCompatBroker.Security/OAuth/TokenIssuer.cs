@@ -13,8 +13,8 @@ internal sealed class TokenIssuer(JwtRules rules, IssuerKeys? keys, TimeProvider
 {
     private const string Mechanism = SaslMechanisms.OAuth;
     private const string KeysProperty = "sasl.oauthbearer.jwks.endpoint.url";
-    private const string IssuerProperty = "sasl.oauthbearer.expected.issuer";
-    private const string AudienceProperty = "sasl.oauthbearer.expected.audience";
+    public const string IssuerProperty = "sasl.oauthbearer.expected.issuer";
+    public const string AudienceProperty = "sasl.oauthbearer.expected.audience";
     private const string AnyIssuer = "sasl.oauthbearer.allow.unverified.issuer";
     private const string AnyAudience = "sasl.oauthbearer.allow.unverified.audience";
     private const string Validator = "OAuthBearerValidatorCallbackHandler";

@@ -46,7 +46,7 @@ internal sealed class ConsoleListener
     /// secured listeners it is meant for brokers and protected by the network.
     /// </summary>
     /// <exception cref="RefusedCallException">There is none for the console.</exception>
-    public static ListenerIdentity Choose(IConsoleNode node)
+    public static ListenerIdentity Choose(IConsoleNode node, string? signOnListener = null)
     {
         IReadOnlyDictionary<string, IPEndPoint> open = node.Endpoints;
         // The inter-broker listener comes last: people have their accounts on the others, but only it surely reaches all brokers.
@@ -56,7 +56,7 @@ internal sealed class ConsoleListener
                 .Where(static listener => listener.Sasl is null || Offers(listener, static name => name != SaslMechanisms.Kerberos))
                 .OrderBy(listener => (listener.Name == node.Config.InterBrokerListener, listener.Name)),
         ];
-        if (node.Config.Observation.Console.Listener is { } named)
+        if ((signOnListener ?? node.Config.Observation.Console.Listener) is { } named)
         {
             if (node.Https is { } https && https.Name == named)
             {

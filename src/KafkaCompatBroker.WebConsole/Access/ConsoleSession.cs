@@ -1,5 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
@@ -13,8 +16,12 @@ internal sealed class ConsoleSession : IDisposable
     public const long LifetimeMs = 8 * 60 * 60 * 1000;
 
     private readonly IConsoleNode _node;
+    private readonly ConsoleListener _access;
     private readonly long _endsAtMs;
+    private readonly Lock _lock = new();
+    private readonly CancellationTokenSource _ending = new();
     private volatile Login? _login;
+    private long _tokenEndsAtMs = long.MaxValue;
 
     /// <param name="node">The node that serves the console.</param>
     /// <param name="access">The listener that its connections use.</param>
@@ -24,22 +31,24 @@ internal sealed class ConsoleSession : IDisposable
     public ConsoleSession(IConsoleNode node, ConsoleListener access, Principal principal, IPAddress? host, Login? login = null)
     {
         _node = node;
+        _access = access;
         _login = login;
+        Ended = _ending.Token;
         UsedAtMs = node.MonotonicMs;
         _endsAtMs = login is null ? long.MaxValue : UsedAtMs + LifetimeMs;
-        Principal = principal;
         Host = host;
-        Link = host is null ? access.Connect(login?.NewClient) : access.Introduce(principal, host);
-        Cache = new OverviewCache(Link, node);
+        Connect(principal);
     }
 
-    public Principal Principal { get; }
+    public Principal Principal { get; private set; }
 
     public IPAddress? Host { get; }
 
-    public ClusterLink Link { get; }
+    public ClusterLink Link { get; private set; }
 
-    public OverviewCache Cache { get; }
+    public OverviewCache Cache { get; private set; }
+
+    public CancellationToken Ended { get; }
 
     /// <summary>Lets one call at a time search records, so a user takes one processor at most.</summary>
     public SemaphoreSlim ReadingTurn { get; } = new(1, 1);
@@ -49,12 +58,47 @@ internal sealed class ConsoleSession : IDisposable
     /// <summary>Whether it has expired, or the listener no longer accepts its credentials.</summary>
     public bool HasEnded()
     {
-        if (_node.MonotonicMs >= _endsAtMs) return true;
-        if (_login is not { } login) return false;
-        if (login.Renew(_node.NowMs) is not { } renewed) return true;
-        _login = renewed;
-        return false;
+        lock (_lock)
+        {
+            if (_node.MonotonicMs >= _endsAtMs || _node.NowMs >= _tokenEndsAtMs) return true;
+            if (_login is not { } login) return false;
+            if (login.Renew(_node.NowMs) is not { } renewed) return true;
+            _login = renewed;
+            return false;
+        }
     }
 
-    public void Dispose() => Link.Dispose();
+    /// <summary>Takes the next token of the same user. With other groups, nothing that the old ones allowed is used again.</summary>
+    public void Continue(Login login, long tokenEndsAtMs)
+    {
+        lock (_lock)
+        {
+            _login = login;
+            _tokenEndsAtMs = tokenEndsAtMs;
+            if (Ended.IsCancellationRequested || login.Principal == Principal) return;
+            _ = CloseAfterCallsAsync(Link);
+            Connect(login.Principal);
+        }
+    }
+
+    public void Dispose()
+    {
+        _ending.Cancel();
+        _ending.Dispose();
+        lock (_lock) Link.Dispose();
+    }
+
+    [MemberNotNull(nameof(Principal), nameof(Link), nameof(Cache))]
+    private void Connect(Principal principal)
+    {
+        Principal = principal;
+        Link = Host is null ? _access.Connect(_login is null ? null : () => _login.NewClient()) : _access.Introduce(principal, Host);
+        Cache = new OverviewCache(Link, _node);
+    }
+
+    private async Task CloseAfterCallsAsync(ClusterLink link)
+    {
+        await Task.Delay(HttpLimits.RequestTimeout, _node.Time, Ended).SuppressThrowing();
+        link.Dispose();
+    }
 }

@@ -3,20 +3,22 @@ using System.Net;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
+using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
 namespace KafkaCompatBroker.WebConsole.Access;
 
 /// <summary>The sessions of the console. Without sessions there is no timer, no connection and no history. Thread-safe.</summary>
-internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
+/// <param name="signOnListener">The listener that accepts the tokens of single sign-on; null without it.</param>
+internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener) : IDisposable
 {
     // Each has a connection to every broker and a snapshot of the cluster.
     private const int SessionsMax = 64;
     private const int KeyLength = 64;
 
-    // In characters. A token of Entra ID with 200 groups has about 11,000.
-    private const int TokenLengthMax = 16 * 1024;
+    // In characters. The listener has limits of its own, and logs why it refuses a token.
+    private const int TokenLengthMax = 512 * 1024;
 
     private readonly Lock _lock = new();
 
@@ -41,7 +43,7 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
                 throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "This broker is starting or stopping.");
             }
 
-            ListenerIdentity listener = ConsoleListener.Choose(node);
+            ListenerIdentity listener = ConsoleListener.Choose(node, signOnListener);
             if (_access is not null && _access.Listener == listener) return _access;
             EndAll();
             return _access = new ConsoleListener(node, listener);
@@ -90,16 +92,34 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
         Login login = await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, cancellation)
             .WithoutHostPool()
             ?? throw new RefusedCallException(HttpStatusCode.Unauthorized, "The cluster does not accept these credentials.");
-        string key = RandomNumberGenerator.GetHexString(KeyLength);
-        lock (_lock)
+        return Begin(access, login, caller).Key;
+    }
+
+    /// <summary>The same for tokens that came from the issuer. Their user may see why they are refused.</summary>
+    public async Task<string> SignOnAsync(IssuerClient issuer, IssuedTokens first, Caller caller)
+    {
+        ConsoleListener access = FindListener();
+        Login login = await CheckAsync(first).WithoutHostPool();
+        (string key, ConsoleSession session) = Begin(access, login, caller);
+        session.Continue(login, first.EndsAtMs);
+        _ = RefreshAsync();
+        return key;
+
+        async Task<Login> CheckAsync(IssuedTokens tokens)
         {
-            // The node may have stopped meanwhile, too.
-            if (FindListener() != access) throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
-            Add(key, new(node, access, login.Principal, HostOf(login.Principal, caller, access), login));
+            string? reason = null;
+            Credentials credentials = Credentials.OfToken(tokens.Access) with { Refused = cause => reason = cause };
+            return await node.Authenticator.LogInAsync(HttpService.Console, caller.Request, credentials, access.Listener, default)
+                .WithoutHostPool() ?? throw new RefusedCallException(
+                    HttpStatusCode.Unauthorized, $"The cluster does not accept the issuer's access token: {reason}");
         }
 
-        ConsoleLog.ConsoleLogIn(node.Logger, login.Principal.Text, caller.Address);
-        return key;
+        async Task RefreshAsync()
+        {
+            if (await new SessionRefresh(node, issuer, session, CheckAsync).RunAsync(first).WithoutHostPool() is not { } cause) return;
+            ConsoleLog.SignOnEnded(node.Logger, session.Principal.Text, cause);
+            End(key);
+        }
     }
 
     public void End(string? key)
@@ -116,6 +136,21 @@ internal sealed class ConsoleSessions(IConsoleNode node) : IDisposable
     public void Dispose()
     {
         lock (_lock) EndAll();
+    }
+
+    private (string Key, ConsoleSession Session) Begin(ConsoleListener access, Login login, Caller caller)
+    {
+        string key = RandomNumberGenerator.GetHexString(KeyLength);
+        ConsoleSession session;
+        lock (_lock)
+        {
+            // The node may have stopped meanwhile, too.
+            if (FindListener() != access) throw new RefusedCallException(HttpStatusCode.Unauthorized, "The listeners changed. Try again.");
+            Add(key, session = new(node, access, login.Principal, HostOf(login.Principal, caller, access), login));
+        }
+
+        ConsoleLog.ConsoleLogIn(node.Logger, login.Principal.Text, caller.Address);
+        return (key, session);
     }
 
     private void EndAll() => _sessions.Keys.ToList().ForEach(End);

@@ -14,6 +14,9 @@ internal sealed record Credentials(string? ClaimedUser, params Func<ISaslClient>
 {
     public bool IsToken { get; private init; }
 
+    /// <summary>Gets the cause of a refusal, which is otherwise only for the operator.</summary>
+    public Action<string>? Refused { get; init; }
+
     public static Credentials OfPassword(string user, string password) => new(
         user,
         () => new ScramClient(ScramHash.Sha512, user, password, NodeSecurity.NewNonce()),

@@ -145,6 +145,7 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     {
         string cause = causes.Count == 0 ? "the credentials are not accepted" : string.Join("; ", causes.Distinct());
         ConsoleLog.AuthenticationFailed(node.Logger, host, service.Place, cause);
+        credentials.Refused?.Invoke(cause);
         Principal? claimed = credentials.ClaimedUser is { } name ? new(Principal.UserType, name) : null;
         node.AuditAuthentication(service, host, claimed, cause);
         return Task.Delay(listeners.Select(static listener => listener.Sasl!.FailureDelay).DefaultIfEmpty().Max(), node.Time);

@@ -1,6 +1,6 @@
 // The bar above every page.
 import { call, forgetSession, hasLogIn, session } from './api.js';
-import { address, badge, button, h, patch, tabs, toast } from './dom.js';
+import { address, badge, button, h, notice, patch, tabs, toast } from './dom.js';
 import { localZone } from './format.js';
 import { closeButton, field, openDialog, openForm, select } from './forms.js';
 import { prefer, preferences } from './preferences.js';
@@ -23,12 +23,18 @@ export function showFrame(current) {
         tabs(t('Broker console'), Object.entries(sections).map(([name, text]) => [text, address(name), name === current]), 'grow'),
         !session.mayChange && button(badge(t('Read-only'), 'warn'), explainReadOnly, 'quiet'),
         button(t('Preferences'), editPreferences, 'quiet.faint'),
-        session.isKnown && badge(session.user, 'accent'),
+        session.isKnown && button(badge(session.user, 'accent'), showUser, 'quiet'),
         hasLogIn() && button(t('Log out'), logOut, 'quiet.faint'),
     ]);
 }
 
 const logOut = () => call('logout').then(forgetSession, error => toast(error.message));
+
+const showUser = () => call('session').then(({ user, groups, groupsProblem }) => !user ? forgetSession() : openDialog(`User:${user}`, [
+    groups.length === 0 ? h('p', t('You are in no group.')) : h('ul', groups.map(name => h('li', h('code', `Group:${name}`)))),
+    groupsProblem && notice('warn', `The token ${groupsProblem}.`),
+    h('div.row.actions', closeButton(t('Close'))),
+]), error => toast(error.message));
 
 const explainReadOnly = () => openDialog(t('Read-only'), [
     h('p', t('Without a log-in, changes are possible only on the broker’s own machine; with console.mode=read, nowhere.')),

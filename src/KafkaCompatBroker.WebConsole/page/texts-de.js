@@ -400,4 +400,7 @@ export default {
     'An ACL denies something to a group.': 'Eine ACL verbietet einer Gruppe etwas.',
     'Some users lack the rights of their groups.': 'Einigen Benutzern fehlen die Rechte ihrer Gruppen.',
     'Groups in the token, separated by commas': 'Gruppen im Token, durch Kommas getrennt',
+    'You are in no group.': 'Sie sind in keiner Gruppe.',
+    'Log in with single sign-on': 'Mit Single Sign-on anmelden',
+    'Single sign-on is at {0}': 'Single Sign-on gibt es unter {0}',
 };

@@ -378,4 +378,7 @@ export default {
     'An ACL denies something to a group.': '有 ACL 对用户组设置了拒绝。',
     'Some users lack the rights of their groups.': '部分用户缺少其用户组的权限。',
     'Groups in the token, separated by commas': '令牌中的用户组，以逗号分隔',
+    'You are in no group.': '您不属于任何用户组。',
+    'Log in with single sign-on': '使用单点登录',
+    'Single sign-on is at {0}': '单点登录地址为 {0}',
 };

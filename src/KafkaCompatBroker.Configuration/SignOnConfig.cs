@@ -1,0 +1,91 @@
+using System.Net;
+using static KafkaCompatBroker.Configuration.PropertyValues;
+
+namespace KafkaCompatBroker.Configuration;
+
+/// <summary>The properties of single sign-on at the console. It is no record, because a record's text would show the secret.</summary>
+public sealed class SignOnConfig
+{
+    public const string DefaultScope = "openid offline_access";
+
+    public static readonly AddedProperty<Uri?> UrlProperty = new(
+        "console.url", ParseUrl, "The console's address in browsers, such as `https://kafka.example.com/console/`. It needs HTTPS, except "
+        + "on loopback. Its host counts as one of `console.hosts`");
+
+    public static readonly AddedProperty<string?> ClientIdProperty = new(
+        "console.oidc.client.id", static text => text,
+        "Turns on [single sign-on](../how-to/company-identity.md), with the expected issuer of the console's listener");
+
+    private static readonly AddedProperty<string?> SecretProperty = new(
+        "console.oidc.client.secret", static text => text, "Without it, the console is a public client")
+    { IsSensitive = true };
+
+    private static readonly AddedProperty<string> ScopeProperty = new(
+        "console.oidc.scope", static text => text, "The scopes to request, separated by blanks")
+    { Default = DefaultScope };
+
+    private static readonly AddedProperty<Dictionary<string, string>?> ParametersProperty = new(
+        "console.oidc.parameters", ParseParameters, "Further parameters of the request, as in a URL: `audience=kafka&prompt=consent`");
+
+    private static readonly string[] OwnParameters =
+    [
+        "client_id", "client_secret", "redirect_uri", "response_type", "response_mode", "scope", "state", "code_challenge",
+        "code_challenge_method",
+    ];
+
+    public static IReadOnlyList<AddedProperty> Properties { get; } =
+        [UrlProperty, ClientIdProperty, SecretProperty, ScopeProperty, ParametersProperty];
+
+    /// <summary>It ends with a slash.</summary>
+    public required Uri Url { get; init; }
+
+    public required string ClientId { get; init; }
+
+    public required string? Secret { get; init; }
+
+    public required string Scope { get; init; }
+
+    public required IReadOnlyDictionary<string, string> Parameters { get; init; }
+
+    /// <exception cref="FormatException">They are malformed, or one would replace a parameter on which the log-in depends.</exception>
+    public static Dictionary<string, string> ParseParameters(string text)
+    {
+        Dictionary<string, string> parameters = [];
+        foreach (string pair in text.Split('&', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (pair.Split('=') is not [{ Length: > 0 } name, var value] || !parameters.TryAdd(name, WebUtility.UrlDecode(value)))
+            {
+                throw Expected("NAME=VALUE&NAME=VALUE, each name once, and the values encoded as in a URL");
+            }
+
+            if (OwnParameters.Contains(name)) throw new FormatException($"{name} cannot be set here.");
+        }
+
+        return parameters;
+    }
+
+    /// <summary>Null if sign-on is off.</summary>
+    internal static SignOnConfig? Read(IReadOnlyDictionary<string, string> properties)
+    {
+        if (ClientIdProperty.Read(properties) is not { } id)
+        {
+            AddedProperty? lone = Properties.Except([UrlProperty])
+                .FirstOrDefault(property => !string.IsNullOrWhiteSpace(properties.GetValueOrDefault(property.Name)));
+            return lone is null ? null : throw new BrokerConfigException($"{lone} needs {ClientIdProperty}.");
+        }
+
+        return new()
+        {
+            Url = UrlProperty.Read(properties)
+                ?? throw new BrokerConfigException($"{ClientIdProperty} needs {UrlProperty}, to which the issuer sends browsers back."),
+            ClientId = id,
+            Secret = SecretProperty.Read(properties),
+            Scope = ScopeProperty.Read(properties),
+            Parameters = ParametersProperty.Read(properties) ?? [],
+        };
+    }
+
+    private static Uri ParseUrl(string text) => Uri.TryCreate(text.TrimEnd('/') + "/", UriKind.Absolute, out Uri? url)
+        && url is { UserInfo: "", Query: "", Fragment: "" } and ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true })
+            ? url : throw Expected("an address such as https://kafka.example.com/console/; only one on loopback may do without HTTPS");
+}
