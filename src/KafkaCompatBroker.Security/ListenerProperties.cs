@@ -23,7 +23,7 @@ public sealed class ListenerProperties(string listener, ConfigResolver resolver,
     /// <summary>The same properties without dynamic configs.</summary>
     public ListenerProperties OfFile => new(Listener, resolver);
 
-    private bool IsClient => Listener.Length == 0;
+    internal bool IsClient => Listener.Length == 0;
 
     private string JaasContext => IsClient ? "KafkaClient" : "KafkaServer";
 

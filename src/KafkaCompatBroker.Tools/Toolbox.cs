@@ -90,6 +90,8 @@ public static class Toolbox
         "replica-verification" => ReplicaVerificationTool.Run,
         "metadata-shell" => MetadataShellTool.Run,
         "doctor" => DoctorTool.Run,
+        "login" => LoginTool.Run,
+        "whoami" => WhoAmITool.Run,
         "nodes" => NodesTool.Run,
         "balance" => BalanceTool.Run,
         "backup" => BackupTool.Run,

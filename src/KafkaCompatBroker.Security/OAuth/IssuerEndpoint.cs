@@ -51,6 +51,8 @@ internal sealed class IssuerEndpoint
 
     public bool IsFile => _address.IsFile;
 
+    public string LocalPath => _address.LocalPath;
+
     public bool IsHttps => _address.Scheme == Uri.UriSchemeHttps;
 
     /// <summary>The value of the Accept header.</summary>
@@ -70,7 +72,7 @@ internal sealed class IssuerEndpoint
     /// <exception cref="IOException">The issuer does not respond, or responds with an error.</exception>
     public async Task<string> SendAsync(Action<HttpRequestMessage>? fill = null)
     {
-        if (IsFile) return await Workers.Run(() => File.ReadAllText(_address.LocalPath)).WithoutHostPool();
+        if (IsFile) return await Workers.Run(() => File.ReadAllText(LocalPath)).WithoutHostPool();
         string? distrust = null;
         using SocketsHttpHandler handler = new()
         {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.OAuth;
@@ -20,6 +21,7 @@ internal sealed class TokenGrant
     private readonly Dictionary<string, string> _form = new(StringComparer.Ordinal) { ["grant_type"] = "client_credentials" };
     private readonly (string Field, Func<string> Make)? _assertion;
     private readonly string? _basic;
+    private readonly Func<Task<string>>? _readLogIn;
 
     /// <exception cref="BrokerConfigException">A property is missing or cannot be read.</exception>
     public TokenGrant(ListenerProperties properties, JaasModule module, TimeProvider time, Action<string> warn)
@@ -29,6 +31,11 @@ internal sealed class TokenGrant
             BackoffMs = properties.Number("sasl.login.retry.backoff.ms", Mechanism),
             BackoffMsMax = properties.Number("sasl.login.retry.backoff.max.ms", Mechanism),
         };
+        if (_endpoint.IsFile && properties.IsClient && module.IsOn(TokenFiles.RefreshOption))
+        {
+            _readLogIn = () => new TokenFiles(_endpoint.LocalPath, time).ReadAsync(properties, warn);
+        }
+
         if (_endpoint.IsFile) return;
         if (Either("sasl.oauthbearer.scope", "scope") is { Length: > 0 } scope) _form["scope"] = scope;
         string? id = Either(IdProperty, "clientId");
@@ -63,7 +70,7 @@ internal sealed class TokenGrant
     {
         try
         {
-            string response = await _endpoint.SendAsync(Fill).WithoutHostPool();
+            string response = await (_readLogIn?.Invoke() ?? _endpoint.SendAsync(Fill)).WithoutHostPool();
             if (_endpoint.IsFile) return response.Trim();
             var fields = JsonText.ObjectOf(Encoding.UTF8.GetBytes(response));
             return fields.Text("access_token") ?? fields.Text("id_token") ?? throw new FormatException("the response has no access_token");

@@ -51,11 +51,8 @@ internal static class DoctorTool
     }
 
     private static string ConnectionOf(GivenOptions given) =>
-        $"--{Option.Server.Name} {Quote(given.Value(Option.Server.Name) ?? "localhost:9092")}"
-        + (given.Value(Option.Config.Name) is { } file ? $" --{Option.Config.Name} {Quote(file)}" : "");
-
-    private static string Quote(string word) => word.All(static letter => char.IsAsciiLetterOrDigit(letter) || "_-./:,".Contains(letter))
-        ? word : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        $"--{Option.Server.Name} {ShellText.Quote(given.Value(Option.Server.Name) ?? "localhost:9092")}"
+        + (given.Value(Option.Config.Name) is { } file ? $" --{Option.Config.Name} {ShellText.Quote(file)}" : "");
 
     private static void PrintText(ToolContext context, Finding[] findings, Examination examination)
     {
@@ -79,8 +76,7 @@ internal static class DoctorTool
         context.Out.WriteLine(findings.Length == 0 ? "No findings." : $"Critical: {critical}. Warnings: {findings.Length - critical}.");
 
         // Details quote certificates, rules and other nodes, which must not control the terminal.
-        void Line(string text) =>
-            context.Out.WriteLine("  " + string.Concat(text.Select(static letter => char.IsControl(letter) ? ' ' : letter)));
+        void Line(string text) => context.Out.WriteLine("  " + ShellText.OneLine(text));
     }
 
     private static void PrintJson(ToolContext context, Finding[] findings, Examination examination)

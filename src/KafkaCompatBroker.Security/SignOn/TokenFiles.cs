@@ -1,0 +1,117 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using KafkaCompatBroker.Security.OAuth;
+using KafkaCompatBroker.Threading;
+
+namespace KafkaCompatBroker.Security.SignOn;
+
+/// <summary>The tokens of kafka-broker login: the access token in a file that Kafka's clients can read, and the rest beside it.</summary>
+public sealed class TokenFiles(string path, TimeProvider time)
+{
+    /// <summary>The option of the login module that lets a tool refresh the file. Kafka's clients ignore it.</summary>
+    public const string RefreshOption = "refreshTokenFile";
+
+    // Longer than the two requests of another tool's refresh can take.
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(45);
+
+    private string RefreshPath => $"{path}.refresh";
+
+    private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Replaces a file at once by one that only its owner can read. On Windows it has the rights of its folder.</summary>
+    public static void WritePrivately(string path, string text)
+    {
+        string unfinished = $"{path}.tmp";
+        File.Delete(unfinished);
+        using (FileStream file = OpenPrivately(unfinished, FileMode.CreateNew))
+        {
+            file.Write(Encoding.UTF8.GetBytes(text));
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(unfinished, path, overwrite: true);
+    }
+
+    public async Task SaveAsync(IssuerClient issuer, IssuedTokens tokens)
+    {
+        using FileStream locked = await LockAsync().WithoutHostPool();
+        Write(issuer, tokens);
+    }
+
+    /// <summary>The access token, which is refreshed first if half of its time is over.</summary>
+    /// <exception cref="IOException">It has expired, and there is no new one.</exception>
+    internal async Task<string> ReadAsync(ListenerProperties properties, Action<string> warn)
+    {
+        try
+        {
+            if (ReadIfValid(shareLeft: 0.5) is { } fresh) return fresh;
+
+            // An issuer that rotates refresh tokens ends the log-in if two tools send the same one.
+            using FileStream locked = await LockAsync().WithoutHostPool();
+            return ReadIfValid(shareLeft: 0.5) ?? await RefreshAsync(properties, warn).WithoutHostPool();
+        }
+        catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
+        {
+            bool hasEnded = cause is IssuerRefusedException { IsFinal: true } or FormatException or FileNotFoundException;
+            string problem = $"The token was not refreshed: {cause.Message.TrimEnd('.')}.{(hasEnded ? " Run kafka-broker login." : "")}";
+            string old = ReadIfValid(shareLeft: 0) ?? throw new IOException(problem, cause);
+            warn(problem);
+            return old;
+        }
+    }
+
+    private static FileStream OpenPrivately(string path, FileMode mode)
+    {
+        FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new(path, options);
+    }
+
+    private string? ReadIfValid(double shareLeft) => File.Exists(path) && File.ReadAllText(path).Trim() is var text
+        && JwtToken.Parse(text) is { EndsAtMs: { } endMs } token && endMs - NowMs > shareLeft * (endMs - (token.TimeMs("iat") ?? endMs))
+            ? text : null;
+
+    private async Task<string> RefreshAsync(ListenerProperties properties, Action<string> warn)
+    {
+        JsonElement saved = JsonText.ObjectOf(File.ReadAllBytes(RefreshPath));
+        string Field(string name) => saved.Text(name) ?? throw new FormatException($"{RefreshPath} has no {name}");
+        IssuerClient issuer = new(Field("issuer"), Field("client_id"), properties, warn) { Resource = saved.Text("resource") };
+        IssuedTokens tokens = await issuer.RefreshAsync(Field("refresh_token")).WithoutHostPool();
+        Write(issuer, tokens);
+        return tokens.Access;
+    }
+
+    // The refresh token comes first, because only it cannot be fetched again.
+    private void Write(IssuerClient issuer, IssuedTokens tokens)
+    {
+        JsonObject saved = new()
+        {
+            ["issuer"] = issuer.Issuer,
+            ["client_id"] = issuer.Id,
+            ["resource"] = issuer.Resource,
+            ["refresh_token"] = tokens.Refresh,
+        };
+        WritePrivately(RefreshPath, saved.ToJsonString());
+        WritePrivately(path, tokens.Access);
+    }
+
+    private async Task<FileStream> LockAsync()
+    {
+        string name = $"{path}.lock";
+        for (long began = time.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(50), time).WithoutHostPool())
+        {
+            try
+            {
+                return OpenPrivately(name, FileMode.OpenOrCreate);
+            }
+            catch (IOException cause) when (IsLockedByOther(cause) && time.GetElapsedTime(began) < LockTimeout)
+            {
+                // Another tool is refreshing the token.
+            }
+        }
+
+        // EWOULDBLOCK of Linux and of macOS, and the sharing violation of Windows.
+        static bool IsLockedByOther(IOException cause) => cause.HResult is 11 or 35 or unchecked((int)0x80070020);
+    }
+}

@@ -1,0 +1,110 @@
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.SignOn;
+using KafkaCompatBroker.Tools.Balance;
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Security;
+
+/// <summary>kafka-broker login: gets a person's tokens, and writes client properties that use them.</summary>
+internal static class LoginTool
+{
+    private const string Heading = "# Written by kafka-broker login, which keeps the properties that you add.";
+    private const string Package = "org.apache.kafka.common.security.oauthbearer";
+    private const string TokenUrl = "sasl.oauthbearer.token.endpoint.url";
+
+    private static readonly OptionTable Options = new(
+        """
+        kafka-broker login logs you in at an OpenID Connect issuer, with a code that you confirm in any browser.
+        It writes the tokens, and client.properties for --command-config. The tools of this folder refresh the tokens.
+        """,
+        new("issuer", "URL", "REQUIRED: the expected issuer of the cluster's listener."),
+        new("client-id", "ID", "REQUIRED: a public client of the issuer that may use the device flow."),
+        new("scope", "SCOPES", $"Separated by blanks; by default {SignOnConfig.DefaultScope}."),
+        new("parameter", "NAME=VALUE", "A further parameter of the request, such as audience=kafka. May be repeated."),
+        new("issuer-ca", "FILE", "The authority of the issuer's certificate, in PEM; by default those of the system."),
+        new("directory", "DIRECTORY", "Where to write; by default .kafka-broker in your home directory."),
+        Option.Property with { Help = "A further property to write, such as a trust store. security.protocol is SASL_SSL by default." });
+
+    public static int Run(ToolContext context, string[] arguments)
+    {
+        GivenOptions given = Options.Parse(arguments);
+        (string[] words, _) = NodesTool.Split(arguments, [.. given.All.Select(static option => option.Key)]);
+        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
+        string issuer = given.Required("issuer");
+        if (!Uri.TryCreate(issuer, UriKind.Absolute, out Uri? url) || url.Scheme is not ("https" or "http"))
+        {
+            throw given.Refuse("--issuer must be a URL that begins with https:");
+        }
+
+        if (url is { Scheme: "http", IsLoopback: false }) context.Log("WARN", "Without HTTPS, others on the network can read your tokens.");
+        try
+        {
+            LogIn(context, given, issuer, given.Required("client-id"));
+            return 0;
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException or ArgumentException)
+        {
+            throw new ToolFailure($"The log-in has failed: {cause.Message}");
+        }
+    }
+
+    private static void LogIn(ToolContext context, GivenOptions given, string issuer, string clientId)
+    {
+        Dictionary<string, string> request = SignOnConfig.ParseParameters(string.Join('&', given.Values("parameter")));
+        request["scope"] = given.Value("scope") ?? SignOnConfig.DefaultScope;
+        string directory = CreateDirectory(context, given);
+        string file = Path.Combine(directory, "client.properties");
+        string tokenFile = Path.Combine(directory, "access-token");
+        Dictionary<string, string> properties = PropertiesFor(given, file, tokenFile);
+        ListenerProperties effective =
+            ListenerProperties.OfClient(context.SystemProperties.UnionBy(properties, static pair => pair.Key).ToDictionary());
+        IssuerClient client =
+            new(issuer, clientId, effective, problem => context.Log("WARN", problem)) { Resource = request.GetValueOrDefault("resource") };
+
+        IssuedTokens tokens = DeviceFlow.Run(context, client, request);
+        if (tokens.EndsAtMs <= 0)
+        {
+            throw new ToolFailure("The issuer's access token is no JWT. Name the cluster's API with --scope or --parameter audience=NAME.");
+        }
+
+        new TokenFiles(tokenFile, context.Time).SaveAsync(client, tokens).GetAwaiter().GetResult();
+        TokenFiles.WritePrivately(
+            file, $"{Heading}\n{string.Concat(properties.Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"))}");
+        context.Say($"You are logged in. Give the tools this option:\n  --command-config {ShellText.Quote(file)}");
+        context.Say("Apache Kafka's own tools also need this, and do not refresh the token:\n"
+            + $"  export KAFKA_OPTS={ShellText.Quote($"-D{JavaOptions.AllowedOAuthUrls}={properties[TokenUrl]}")}");
+        if (tokens.Refresh is not null) return;
+        context.Log("WARN", $"The issuer has given no refresh token, so the log-in ends at {context.LocalTime(tokens.EndsAtMs)}.");
+    }
+
+    private static string CreateDirectory(ToolContext context, GivenOptions given)
+    {
+        string path = given.Value("directory") ?? Path.Combine(
+            (context.Environment["HOME"] ?? context.Environment["USERPROFILE"]) as string ?? throw given.Missing("directory"),
+            ".kafka-broker");
+        return (OperatingSystem.IsWindows() ? Directory.CreateDirectory(path)
+            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute)).FullName;
+    }
+
+    private static Dictionary<string, string> PropertiesFor(GivenOptions given, string file, string tokenFile)
+    {
+        if (File.Exists(file) && !File.ReadLines(file).Contains(Heading))
+        {
+            throw new ToolFailure($"{file} is not from this command, and is left alone. Choose another --directory.");
+        }
+
+        string trust = given.Value("issuer-ca") is not { } authority ? ""
+            : $" ssl.truststore.type=\"PEM\" ssl.truststore.location={Json.Quote(Path.GetFullPath(authority))}";
+        Dictionary<string, string> properties = PropertyArguments.Read(File.Exists(file) ? file : null);
+        properties.TryAdd("security.protocol", "SASL_SSL");
+        properties["sasl.mechanism"] = "OAUTHBEARER";
+        properties["sasl.login.callback.handler.class"] = $"{Package}.OAuthBearerLoginCallbackHandler";
+        properties["sasl.jaas.config"] = $"{Package}.OAuthBearerLoginModule required {TokenFiles.RefreshOption}=\"true\"{trust};";
+        properties[TokenUrl] = new Uri(tokenFile).AbsoluteUri;
+        return PropertyArguments.Merge(properties, given.Values(Option.Property.Name));
+    }
+
+    private static string Escape(string text) => string.Concat(
+        text.Select(static letter => letter == '\\' ? @"\\" : letter is < ' ' or > '~' ? $@"\u{(int)letter:x4}" : $"{letter}"));
+}
