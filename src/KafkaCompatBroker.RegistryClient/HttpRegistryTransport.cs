@@ -38,6 +38,9 @@ public sealed class HttpRegistryTransport : IRegistryTransport, IDisposable
         }
     }
 
+    /// <summary>Gives a current token for each request, in place of any other credentials.</summary>
+    public Func<CancellationToken, Task<string>>? BearerToken { get; init; }
+
     /// <summary>The Authorization header for <c>user:password</c>.</summary>
     public static string Basic(string userInfo) => $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(userInfo))}";
 
@@ -52,6 +55,7 @@ public sealed class HttpRegistryTransport : IRegistryTransport, IDisposable
             try
             {
                 using HttpRequestMessage request = new(new HttpMethod(method), root + pathAndQuery);
+                if (BearerToken is { } token) request.Headers.Authorization = new("Bearer", await token(cancellation).WithoutHostPool());
                 if (body is not null)
                 {
                     request.Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue(MediaType) } };

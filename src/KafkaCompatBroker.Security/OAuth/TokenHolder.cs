@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Security.OAuth;
 /// <summary>
 /// The client side of OAUTHBEARER: shares one token among all connections, and refreshes it when an authentication finds that it is due.
 /// </summary>
-internal sealed class TokenHolder
+public sealed class TokenHolder
 {
     private const string Mechanism = SaslMechanisms.OAuth;
 
@@ -41,10 +41,14 @@ internal sealed class TokenHolder
     private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <exception cref="IOException">No new token can be obtained, and the old one has expired.</exception>
-    public async Task<ISaslClient> BeginAsync(CancellationToken token)
+    public async Task<ISaslClient> BeginAsync(CancellationToken token) =>
+        new OAuthClient(await GetAsync(token).WithoutHostPool(), _extensions);
+
+    /// <inheritdoc cref="BeginAsync"/>
+    public async Task<string> GetAsync(CancellationToken token)
     {
         Held held = await Current().WaitAsync(token).WithoutHostPool();
-        return held.Failure is null || NowMs < held.EndsMs ? new OAuthClient(held.Token, _extensions) : throw new IOException(held.Failure);
+        return held.Failure is null || NowMs < held.EndsMs ? held.Token : throw new IOException(held.Failure);
     }
 
     private Task<Held> Current()

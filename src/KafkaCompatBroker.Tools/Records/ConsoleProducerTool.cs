@@ -60,6 +60,7 @@ internal static class ConsoleProducerTool
         Dictionary<string, string> properties = ClientProperties.Read(context, file, pairs);
         Dictionary<string, string> readerProperties =
             PropertyArguments.Read(given.Value("reader-config"), given.Values(renamed.Name("reader-property", "property")));
+        RegistryTokens.AddInherited(readerProperties, properties);
         LineParser parser =
             new(readerProperties, schemaType is null ? null : new SchemaReader(context, schemaType, topic, readerProperties));
         if (given.Has("max-partition-memory-bytes"))

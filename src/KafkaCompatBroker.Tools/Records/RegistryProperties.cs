@@ -56,25 +56,18 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         string urls = this[$"{Prefix}url"]
             ?? throw new ToolFailure($"The property {Prefix}url is missing. Set it to an address such as http://localhost:8081.");
         TimeSpan timeout = TimeSpan.FromMilliseconds(Number("http.read.timeout.ms") is > 0 and var ms ? ms : DefaultTimeoutMs);
-        return Run($"{Prefix}url", () => new HttpRegistryTransport(urls, Authorization(), Tls, timeout));
+        Dictionary<string, string> ssl = properties.Where(pair => pair.Key.StartsWith($"{Prefix}ssl.", StringComparison.Ordinal))
+            .ToDictionary(pair => pair.Key[Prefix.Length..], pair => pair.Value);
+        Func<CancellationToken, Task<string>>? token = RegistryTokens.Open(context, properties, ssl) is { } holder ? holder.GetAsync : null;
+        return Run($"{Prefix}url", () => new HttpRegistryTransport(urls, Authorization(), Tls, timeout) { BearerToken = token });
 
-        SslClientAuthenticationOptions Tls(string host)
-        {
-            Dictionary<string, string> ssl = properties.Where(pair => pair.Key.StartsWith($"{Prefix}ssl.", StringComparison.Ordinal))
-                .ToDictionary(pair => pair.Key[Prefix.Length..], pair => pair.Value);
-            return new TlsClient(ListenerProperties.OfClient(ssl), Warn).Options(host, Warn);
-        }
+        SslClientAuthenticationOptions Tls(string host) => new TlsClient(ListenerProperties.OfClient(ssl), Warn).Options(host, Warn);
 
         void Warn(string problem) => context.Log("WARN", $"Schema registry: {problem}");
     }
 
     private string? Authorization()
     {
-        if (ClientProperty("bearer.auth.credentials.source") is { } source and not "STATIC_TOKEN")
-        {
-            throw new ToolFailure($"bearer.auth.credentials.source={source} is not supported. Use STATIC_TOKEN with bearer.auth.token.");
-        }
-
         if (ClientProperty("bearer.auth.token") is { } token) return $"Bearer {token}";
         string? userInfo = ClientProperty("basic.auth.user.info");
         return ClientProperty("basic.auth.credentials.source") switch
@@ -86,5 +79,5 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         };
     }
 
-    private string? ClientProperty(string name) => (this[name] ?? this[Prefix + name])?.Trim();
+    public string? ClientProperty(string name) => (this[name] ?? this[Prefix + name])?.Trim();
 }
