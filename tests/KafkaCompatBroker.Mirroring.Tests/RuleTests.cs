@@ -51,6 +51,19 @@ public sealed class RuleTests
     }
 
     [Theory]
+    [InlineData("User:*")]
+    [InlineData("User:bob")]
+    public void The_right_of_a_group_is_not_copied_without_a_denial_that_may_bind_a_member(string denied)
+    {
+        Acl all = new(AclResourceType.Topic, "*", AclPatternType.Literal, "Group:staff", "*", AclOperation.Read, AclPermission.Allow);
+        Acl orders = all with { ResourceName = "orders" };
+        Acl[] source = [all, orders, all with { ResourceName = "salaries", Principal = denied, Permission = AclPermission.Deny }];
+
+        Assert.Equal([orders], AclChanges.Chosen(source, new(Properties("acls.principals=Group:.*"))));
+        Assert.Equal(source, AclChanges.Chosen(source, new(Properties("acls.principals=.*"))));
+    }
+
+    [Theory]
     [InlineData("", "_schemas", true)]
     [InlineData("", "__own", false)]
     [InlineData("topics.exclude=", "__own", true)]

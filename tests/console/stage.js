@@ -42,6 +42,8 @@ async function startBroker([port, controllerPort, httpPort], properties = {}) {
     const broker = spawn(executable, ['start', 'node.properties', '--auto-format'],
         { cwd: folder, env: { ...process.env, CLUSTER_ID: 'q1Sh-9_ISia_zwGINzRvyQ' }, stdio: ['ignore', 'pipe', 'inherit'] });
     broker.stdout.on('data', lines => String(lines).includes('could not be made') && complaints.push(String(lines)));
+    let log = '';
+    broker.stdout.on('data', lines => log += lines);
     const ended = once(broker, 'exit');
     const stop = signal => broker.kill(signal) && ended;
     cleanUps.push(() => fs.rmSync(folder, { recursive: true }), () => stop('SIGKILL'));
@@ -50,9 +52,28 @@ async function startBroker([port, controllerPort, httpPort], properties = {}) {
     return {
         url,
         stop,
+        folder,
+        pid: broker.pid,
+        log: () => log,
         client: options => new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, ...patience, ...options }),
         tool: (...words) => execFileSync(executable, [...words, '--bootstrap-server', `127.0.0.1:${port}`]),
     };
+}
+
+/** Starts a program without blocking the servers of this process. The promise's `output` is what it has printed so far. */
+function run(program, words, { input = '', ...variables } = {}) {
+    const child = spawn(program, words, { env: { ...process.env, ...variables } });
+    const ended = Object.assign(once(child, 'close').then(([code]) => ({ code, output: ended.output })), { output: '', child });
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', text => ended.output += text);
+    child.stdin.on('error', () => {}).end(input);
+    cleanUps.push(() => child.kill('SIGKILL') && ended);
+    return ended;
+}
+
+async function outputOf(running) {
+    const { code, output } = await running;
+    assert.equal(code, 0, output);
+    return output;
 }
 
 async function connected(client) {
@@ -65,12 +86,13 @@ async function openBrowser() {
     const executablePath = process.env.CHROMIUM ?? execFileSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).trim();
     const browser = await chromium.launch({ executablePath, args: ['--disable-gpu', '--disable-quic', '--disable-background-networking'] });
     cleanUps.push(() => browser.close());
-    const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, locale: 'en-US', timezoneId: 'Europe/Berlin' });
+    const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, locale: 'en-US', timezoneId: 'Europe/Berlin' });
+    const page = await context.newPage();
     pages.push(page);
     page.setDefaultTimeout(deadlineMs);
     page.on('pageerror', error => complaints.push(error.stack));
     page.on('console', line => line.type() === 'error' && !line.text().startsWith('Failed to load') && complaints.push(line.text()));
-    page.on('request', request => request.url().startsWith('http://127.0.0.1:') || complaints.push(`asked for ${request.url()}`));
+    page.on('request', request => request.url().startsWith('http://127.0.0.') || complaints.push(`asked for ${request.url()}`));
     const front = page.locator('body, dialog[open]').last();
     const named = (role, name) => front.getByRole(role, { name, exact: true }).first();
     return {
@@ -108,4 +130,4 @@ async function play(scenario) {
     process.exit(complaints.length === 0 ? 0 : 1);
 }
 
-module.exports = { connected, openBrowser, play, startBroker, until };
+module.exports = { connected, executable, openBrowser, outputOf, play, run, startBroker, until };

@@ -17,9 +17,22 @@ public sealed class BrowserTests
     [BrowserFact]
     public Task A_tiered_topic_shows_its_remote_size_and_its_remote_records() => PlayAsync("tiered", ports: 3);
 
+    [BrowserFact]
+    public Task A_user_signs_on_once_and_stays_for_as_long_as_the_issuer_allows() => PlayAsync("sign-on", ports: 7);
+
+    [BrowserFact]
+    public Task One_login_serves_the_tools_and_the_registry() => PlayAsync("login", ports: 6);
+
+    [BrowserFact]
+    public Task Every_service_decides_alike_about_groups() => PlayAsync("groups", ports: 17);
+
     private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
         "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
-        environment: new Dictionary<string, string> { ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome) },
+        environment: new Dictionary<string, string>
+        {
+            ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome),
+            ["KAFKA_HOME"] = Requirements.NoKafkaTools is null ? Requirements.KafkaHome! : "",
+        },
         workingDirectory: Requirements.RepositoryRoot)).Succeeded();
 }
 

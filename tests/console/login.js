@@ -1,0 +1,59 @@
+// kafka-broker login, and the tools after it. Apache Kafka's run too if KAFKA_HOME names it.
+const assert = require('node:assert/strict');
+const fs = require('node:fs');
+const path = require('node:path');
+const { allow, listenerProperties, startIssuer } = require('./issuer');
+const { executable, openBrowser, outputOf, play, run, startBroker, until } = require('./stage');
+
+play(async ports => {
+    const issuer = await startIssuer(ports[5], { ann: ['shop'] });
+    const broker = await startBroker(ports, { ...listenerProperties(issuer.url, ports), 'acl.group.staff': 'User:ann' });
+    broker.tool('topics', '--create', '--topic', 'orders');
+    allow(broker, 'Group:shop', '--topic', 'orders', '--topic', '_schemas');
+    const file = name => path.join(broker.folder, '.kafka-broker', name);
+    const options = ['--bootstrap-server', `127.0.0.1:${ports[3]}`, '--command-config', file('client.properties')];
+    const whoami = () => run(executable, ['whoami', ...options]);
+    const logIn = (...more) => run(executable, ['login', '--issuer', issuer.url, ...more], { HOME: broker.folder });
+    assert.match((await logIn('--client-id', 'misspelt')).output, /^The log-in has failed.*invalid_client/);
+
+    issuer.seconds = 2;
+    const browser = await openBrowser();
+    const login =
+        logIn('--client-id', 'tools', '--parameter', 'resource=urn:kafka', '--command-property', 'security.protocol=SASL_PLAINTEXT');
+    await until(() => login.output.includes('\n'));
+    await browser.page.goto(login.output.match(/^Open (\S+)/)[1], { waitUntil: 'commit' });
+    await browser.press('Confirm');
+    await browser.press('Allow');
+    const [, KAFKA_OPTS] = (await outputOf(login)).match(/KAFKA_OPTS='(.*)'/);
+    for (const name of ['.', ...fs.readdirSync(file('.'))]) assert.equal(fs.statSync(file(name)).mode & 0o077, 0, name);
+
+    const expired = fs.readFileSync(file('access-token'), 'utf8');
+    await until(() => Date.now() > JSON.parse(Buffer.from(expired.split('.')[1], 'base64url')).exp * 1000);
+    issuer.seconds = 3600;
+    for (const output of await Promise.all([1, 2, 3, 4].map(whoami).map(outputOf))) {
+        assert.match(output, /^User:ann\nGroup:shop \(from the token\)\nGroup:staff \(from the list acl.group.staff\)\nThe log-in expires/);
+    }
+    assert.deepEqual([issuer.prompts, issuer.issued.length], [1, 2]);
+    if (process.env.KAFKA_HOME) {
+        const topics = path.join(process.env.KAFKA_HOME, 'bin/kafka-topics.sh');
+        assert.match(await outputOf(run(topics, ['--list', ...options], { KAFKA_OPTS })), /^orders$/m);
+    }
+
+    const registry = (option, ...pairs) => [`schema.registry.url=http://127.0.0.1:${ports[4]}`, ...pairs].flatMap(pair => [option, pair]);
+    await outputOf(run(executable, [
+        'console-producer', ...options, '--topic', 'orders', '--line-reader', 'io.confluent.kafka.formatter.AvroMessageReader',
+        ...registry('--reader-property', 'value.schema="string"', 'bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT'),
+    ], { input: '"first"\n' }));
+    assert.match(await outputOf(run(executable, [
+        'console-consumer', '--bootstrap-server', `127.0.0.1:${ports[0]}`, '--topic', 'orders', '--from-beginning', '--max-messages', '1',
+        '--formatter', 'io.confluent.kafka.formatter.AvroMessageFormatter',
+        ...registry('--formatter-property', 'bearer.auth.credentials.source=OAUTHBEARER', 'bearer.auth.client.id=ann',
+            'bearer.auth.client.secret=secret', `bearer.auth.issuer.endpoint.url=${issuer.url}/token`),
+    ])), /^"first"$/m);
+
+    delete issuer.roles.ann;
+    fs.writeFileSync(file('access-token'), expired);
+    assert.match((await whoami()).output, /invalid_grant.*Run kafka-broker login/);
+    fs.writeFileSync(file('client.properties'), 'client.id=mine');
+    assert.match((await logIn('--client-id', 'tools')).output, /is left alone/);
+});
