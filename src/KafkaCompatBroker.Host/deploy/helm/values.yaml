@@ -29,6 +29,20 @@ auth:
   # Users with a PLAIN password. They may do what ACLs allow them.
   users: []
 
+# Lets clients log in with the tokens of your company's issuer too. It is on if an issuer is named.
+oidc:
+  issuer: ""
+  jwksUrl: ""
+  audience: ""
+  # The claim whose values ACLs may name as Group:NAME, and those of them that are super users.
+  groupsClaim: ""
+  adminGroups: []
+  # Single sign-on at the console. The client's secret is KAFKA_CONSOLE_OIDC_CLIENT_SECRET in environmentSecret.
+  consoleUrl: ""
+  clientId: ""
+  scope: ""
+  parameters: ""
+
 tls:
   # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. By default it is generated, with an authority of its own.
   existingSecret: ""

@@ -14,7 +14,7 @@ delete.topic.keep.ms: 86400000
 metrics.login.required: true
 console.listener.name: CLIENT
 console.hosts: {{ include "kafka.name" . }},{{ include "kafka.service" . }},{{ include "kafka.service" . }}.cluster.local
-sasl.enabled.mechanisms: PLAIN,SCRAM-SHA-512
+sasl.enabled.mechanisms: PLAIN,SCRAM-SHA-512{{ if (.Values.oidc).issuer }},OAUTHBEARER{{ end }}
 # Nodes know each other by a password, so a renewed certificate may have other names.
 ssl.allow.dn.changes: true
 ssl.allow.san.changes: true
@@ -54,7 +54,7 @@ ssl.keystore.type: PEM
 ssl.keystore.location: /run/kafka/keystore.pem
 http.ssl.enable: true
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
-super.users: User:node;User:admin
+super.users: {{ prepend ((.Values.oidc).adminGroups | default list) "User:node;User:admin" | join ";Group:" | quote }}
 sasl.mechanism.inter.broker.protocol: PLAIN
 sasl.mechanism.controller.protocol: PLAIN
 {{- range list "internal" "controller" }}
@@ -64,6 +64,14 @@ listener.name.{{ . }}.plain.sasl.jaas.config: {{ include "kafka.login" (dict "as
 {{- range ternary (list "client") (list "client" "external") (empty .Values.external.type) }}
 listener.name.{{ . }}.plain.sasl.jaas.config: {{ include "kafka.login" (dict "accepts" (include "kafka.users" $ | splitList " ")) }}
 listener.name.{{ . }}.scram-sha-512.sasl.jaas.config: org.apache.kafka.common.security.scram.ScramLoginModule required;
+{{- end }}
+{{- $ofOidc := dict "issuer" "sasl.oauthbearer.expected.issuer" "jwksUrl" "sasl.oauthbearer.jwks.endpoint.url"
+  "audience" "sasl.oauthbearer.expected.audience" "groupsClaim" "sasl.oauthbearer.groups.claim.name" "consoleUrl" "console.url"
+  "clientId" "console.oidc.client.id" "scope" "console.oidc.scope" "parameters" "console.oidc.parameters" }}
+{{- range $value, $property := $ofOidc }}
+{{- with get ($.Values.oidc | default dict) $value }}
+{{ $property }}: {{ quote . }}
+{{- end }}
 {{- end }}
 {{- if .Values.registry.enabled }}
 schema.registry.listeners: https://0.0.0.0:8081

@@ -12,6 +12,14 @@
 {{- if has "node" .Values.auth.users }}
   {{- fail "auth.users: node is the super user that the nodes log in as. Choose another name." }}
 {{- end }}
+{{- with .Values.oidc }}
+  {{- if and (values . | compact) (not (and .issuer .jwksUrl .audience)) }}
+    {{- fail "Tokens need oidc.issuer, oidc.jwksUrl and oidc.audience." }}
+  {{- end }}
+  {{- if and (or .consoleUrl .clientId .scope .parameters) (not (and .consoleUrl .clientId)) }}
+    {{- fail "Single sign-on needs oidc.consoleUrl and oidc.clientId." }}
+  {{- end }}
+{{- end }}
 {{- with .Values.external }}
   {{- if ne (empty .type) (empty .host) }}
     {{- fail "Set both external.type and external.host, the name or address that clients outside connect to." }}
