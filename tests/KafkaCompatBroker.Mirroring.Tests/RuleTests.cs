@@ -63,6 +63,19 @@ public sealed class RuleTests
         Assert.Equal(source, AclChanges.Chosen(source, new(Properties("acls.principals=.*"))));
     }
 
+    [Fact]
+    public void The_denial_of_a_group_holds_back_only_the_grants_that_it_may_limit()
+    {
+        Acl read = new(AclResourceType.Topic, "pay", AclPatternType.Literal, "User:app", "*", AclOperation.Read, AclPermission.Allow);
+        Acl write = read with { Operation = AclOperation.Write };
+        Acl[] source = [read, write, read with { Principal = "Group:temps", Permission = AclPermission.Deny }];
+        AclStep[] steps = AclChanges.ForRestore(source, []);
+
+        Assert.Equal([write], AclChanges.Chosen(source, new(Properties("acls.principals=User:app"))));
+        Assert.Empty(AclChanges.ForMirror(source, [read, write], new(Properties("acls.principals=User:app"))));
+        Assert.Equal([read], AclChanges.DependentOn(AclChanges.GroupDenials(steps), steps));
+    }
+
     [Theory]
     [InlineData("", "_schemas", true)]
     [InlineData("", "__own", false)]

@@ -57,9 +57,14 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
 
         // The new ACLs may take this right away.
         string[] users = _calls.ReadScramUsers();
-        foreach (AclStep step in steps)
+        Acl[] denials = AclChanges.GroupDenials(steps);
+        string? refusal = report.Attempt(() => Apply(new(IsRemoval: false, denials)));
+        Acl[] withheld = refusal is null ? [] : AclChanges.DependentOn(denials, steps);
+        foreach (AclStep step in steps) Apply(step with { Acls = [.. step.Acls.Except([.. denials, .. withheld])] });
+        if (refusal is not null)
         {
-            report.Change($"these ACLs: {string.Join("; ", step.Acls)}", step.IsRemoval ? "remove" : "add", () => _calls.Apply(step));
+            throw new CommandFailure($"{refusal} All ACLs were changed but these: {string.Join("; ", denials.Concat(withheld))}. "
+                + "Replace them by ACLs of users: with allow.everyone.if.no.acl.found, a resource without any ACL is open.");
         }
 
         string[] unknown =
@@ -72,5 +77,13 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
         {
             report.Say($"Passwords are not copied. These principals have no SCRAM user here: {string.Join(", ", unknown)}");
         }
+    }
+
+    private void Apply(AclStep step)
+    {
+        if (step.Acls.Count == 0) return;
+        report.Change($"these ACLs: {string.Join("; ", step.Acls)}", step.IsRemoval ? "remove" : "add", () => _calls.Apply(step));
+        if (step.IsRemoval || !step.Acls.Any(static acl => GroupSet.IsGroup(acl.Principal))) return;
+        report.Say("Members are not copied: the ACLs of a group hold for those whom this cluster's tokens and lists put into it.");
     }
 }

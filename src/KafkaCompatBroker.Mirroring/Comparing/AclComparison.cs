@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Clusters;
-using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
 
@@ -32,6 +31,9 @@ internal static class AclComparison
                 continue;
             }
 
+            found.AddRange(
+                from name in old.Concat(now).Select(static acl => acl.Principal).Where(GroupSet.IsGroup).Distinct()
+                select (false, $"The members of {name} were not compared, and decide about rights on these topics", copy));
             found.AddRange(
                 from principal in old.Concat(now).Select(static acl => acl.Principal).Except(administrators)
                 from operation in (AclOperation[])[AclOperation.Read, AclOperation.Write]

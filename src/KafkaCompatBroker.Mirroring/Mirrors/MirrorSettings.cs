@@ -39,6 +39,7 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     {
         Acl[] acls = _source.ReadAcls() ?? throw new CommandFailure("acls.principals is set, but the source has no authorizer.");
         foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
+        foreach (string reason in AclChanges.LeftOut(acls, terms.Filter).Values) report.Warn(reason);
         _copy.ChangeAcls(ours =>
         {
             MirrorData[] notes = terms.Destination.Mirrors.Describe().Topics;

@@ -126,6 +126,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
     {
         SettingsCopy copy = new(cluster, report);
         Acl[] acls = AclChanges.Chosen(settings.Acls, terms.Filter);
+        foreach (string reason in AclChanges.LeftOut(settings.Acls, terms.Filter).Values) report.Warn(reason);
         NamedProperties[] groups = [.. settings.GroupProperties.Where(group => terms.Filter.HasGroup(group.Name))];
         report.Try("Quotas were not restored.", () => copy.AddQuotas(settings.Quotas));
         report.Try("Properties of groups were not restored.", () => copy.AddGroupProperties(groups));

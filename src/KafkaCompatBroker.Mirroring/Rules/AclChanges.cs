@@ -13,18 +13,12 @@ public static class AclChanges
 {
     /// <summary>
     /// The ACLs of the principals of acls.principals, or all without it. A denial for everyone binds these principals too. It becomes a
-    /// denial for each of them, so that it takes nothing from the destination's other users. Anybody may be in a group, so a
-    /// group's ACL is left out if it overlaps a denial that is not chosen.
+    /// denial for each of them, so that it takes nothing from the destination's other users.
     /// </summary>
     public static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter)
     {
         if (!filter.HasPrincipals) return [.. source];
-        Acl[] otherDenials = [.. source.Where(acl => IsDenial(acl) && !filter.HasPrincipal(acl.Principal))];
-        Acl[] chosen =
-        [
-            .. source.Where(acl => filter.HasPrincipal(acl.Principal)
-                && !(GroupSet.IsGroup(acl.Principal) && otherDenials.Any(denial => Overlap(denial, acl)))),
-        ];
+        Acl[] chosen = [.. source.Where(acl => filter.HasPrincipal(acl.Principal)).Except(LeftOut(source, filter).Keys)];
         if (filter.HasPrincipal(AclNames.AnyUser)) return chosen;
         string[] principals = [.. chosen.Select(static acl => acl.Principal).Where(static name => !GroupSet.IsGroup(name)).Distinct()];
         return
@@ -37,6 +31,34 @@ public static class AclChanges
         ];
     }
 
+    /// <summary>
+    /// The grants that are not copied, each with the reason. Anybody may be in a group, so where a grant or a denial is for one, the grant
+    /// is safe only together with the denial.
+    /// </summary>
+    public static Dictionary<Acl, string> LeftOut(IReadOnlyList<Acl> source, CopyFilter filter)
+    {
+        Acl[] others = [.. source.Where(acl => filter.HasPrincipals && IsDenial(acl) && !filter.HasPrincipal(acl.Principal))];
+        Acl[] ofGroups = Array.FindAll(others, IsOfGroup);
+        return (from grant in source.Distinct()
+                where !IsDenial(grant) && filter.HasPrincipal(grant.Principal)
+                from denial in (IsOfGroup(grant) ? others : ofGroups).Where(denial => MayLimit(denial, grant)).Take(1)
+                select (grant, $"The ACL \"{grant}\" is not added, because \"{denial}\" may limit it through a group. "
+                    + $"Add {denial.Principal} to acls.principals, or replace the ACL of the group by ACLs of users.")).ToDictionary();
+    }
+
+    /// <summary>The denials for groups that some steps add. A cluster with groups refuses them.</summary>
+    public static Acl[] GroupDenials(AclStep[] steps) =>
+        [.. steps.Where(static step => !step.IsRemoval).SelectMany(static step => step.Acls).Where(IsDenial).Where(IsOfGroup)];
+
+    /// <summary>The changes that give a right which one of these denials may limit.</summary>
+    public static Acl[] DependentOn(Acl[] denials, AclStep[] steps) =>
+    [
+        .. from step in steps
+           from acl in step.Acls
+           where step.IsRemoval == IsDenial(acl) && denials.Any(denial => MayLimit(denial, acl with { Permission = AclPermission.Allow }))
+           select acl,
+    ];
+
     /// <summary>A restore removes nothing.</summary>
     public static AclStep[] ForRestore(IEnumerable<Acl> source, IEnumerable<Acl> ours) => Steps([.. source.Except(ours)], []);
 
@@ -45,7 +67,9 @@ public static class AclChanges
     {
         Acl[] wanted = [.. Chosen([.. source], filter).Where(IsMirrored)];
         Acl[] present = [.. ours.Where(IsMirrored)];
-        return Steps([.. wanted.Except(present)], [.. present.Except(wanted)]);
+
+        // A grant that both sides have stays. It may be a topic's last ACL, without which allow.everyone.if.no.acl.found opens the topic.
+        return Steps([.. wanted.Except(present)], [.. present.Except(wanted).Except(source)]);
 
         bool IsMirrored(Acl acl) => acl.ResourceType != AclResourceType.Cluster && filter.HasPrincipal(acl.Principal);
     }
@@ -100,7 +124,14 @@ public static class AclChanges
         && (one.Principal == other.Principal || MayMeanAnybody(one) || MayMeanAnybody(other))
         && (one.Matches(other.ResourceName) || other.Matches(one.ResourceName));
 
-    private static bool MayMeanAnybody(Acl acl) => acl.Principal == AclNames.AnyUser || GroupSet.IsGroup(acl.Principal);
+    private static bool MayMeanAnybody(Acl acl) => acl.Principal == AclNames.AnyUser || IsOfGroup(acl);
+
+    // Other operations imply the two that describe.
+    private static bool MayLimit(Acl denial, Acl grant) => Overlap(denial, grant) && (denial.Operation == grant.Operation
+        || grant.Operation == AclOperation.All || denial.Operation is AclOperation.All or AclOperation.Describe
+        || (denial.Operation, grant.Operation) is (AclOperation.DescribeConfigs, AclOperation.AlterConfigs));
+
+    private static bool IsOfGroup(Acl acl) => GroupSet.IsGroup(acl.Principal);
 
     private static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
 }

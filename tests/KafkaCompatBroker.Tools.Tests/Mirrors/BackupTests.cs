@@ -37,6 +37,20 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_refused_denial_for_a_group_leaves_other_acls_restored()
+    {
+        await _old.RunAsync("acls --add --allow-principal Group:staff --operation Read --topic pay --topic other");
+        await _old.RunAsync("acls --add --deny-principal Group:temps --operation Read --topic pay");
+        await _old.RunAsync(Backup);
+        await _new.RunAsync("configs --alter --entity-type brokers --entity-default --add-config acl.group.staff=User:ann");
+
+        await _new.FailsAsync(Restore, "Groups only grant");
+
+        Assert.Contains("Group:staff", (await _new.RunAsync("acls --list --topic other")).Output);
+        Assert.DoesNotContain("Group:staff", (await _new.RunAsync("acls --list --topic pay")).Output);
+    }
+
+    [Fact]
     public async Task A_new_cluster_gets_records_offsets_properties_acls_and_quotas()
     {
         await _old.WriteTransactionsAsync("orders");
