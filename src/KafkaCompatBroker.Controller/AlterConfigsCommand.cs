@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using KafkaCompatBroker.Metadata;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -239,6 +240,12 @@ internal static class AlterConfigsCommand
         if (problem is not null)
         {
             return new CommandError(problem.IsInvalidRequest ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, problem.Message);
+        }
+
+        if (after.Except(before).Any(static pair => TopicRules.ExemptsGroup(pair.Key, pair.Value))
+            && context.Image.NodesWithoutGroups() is [var older, ..])
+        {
+            return Refuse($"Node {older} knows no groups, and would not enforce a rule that exempts one. Upgrade it, or exempt users.");
         }
 
         if (CommandError.OfRule(CheckRules(context, resource, before, after)) is { } violation) return violation;

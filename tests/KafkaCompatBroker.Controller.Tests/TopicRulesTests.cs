@@ -120,6 +120,8 @@ public sealed class TopicRulesTests
     [InlineData("policy.a.refuse", "create")]
     [InlineData("policy.a.except", "admin")]
     [InlineData("policy.a.except", "User:admin; Role:platform")]
+    [InlineData("policy.a.except", "Group:*")]
+    [InlineData("policy.a.except", "Group:a,Group:b")]
     public void An_invalid_rule_is_refused_when_it_is_set(string name, string value)
     {
         Assert.Contains(name, Assert.Single(BrokerConfigRules.CheckStatic(new Dictionary<string, string> { [name] = value })));
@@ -244,6 +246,10 @@ public sealed class TopicRulesTests
         TopicRules rules = TopicRules.None.Update(new(new Dictionary<string, string>()), _cluster.Image);
         Assert.Equal(isReported, rules.Warnings.Any(static warning => warning.Contains("may match nothing", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void A_rule_exempts_no_group_while_a_node_would_drop_the_rule_for_that() =>
+        Assert.Contains("knows no groups", _cluster.Alter(ConfigResource.AllBrokers, "policy.prod.except", Set, "Group:a").ErrorMessage);
 
     private void SetRule(string name, string value) =>
         Assert.Equal(ErrorCode.None, _cluster.Alter(ConfigResource.AllBrokers, name, Set, value).ErrorCode);

@@ -132,6 +132,7 @@ play(async ports => {
     await mistakes(site);
 
     assert.ok(broker.log().includes(`"groups":${JSON.stringify([markup, 'shop'])}`));
+    assert.ok(broker.log().includes('"groups":["shop"]'));
     const visible = broker.log() + passed.join('');
     const secrets = [secret, ...issuer.issued.flatMap(tokens => [tokens.access_token, tokens.refresh_token, tokens.id_token])];
     assert.deepEqual(secrets.filter(text => visible.includes(text.slice(-30))), []);

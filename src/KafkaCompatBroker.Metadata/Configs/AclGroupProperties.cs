@@ -27,12 +27,13 @@ public static class AclGroupProperties
         list.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     internal static string? FindMistake(string name, string list) => name == ListPrefix ? $"expected {ListPrefix}NAME"
-        : Array.Find(MembersIn(list), static member => !IsOneUser(member)) is { } wrong
+        : Array.Find(MembersIn(list), static member => !IsOne("User", member)) is { } wrong
             ? $"expected single users such as User:alice, separated by semicolons, not '{wrong}'" : null;
 
-    // The name of a certificate has commas and blanks, but none before "User:".
-    private static bool IsOneUser(string member) => member.Split(':', 2) is ["User", not ("" or "*" or [' ', ..]) and var name]
-        && !name.Contains(",User:", StringComparison.Ordinal) && !name.Contains(" User:", StringComparison.Ordinal);
+    // The name of a certificate has commas and blanks, but none before a further type.
+    internal static bool IsOne(string type, string principal) =>
+        principal.Split(':', 2) is [var given, not ("" or "*" or [' ', ..]) and var name] && given == type
+        && !name.Split(',', ' ', '\t', '\n').Skip(1).Any(static word => word.Split(':') is ["User" or "Group", _, ..]);
 
     private sealed class Validator : ConfigValidator
     {

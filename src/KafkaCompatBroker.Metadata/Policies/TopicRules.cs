@@ -44,6 +44,10 @@ public sealed class TopicRules
 
     public static bool IsProperty(string name) => name.StartsWith(TopicRule.Prefix, StringComparison.Ordinal);
 
+    /// <summary>Earlier releases take such a rule for invalid, and enforce it for nobody.</summary>
+    public static bool ExemptsGroup(string property, string value) => IsProperty(property)
+        && property.EndsWith(".except", StringComparison.Ordinal) && AclGroupProperties.MembersIn(value).Any(GroupSet.IsGroup);
+
     /// <summary>Whether an error message is one of a rule.</summary>
     public static bool IsViolation(string? message) => message?.StartsWith(MessagePrefix, StringComparison.Ordinal) == true;
 
@@ -205,5 +209,5 @@ public sealed class TopicRules
 
     private IEnumerable<TopicRule> RulesFor(string topic, Principal? principal) =>
         IsEmpty || TopicName.IsInternal(topic) ? []
-        : _rules.Where(rule => rule.AppliesTo(topic, principal is null ? null : Groups.IdentityOf(principal)));
+        : _rules.Where(rule => rule.AppliesTo(topic, principal is null ? null : Groups.IdentityOf(principal).Matches));
 }

@@ -9,11 +9,13 @@ internal sealed class RepeatedLines(AuditWriter writer)
     private const int KindsMax = 10_000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string, string, string?, string?), (AuditLine Line, long Count)> _seen = [];
+    private readonly Dictionary<(string, string, string?, string?, int), (AuditLine Line, long Count)> _seen = [];
 
     public void Add(AuditLine line)
     {
-        var key = (line.Action.Action, line.Outcome, line.Actor.Principal, line.Actor.Address);
+        // A log-in with other groups is no repetition.
+        int groups = line.Action.Details.SelectMany(static detail => detail.Value as string[] ?? []).Aggregate(0, HashCode.Combine);
+        var key = (line.Action.Action, line.Outcome, line.Actor.Principal, line.Actor.Address, Groups: groups);
         lock (_gate)
         {
             if (_seen.Count >= KindsMax && !_seen.ContainsKey(key))
@@ -21,6 +23,7 @@ internal sealed class RepeatedLines(AuditWriter writer)
                 // Beyond the limit the events are still counted, without saying whose they are.
                 key.Principal = null;
                 key.Address = null;
+                key.Groups = 0;
                 line = line with { Actor = default };
             }
 

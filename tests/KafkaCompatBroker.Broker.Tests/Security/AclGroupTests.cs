@@ -63,7 +63,7 @@ public sealed class AclGroupTests
         await admin.SetAsync(ConfigResourceType.Broker, "", "acl.group.shop", "");
         Assert.Equal(ErrorCode.TopicAuthorizationFailed, await ann.DescribeOrdersAsync());
 
-        foreach (string list in (string[])["ann", "Group:other", "User:*", "User:ann,User:bob"])
+        foreach (string list in (string[])["ann", "Group:other", "User:*", "User:ann,User:bob", "User:a,Group:b", "User:a\nUser:b"])
         {
             Assert.NotEqual(ErrorCode.None, (await admin.SetAsync(ConfigResourceType.Broker, "", "acl.group.shop", list)).ErrorCode);
         }

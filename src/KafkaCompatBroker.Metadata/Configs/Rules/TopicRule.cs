@@ -1,5 +1,3 @@
-using KafkaCompatBroker.Metadata.Security;
-
 namespace KafkaCompatBroker.Metadata.Configs.Rules;
 
 /// <summary>One rule for topics: the properties <c>policy.NAME.*</c>.</summary>
@@ -52,8 +50,8 @@ internal sealed record TopicRule(string Name)
         _ => throw new FormatException("a rule has the properties policy.RULE.topics, .name, .require, .refuse and .except"),
     };
 
-    public bool AppliesTo(string topic, Identity? client) =>
-        !(client is { } known && Array.Exists(ExemptPrincipals, known.Matches)) && Topics?.Matches(topic) != false;
+    public bool AppliesTo(string topic, Predicate<string>? namesClient) =>
+        (namesClient is null || !Array.Exists(ExemptPrincipals, namesClient)) && Topics?.Matches(topic) != false;
 
     private static bool IsPattern(string property) => property[(property.LastIndexOf('.') + 1)..] is "topics" or "name";
 
@@ -69,7 +67,9 @@ internal sealed record TopicRule(string Name)
 
     private static string ParsePrincipal(string text) => text.Split(':', 2) switch
     {
-        ["User" or "Group", { Length: > 0 }] => text,
+        ["User", { Length: > 0 }] => text,
+        ["Group", _] => AclGroupProperties.IsOne("Group", text) ? text
+            : throw new FormatException($"expected single groups, separated by semicolons, not '{text}'"),
         [{ Length: > 0 }, { Length: > 0 }] =>
             throw new FormatException($"'{text}' would exempt nobody, because the types are User and Group"),
         _ => throw new FormatException($"expected principals such as User:admin, separated by semicolons, not '{text}'"),

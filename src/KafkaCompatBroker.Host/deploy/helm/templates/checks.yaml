@@ -16,6 +16,9 @@
   {{- if and (values . | compact) (not (and .issuer .jwksUrl .audience)) }}
     {{- fail "Tokens need oidc.issuer, oidc.jwksUrl and oidc.audience." }}
   {{- end }}
+  {{- if and .adminGroups (not .groupsClaim) }}
+    {{- fail "oidc.adminGroups needs oidc.groupsClaim." }}
+  {{- end }}
   {{- if and (or .consoleUrl .clientId .scope .parameters) (not (and .consoleUrl .clientId)) }}
     {{- fail "Single sign-on needs oidc.consoleUrl and oidc.clientId." }}
   {{- end }}
