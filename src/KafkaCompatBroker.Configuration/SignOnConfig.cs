@@ -21,7 +21,8 @@ public sealed class SignOnConfig
     { IsSensitive = true };
 
     private static readonly AddedProperty<string> ScopeProperty = new(
-        "console.oidc.scope", static text => text, "The scopes to request, separated by blanks")
+        "console.oidc.scope", static text => text.Contains(',') ? throw Expected("blanks between the scopes") : text,
+        "The scopes to request, separated by blanks")
     { Default = DefaultScope };
 
     private static readonly AddedProperty<Dictionary<string, string>?> ParametersProperty = new(

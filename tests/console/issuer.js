@@ -54,7 +54,7 @@ async function startIssuer(port, roles, consoleUrl = 'http://127.0.0.1/') {
     provider.on('grant.success', context => issuer.issued.push(context.body));
     const serve = provider.callback();
     await once(http.createServer(async (request, response) => {
-        if (issuer.isDown) return request.destroy();
+        if (issuer.isDown) return response.writeHead(404).end('{"error":"The gateway has no route for the secret"}');
         if (!request.url.startsWith('/interaction/')) return serve(request, response);
         if (request.method === 'GET') return response.setHeader('Content-Type', 'text/html').end('<form method="post"><button>Allow');
         issuer.prompts++;

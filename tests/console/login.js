@@ -18,13 +18,16 @@ play(async ports => {
 
     issuer.seconds = 2;
     const browser = await openBrowser();
-    const login =
-        logIn('--client-id', 'tools', '--parameter', 'resource=urn:kafka', '--command-property', 'security.protocol=SASL_PLAINTEXT');
-    await until(() => login.output.includes('\n'));
-    await browser.page.goto(login.output.match(/^Open (\S+)/)[1], { waitUntil: 'commit' });
-    await browser.press('Confirm');
-    await browser.press('Allow');
-    const [, KAFKA_OPTS] = (await outputOf(login)).match(/KAFKA_OPTS='(.*)'/);
+    async function confirm(...more) {
+        const login = logIn('--client-id', 'tools', '--parameter', 'resource=urn:kafka', '--parameter', 'login_hint=a=b', ...more);
+        await until(() => login.output.includes('\n'));
+        await browser.page.context().clearCookies();
+        await browser.page.goto(login.output.match(/^Open (\S+)/)[1], { waitUntil: 'commit' });
+        await browser.press('Confirm');
+        await browser.press('Allow');
+        return outputOf(login);
+    }
+    const [, KAFKA_OPTS] = (await confirm('--command-property', 'security.protocol=SASL_PLAINTEXT')).match(/KAFKA_OPTS='(.*)'/);
     for (const name of ['.', ...fs.readdirSync(file('.'))]) assert.equal(fs.statSync(file(name)).mode & 0o077, 0, name);
 
     const expired = fs.readFileSync(file('access-token'), 'utf8');
@@ -44,12 +47,25 @@ play(async ports => {
         'console-producer', ...options, '--topic', 'orders', '--line-reader', 'io.confluent.kafka.formatter.AvroMessageReader',
         ...registry('--reader-property', 'value.schema="string"', 'bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT'),
     ], { input: '"first"\n' }));
-    assert.match(await outputOf(run(executable, [
+    const consume = () => run(executable, [
         'console-consumer', '--bootstrap-server', `127.0.0.1:${ports[0]}`, '--topic', 'orders', '--from-beginning', '--max-messages', '1',
         '--formatter', 'io.confluent.kafka.formatter.AvroMessageFormatter',
         ...registry('--formatter-property', 'bearer.auth.credentials.source=OAUTHBEARER', 'bearer.auth.client.id=ann',
             'bearer.auth.client.secret=secret', `bearer.auth.issuer.endpoint.url=${issuer.url}/token`),
-    ])), /^"first"$/m);
+    ]);
+    assert.match(await outputOf(consume()), /^"first"$/m);
+
+    const edited = `${fs.readFileSync(file('client.properties'), 'utf8').replace(';', ' extension_a="b";')}# mine\nclient.id=\\ a\n`;
+    fs.writeFileSync(file('client.properties'), edited);
+    issuer.claims = { iat: 1 };
+    await confirm();
+    assert.equal(fs.readFileSync(file('client.properties'), 'utf8'), edited);
+    // That token is due for a refresh, but valid: only the first tool asks the issuer.
+    issuer.isDown = true;
+    assert.match(await outputOf(whoami()), /not refreshed/);
+    assert.doesNotMatch(await outputOf(whoami()), /not refreshed/);
+    assert.match((await consume()).output, /no route for the \[hidden]/);
+    issuer.isDown = false;
 
     delete issuer.roles.ann;
     fs.writeFileSync(file('access-token'), expired);

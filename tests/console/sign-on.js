@@ -99,6 +99,17 @@ async function mistakes(site) {
     await refused(`${url}api/sign-on`, post({ target: '//127.0.0.3/' }), 'must be a page of the console');
     await refused(`${url}api/login`, post({ token: issuer.issued.at(-1).id_token }), 'aud is "console"');
 
+    // A further sign-on ends the session whose cookie it replaces.
+    await signOn(site);
+    await browser.page.evaluate(options => fetch('api/sign-on', options), post({}));
+    assert.equal(await reading(browser.page), 401);
+
+    await begin(site);
+    const now = Math.floor(Date.now() / 1000);
+    issuer.claims = { iat: now - 60, exp: now - 1 };
+    await browser.press('Allow');
+    await browser.sees('Compare the clocks');
+
     issuer.claims = { aud: 'other' };
     await begin(site);
     await browser.press('Allow');

@@ -59,7 +59,7 @@ internal sealed class IssuerEndpoint
     public string AcceptedTypes { private get; init; } = "application/json";
 
     /// <summary>What the request contains and no message may repeat. Some issuers quote the token that they refuse.</summary>
-    public IReadOnlyList<string> Secrets { private get; init; } = [];
+    public IEnumerable<string?> Secrets { private get; set; } = [];
 
     /// <summary>The initial backoff after a retriable failure; it doubles with each retry.</summary>
     public required long BackoffMs { private get; init; }
@@ -102,7 +102,7 @@ internal sealed class IssuerEndpoint
             {
                 if (distrust is not null || pauseMs > leftMs || !IsRetriable(cause))
                 {
-                    throw error is null || IsRetriable(cause)
+                    throw error is null || !MayBeRefusal(cause)
                         ? new IOException(distrust ?? cause.Message, cause) : new IssuerRefusedException(error, cause.Message);
                 }
             }
@@ -133,8 +133,12 @@ internal sealed class IssuerEndpoint
         }
     }
 
-    private string Redact(string text) =>
-        Secrets.Aggregate(text, static (rest, secret) => rest.Replace(secret, "[hidden]", StringComparison.Ordinal));
+    private string Redact(string text) => Secrets.OfType<string>().Where(static secret => secret != "")
+        .Aggregate(text, static (rest, secret) => rest.Replace(secret, "[hidden]", StringComparison.Ordinal));
+
+    // Gateways send JSON with an error too, under other statuses. Auth0 refuses with 403.
+    private static bool MayBeRefusal(Exception failure) => failure is HttpRequestException { StatusCode: var status }
+        && status is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
 
     // A timeout is not retried, because it has already taken long enough.
     private static bool IsRetriable(Exception failure) =>

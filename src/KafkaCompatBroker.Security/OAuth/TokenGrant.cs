@@ -56,6 +56,7 @@ internal sealed class TokenGrant
         {
             _basic = Convert.ToBase64String(Encoding.UTF8.GetBytes(properties.IsOn("sasl.oauthbearer.header.urlencode", Mechanism)
                 ? $"{WebUtility.UrlEncode(id)}:{WebUtility.UrlEncode(secret)}" : $"{id}:{secret}"));
+            _endpoint.Secrets = [_basic, secret];
         }
         else
         {
@@ -84,7 +85,9 @@ internal sealed class TokenGrant
     private void Fill(HttpRequestMessage request)
     {
         request.Method = HttpMethod.Post;
-        request.Content = new FormUrlEncodedContent(_assertion is var (field, make) ? _form.Append(new(field, make())) : _form);
+        Dictionary<string, string> form = new(_form);
+        if (_assertion is var (field, make)) _endpoint.Secrets = [form[field] = make()];
+        request.Content = new FormUrlEncodedContent(form);
         if (_basic is not null) request.Headers.Authorization = new("Basic", _basic);
     }
 }

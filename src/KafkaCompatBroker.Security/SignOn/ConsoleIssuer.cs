@@ -44,6 +44,11 @@ public sealed record ConsoleIssuer(string Listener, IssuerClient Client, SignOnC
                 + $"the cluster a {TokenIssuer.AudienceProperty} of its own.");
         }
 
+        if (Uri.TryCreate(issuer, UriKind.Absolute, out Uri? address) && address is { Scheme: "http", IsLoopback: false })
+        {
+            warn($"The issuer {issuer} has no HTTPS, so others on the network can read the console's secret and its users' tokens.");
+        }
+
         IssuerClient client = new(issuer, config.ClientId, properties, warn)
         {
             Secret = config.Secret,

@@ -73,7 +73,7 @@ public sealed class IssuerClient(string issuer, string id, ListenerProperties pr
             {
                 BackoffMs = 0,
                 BackoffMsMax = 0,
-                Secrets = [.. secrets.OfType<string>().Where(static secret => secret != "")],
+                Secrets = secrets,
             };
             name = endpoint.Name;
             return JsonText.ObjectOf(Encoding.UTF8.GetBytes(await endpoint.SendAsync(fill).WithoutHostPool()));

@@ -14,8 +14,12 @@ public sealed class TokenFiles(string path, TimeProvider time)
 
     // Longer than the two requests of another tool's refresh can take.
     private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
 
     private string RefreshPath => $"{path}.refresh";
+
+    // It exists from the beginning of a refresh until one succeeds.
+    private string AttemptPath => $"{path}.attempt";
 
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -35,7 +39,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
 
     public async Task SaveAsync(IssuerClient issuer, IssuedTokens tokens)
     {
-        using FileStream locked = await LockAsync().WithoutHostPool();
+        using FileStream locked = await LockAsync(LockTimeout).WithoutHostPool();
         Write(issuer, tokens);
     }
 
@@ -47,14 +51,17 @@ public sealed class TokenFiles(string path, TimeProvider time)
         {
             if (ReadIfValid(shareLeft: 0.5) is { } fresh) return fresh;
 
-            // An issuer that rotates refresh tokens ends the log-in if two tools send the same one.
-            using FileStream locked = await LockAsync().WithoutHostPool();
+            // While the token is valid, a tool waits neither for another tool, nor for an issuer that has just failed.
+            string? valid = ReadIfValid(shareLeft: 0);
+            if (valid is not null && time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(AttemptPath) < RetryPause) return valid;
+            using FileStream locked = await LockAsync(valid is null ? LockTimeout : TimeSpan.FromSeconds(2)).WithoutHostPool();
             return ReadIfValid(shareLeft: 0.5) ?? await RefreshAsync(properties, warn).WithoutHostPool();
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {
             bool hasEnded = cause is IssuerRefusedException { IsFinal: true } or FormatException or FileNotFoundException;
-            string problem = $"The token was not refreshed: {cause.Message.TrimEnd('.')}.{(hasEnded ? " Run kafka-broker login." : "")}";
+            string problem = $"The token was not refreshed with {RefreshPath}: {cause.Message.TrimEnd('.')}."
+                + (hasEnded ? " Run kafka-broker login." : "");
             string old = ReadIfValid(shareLeft: 0) ?? throw new IOException(problem, cause);
             warn(problem);
             return old;
@@ -77,6 +84,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
         JsonElement saved = JsonText.ObjectOf(File.ReadAllBytes(RefreshPath));
         string Field(string name) => saved.Text(name) ?? throw new FormatException($"{RefreshPath} has no {name}");
         IssuerClient issuer = new(Field("issuer"), Field("client_id"), properties, warn) { Resource = saved.Text("resource") };
+        WritePrivately(AttemptPath, "");
         IssuedTokens tokens = await issuer.RefreshAsync(Field("refresh_token")).WithoutHostPool();
         Write(issuer, tokens);
         return tokens.Access;
@@ -93,10 +101,13 @@ public sealed class TokenFiles(string path, TimeProvider time)
             ["refresh_token"] = tokens.Refresh,
         };
         WritePrivately(RefreshPath, saved.ToJsonString());
+        if (tokens.EndsAtMs <= 0) throw new FormatException("the issuer's access token is no JWT");
         WritePrivately(path, tokens.Access);
+        File.Delete(AttemptPath);
     }
 
-    private async Task<FileStream> LockAsync()
+    // An issuer that rotates refresh tokens ends the log-in if two tools send the same one.
+    private async Task<FileStream> LockAsync(TimeSpan timeout)
     {
         string name = $"{path}.lock";
         for (long began = time.GetTimestamp(); ; await Task.Delay(TimeSpan.FromMilliseconds(50), time).WithoutHostPool())
@@ -105,7 +116,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
             {
                 return OpenPrivately(name, FileMode.OpenOrCreate);
             }
-            catch (IOException cause) when (IsLockedByOther(cause) && time.GetElapsedTime(began) < LockTimeout)
+            catch (IOException cause) when (IsLockedByOther(cause) && time.GetElapsedTime(began) < timeout)
             {
                 // Another tool is refreshing the token.
             }

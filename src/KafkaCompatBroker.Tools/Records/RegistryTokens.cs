@@ -35,6 +35,11 @@ internal static class RegistryTokens
     {
         RegistryProperties registry = new(properties);
         string? source = registry.ClientProperty(SourceProperty);
+        if (source is null && registry.ClientProperty(Names[0].Registry) is not null)
+        {
+            context.Log("WARN", $"{Names[0].Registry} has no effect without {SourceProperty}=OAUTHBEARER.");
+        }
+
         if (source is null or "STATIC_TOKEN") return null;
         if (source is not ("OAUTHBEARER" or Inherit))
         {

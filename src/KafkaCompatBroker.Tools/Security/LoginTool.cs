@@ -51,7 +51,8 @@ internal static class LoginTool
 
     private static void LogIn(ToolContext context, GivenOptions given, string issuer, string clientId)
     {
-        Dictionary<string, string> request = SignOnConfig.ParseParameters(string.Join('&', given.Values("parameter")));
+        Dictionary<string, string> request = SignOnConfig.ParseParameters(string.Join(
+            '&', given.Values("parameter").Select(static pair => string.Join('=', pair.Split('=', 2).Select(Uri.EscapeDataString)))));
         request["scope"] = given.Value("scope") ?? SignOnConfig.DefaultScope;
         string directory = CreateDirectory(context, given);
         string file = Path.Combine(directory, "client.properties");
@@ -69,8 +70,7 @@ internal static class LoginTool
         }
 
         new TokenFiles(tokenFile, context.Time).SaveAsync(client, tokens).GetAwaiter().GetResult();
-        TokenFiles.WritePrivately(
-            file, $"{Heading}\n{string.Concat(properties.Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"))}");
+        Update(file, properties);
         context.Say($"You are logged in. Give the tools this option:\n  --command-config {ShellText.Quote(file)}");
         context.Say("Apache Kafka's own tools also need this, and do not refresh the token:\n"
             + $"  export KAFKA_OPTS={ShellText.Quote($"-D{JavaOptions.AllowedOAuthUrls}={properties[TokenUrl]}")}");
@@ -100,9 +100,21 @@ internal static class LoginTool
         properties.TryAdd("security.protocol", "SASL_SSL");
         properties["sasl.mechanism"] = "OAUTHBEARER";
         properties["sasl.login.callback.handler.class"] = $"{Package}.OAuthBearerLoginCallbackHandler";
-        properties["sasl.jaas.config"] = $"{Package}.OAuthBearerLoginModule required {TokenFiles.RefreshOption}=\"true\"{trust};";
-        properties[TokenUrl] = new Uri(tokenFile).AbsoluteUri;
+        if (trust != "") properties.Remove("sasl.jaas.config");
+        properties.TryAdd("sasl.jaas.config", $"{Package}.OAuthBearerLoginModule required {TokenFiles.RefreshOption}=\"true\"{trust};");
+        properties[TokenUrl] = "file:///" + string.Join('/', tokenFile.TrimStart('/').Split(Path.DirectorySeparatorChar)
+            .Select(static part => Uri.EscapeDataString(part).Replace("%3A", ":", StringComparison.Ordinal)));
         return PropertyArguments.Merge(properties, given.Values(Option.Property.Name));
+    }
+
+    // Only appends what has changed, since the last value of a property counts. So the user's own lines stay as they are.
+    private static void Update(string file, Dictionary<string, string> properties)
+    {
+        bool exists = File.Exists(file);
+        string lines = string.Concat(properties.Except(PropertyArguments.Read(exists ? file : null))
+            .Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"));
+        if (!exists) TokenFiles.WritePrivately(file, $"{Heading}\n{lines}");
+        else if (lines != "") File.AppendAllText(file, $"\n{lines}");
     }
 
     private static string Escape(string text) => string.Concat(

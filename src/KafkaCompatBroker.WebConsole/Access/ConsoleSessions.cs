@@ -100,6 +100,11 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
     {
         ConsoleListener access = FindListener();
         Login login = await CheckAsync(first).WithoutHostPool();
+        if (first.EndsAtMs <= node.NowMs)
+        {
+            throw RefusedCallException.Forbidden("The new token has already expired. Compare the clocks of this node and the issuer.");
+        }
+
         (string key, ConsoleSession session) = Begin(access, login, caller);
         session.Continue(login, first.EndsAtMs);
         _ = RefreshAsync();
@@ -160,8 +165,10 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
         // The user with the most sessions loses one, so that nobody can log the others out.
         if (_sessions.Count >= SessionsMax)
         {
-            End(_sessions.GroupBy(static entry => entry.Value.Principal.Text).MaxBy(static all => all.Count())!
-                .MinBy(static entry => entry.Value.UsedAtMs).Key);
+            (string oldKey, ConsoleSession old) = _sessions.OrderBy(static entry => entry.Value.UsedAtMs)
+                .GroupBy(static entry => entry.Value.Principal.Text).MaxBy(static all => all.Count())!.First();
+            ConsoleLog.SignOnEnded(node.Logger, old.Principal.Text, "this node has no room for more log-ins, and it was used longest ago");
+            End(oldKey);
         }
 
         _sessions[key] = session;

@@ -1,4 +1,3 @@
-using System.Net;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.SignOn;
@@ -38,11 +37,8 @@ internal sealed class SessionRefresh(IConsoleNode node, IssuerClient issuer, Con
             }
             catch (Exception cause) when (cause is IOException or RefusedCallException)
             {
-                if (cause is IssuerRefusedException { IsFinal: true } or RefusedCallException { Status: HttpStatusCode.Unauthorized })
-                {
-                    return cause.Message;
-                }
-
+                // The listener may refuse the new token only because it cannot fetch its key yet.
+                if (cause is IssuerRefusedException { IsFinal: true }) return cause.Message;
                 if (failure is null) ConsoleLog.RefreshFailed(node.Logger, session.Principal.Text, cause.Message);
                 failure = cause.Message;
             }

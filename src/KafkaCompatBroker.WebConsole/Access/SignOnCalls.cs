@@ -50,6 +50,9 @@ internal sealed class SignOnCalls(IConsoleNode node, ConsoleIssuer issuer, Conso
             IssuerMetadata metadata = await issuer.Client.DiscoverAsync().WithoutHostPool();
             string endpoint = metadata.Endpoint("authorization_endpoint");
             string cookie = _attempts.Seal(state, target.Length > TargetLengthMax ? "#/" : target, node.MonotonicMs);
+
+            // Its cookie is about to be replaced, after which no log-out could end it.
+            sessions.End(new ConsoleCookies(node).SessionOf(request));
             return ($"{endpoint}{(endpoint.Contains('?') ? '&' : '?')}{parameters}", ConsoleCookies.SetAttempt(state, cookie, IsSecure));
         }
         catch (IOException cause)
