@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 

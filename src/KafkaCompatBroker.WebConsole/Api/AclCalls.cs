@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Security.OAuth;

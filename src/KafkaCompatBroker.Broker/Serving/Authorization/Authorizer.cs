@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Audit;
 using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 using Microsoft.Extensions.Logging;

@@ -1,7 +1,8 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 
-namespace KafkaCompatBroker.Metadata.Security;
+namespace KafkaCompatBroker.Metadata.Policies;
 
 /// <summary>The members of the groups of <see cref="AclGroupProperties.ListPrefix"/>, as one node knows them. Immutable.</summary>
 public sealed class GroupLists

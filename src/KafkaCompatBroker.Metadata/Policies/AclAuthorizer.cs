@@ -1,7 +1,8 @@
 using System.Collections.ObjectModel;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 
-namespace KafkaCompatBroker.Metadata.Security;
+namespace KafkaCompatBroker.Metadata.Policies;
 
 /// <summary>
 /// Authorizes operations as Kafka's StandardAuthorizer does. Super users may do everything; otherwise any matching DENY wins over any
