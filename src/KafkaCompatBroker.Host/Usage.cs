@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Host;
 internal static class Usage
 {
     public const string Text = """
-        kafka-broker: a broker that Apache Kafka's clients and tools talk to.
+        kafka-broker: a broker that Apache Kafka's clients and tools talk to. --version shows its release, and --help this text.
 
           kafka-broker                      one node on localhost:9092 (clients) and localhost:9093 (controller), data in ./data
           kafka-broker start [FILE] [--override property=value]... [--auto-format] [--default-log-dir DIRECTORY]
@@ -16,9 +16,7 @@ internal static class Usage
                                             says what is wrong in properties, key stores and users; writes a test object to a remote store.
           kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
           kafka-broker doctor [--json]      says what is wrong or unsafe in a running cluster, and the commands that cure it.
-          kafka-broker login --issuer URL --client-id ID
-                                            logs you in with a browser, and writes client properties that use your token.
-          kafka-broker whoami               shows your principal and your groups.
+          kafka-broker login | whoami       logs you in at your company's issuer, for the tools; shows your principal and your groups.
           kafka-broker nodes [COMMAND]      shows the nodes; grow, or maintenance | resume | drain | decommission | add-voter and an ID.
           kafka-broker balance [--dry-run]  evens out replicas, disks and leaders; --replication-factor changes that of topics.
           kafka-broker backup --to STORE    copies what is new to a directory or to s3://BUCKET/PREFIX; also: backup list | verify
@@ -29,7 +27,6 @@ internal static class Usage
                                             restores lost records of __remote_log_metadata from the remote store that FILE names.
           kafka-broker TOOL ...             Apache Kafka's command-line tools by their names without "kafka-": topics, console-producer,
                                             console-consumer, consumer-groups, ...; bin/kafka-topics.sh is kafka-broker topics
-          kafka-broker --version | --help
 
         SIGTERM, SIGINT and SIGHUP shut down in order and exit with 0; a second one exits at once.
         On Windows use Ctrl-C, or "kafka-broker stop" for all nodes.
