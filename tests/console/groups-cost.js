@@ -3,7 +3,7 @@ const fs = require('node:fs');
 const { allow, listenerProperties, serviceToken, startIssuer, tokenOptions } = require('./issuer');
 const { executable, outputOf, play, run, startBroker } = require('./stage');
 
-const rounds = 11;
+const rounds = 61;
 
 function ticksOf(pid) {
     const fields = fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
@@ -19,7 +19,7 @@ play(async ports => {
         return async name => {
             const options = tokenOptions(broker, own[3], await serviceToken(issuer, name)), before = ticksOf(broker.pid);
             await outputOf(run(executable, [
-                'producer-perf-test', '--topic', 'orders', '--num-records', '100000', '--record-size', '100', '--throughput', '-1',
+                'producer-perf-test', '--topic', 'orders', '--num-records', '30000', '--record-size', '100', '--throughput', '-1',
                 ...options, '--command-property', 'batch.size=1', 'linger.ms=0']));
             return ticksOf(broker.pid) - before;
         };
