@@ -59,7 +59,7 @@ public sealed class RuleTests
         Acl orders = all with { ResourceName = "orders" };
         Acl[] source = [all, orders, all with { ResourceName = "salaries", Principal = denied, Permission = AclPermission.Deny }];
 
-        Assert.Equal([orders], AclChanges.Chosen(source, new(Properties("acls.principals=Group:.*"))));
+        Assert.Equal([orders, AclPlaceholders.For(all)], AclChanges.Chosen(source, new(Properties("acls.principals=Group:.*"))));
         Assert.Equal(source, AclChanges.Chosen(source, new(Properties("acls.principals=.*"))));
     }
 
@@ -71,9 +71,10 @@ public sealed class RuleTests
         Acl[] source = [read, write, read with { Principal = "Group:temps", Permission = AclPermission.Deny }];
         AclStep[] steps = AclChanges.ForRestore(source, []);
 
-        Assert.Equal([write], AclChanges.Chosen(source, new(Properties("acls.principals=User:app"))));
-        Assert.Empty(AclChanges.ForMirror(source, [read, write], new(Properties("acls.principals=User:app"))));
-        Assert.Equal([read], AclChanges.DependentOn(AclChanges.GroupDenials(steps), steps));
+        Assert.Equal([write, AclPlaceholders.For(read)], AclChanges.Chosen(source, new(Properties("acls.principals=User:app"))));
+        Assert.Empty(AclPlaceholders.KeepClosed(
+            AclChanges.ForMirror(source, [read, write], new(Properties("acls.principals=User:app"))), [read, write], source));
+        Assert.Equal([source[2], read], AclChanges.Withhold(AclChanges.GroupDenials(steps), steps).Withheld);
     }
 
     [Theory]
@@ -152,7 +153,7 @@ public sealed class RuleTests
 
         AclStep[] planned = AclChanges.ForMirror([], ours, new(Properties("acls.principals=User:.*")));
 
-        Assert.Equal([other], Assert.Single(AclChanges.Spare(planned, ours, ["moved-orders"]).Steps).Acls);
+        Assert.Equal([other], Assert.Single(AclChanges.Spare(planned, ours, ["moved-orders"], static () => null).Steps).Acls);
     }
 
     private static Dictionary<string, string> Properties(params string[] pairs) =>

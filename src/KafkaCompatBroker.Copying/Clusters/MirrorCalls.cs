@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client.Admin;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
@@ -15,16 +16,23 @@ internal sealed class MirrorCalls(ClusterAccess cluster) : IMirrorCalls
 
     public int CountBrokers() => cluster.Admin.Describe(withFenced: true).Brokers.Length;
 
-    public string? ReadBrokerProperty(string name) => cluster.Admin.Retry("describeConfigs", () =>
+    public Dictionary<string, string>? DescribeBroker(Func<string, bool> isWanted) => cluster.Admin.Retry("describeConfigs", () =>
     {
         string[] brokers = cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(static broker => $"{broker.NodeId}");
         if (brokers.Length == 0) return null;
 
         // Another attempt may ask another broker, in case this one is down.
         string asked = brokers[Random.Shared.Next(brokers.Length)];
-        return cluster.Settings.Describe(ConfigResourceType.Broker, [asked], (each, _) => each == name)[asked]
-            .Properties.GetValueOrDefault(name);
+        DescribedProperties found = cluster.Settings.Describe(ConfigResourceType.Broker, [asked], (name, _) => isWanted(name))[asked];
+        return found.Problem is null ? found.Properties : null;
     });
+
+    public Identity? ReadIdentity()
+    {
+        if (!cluster.Serves(ApiKey.DescribeIdentity)) return null;
+        DescribeIdentityResponse own = cluster.Admin.Call("describeIdentity", new DescribeIdentityRequest());
+        return new(own.Principal, new(own.TokenGroups), new(own.ListedGroups));
+    }
 
     public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) => cluster.Needing("ALTER on the cluster", () => cluster.Admin.Retry(
         "describeLogDirs", () => cluster.Admin.Metadata("listNodes", []).Brokers.ToArray(broker => ReadRoom(broker.NodeId, begun))));

@@ -23,7 +23,7 @@ public static class AclGroupProperties
         }
         : null;
 
-    internal static string[] MembersIn(string list) =>
+    public static string[] MembersIn(string list) =>
         list.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     internal static string? FindMistake(string name, string list) => name == ListPrefix ? $"expected {ListPrefix}NAME"

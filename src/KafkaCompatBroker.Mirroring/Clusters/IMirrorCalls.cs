@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
@@ -14,8 +15,13 @@ public interface IMirrorCalls
     /// <summary>Those that are down count too.</summary>
     int CountBrokers();
 
-    /// <summary>The value at one of the brokers; null if the user may not read it.</summary>
-    string? ReadBrokerProperty(string name);
+    /// <summary>At least the wanted properties of one of the brokers; null if the user may not read them.</summary>
+    Dictionary<string, string>? DescribeBroker(Func<string, bool> isWanted);
+
+    string? ReadBrokerProperty(string name) => DescribeBroker(each => each == name)?.GetValueOrDefault(name);
+
+    /// <summary>The user and the groups of this command; null if the cluster knows no groups.</summary>
+    Identity? ReadIdentity();
 
     /// <summary>What each broker that runs can take before it nears its reserve, and what it has of some copies.</summary>
     BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun);

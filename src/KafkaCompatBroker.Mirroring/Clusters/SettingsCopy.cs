@@ -45,7 +45,8 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
     }
 
     /// <param name="plan">Gives the steps from the destination's ACLs.</param>
-    public void ChangeAcls(Func<Acl[], AclStep[]> plan)
+    /// <param name="readProtecting">See <see cref="AclPlaceholders.KeepClosed"/>.</param>
+    public void ChangeAcls(Func<Acl[], AclStep[]> plan, Func<Acl[]?>? readProtecting = null)
     {
         Acl[]? ours = _calls.ReadAcls();
         AclStep[] steps = plan(ours ?? []);
@@ -59,19 +60,21 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
         string[] users = _calls.ReadScramUsers();
         Acl[] denials = AclChanges.GroupDenials(steps);
         string? refusal = report.Attempt(() => Apply(new(IsRemoval: false, denials)));
-        Acl[] withheld = refusal is null ? [] : AclChanges.DependentOn(denials, steps);
-        foreach (AclStep step in steps) Apply(step with { Acls = [.. step.Acls.Except([.. denials, .. withheld])] });
+        (steps, Acl[] withheld) = AclChanges.Withhold(refusal is null ? [] : denials, steps);
+        steps = AccessProperties.Read(destination) is { MayBeOpen: false }
+            ? AclPlaceholders.Without(steps) : AclPlaceholders.KeepClosed(steps, ours, readProtecting?.Invoke());
+        foreach (AclStep step in steps) Apply(step with { Acls = [.. step.Acls.Except(denials)] });
         if (refusal is not null)
         {
-            throw new CommandFailure($"{refusal} All ACLs were changed but these: {string.Join("; ", denials.Concat(withheld))}. "
-                + "Replace them by ACLs of users: with allow.everyone.if.no.acl.found, a resource without any ACL is open.");
+            throw new CommandFailure(
+                $"{refusal} All ACLs were changed but these: {string.Join<Acl>("; ", withheld)}. Replace them by ACLs of users.");
         }
 
         string[] unknown =
         [
-            .. steps.Where(static step => !step.IsRemoval).SelectMany(static step => step.Acls).Select(static acl => acl.Principal)
+            .. AclChanges.Of(steps, isRemoval: false).Select(static acl => acl.Principal)
                 .Where(static principal => !GroupSet.IsGroup(principal))
-                .Except([AclNames.AnyUser, .. users.Select(static user => $"User:{user}")]),
+                .Except([AclNames.AnyUser, AclPlaceholders.Principal, .. users.Select(static user => $"User:{user}")]),
         ];
         if (unknown.Length > 0)
         {
@@ -83,6 +86,12 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
     {
         if (step.Acls.Count == 0) return;
         report.Change($"these ACLs: {string.Join("; ", step.Acls)}", step.IsRemoval ? "remove" : "add", () => _calls.Apply(step));
+        if (step.Acls.Any(AclPlaceholders.IsOne))
+        {
+            report.Say($"No client can be {AclPlaceholders.Principal}. Its ACLs keep allow.everyone.if.no.acl.found from opening "
+                + "resources that the source protects, also to the user of this command.");
+        }
+
         if (step.IsRemoval || !step.Acls.Any(static acl => GroupSet.IsGroup(acl.Principal))) return;
         report.Say("Members are not copied: the ACLs of a group hold for those whom this cluster's tokens and lists put into it.");
     }

@@ -5,21 +5,22 @@ using KafkaCompatBroker.Mirroring.Rules;
 
 namespace KafkaCompatBroker.Mirroring.Comparing;
 
+/// <summary>The ACLs of a source, and its lists of groups if those are known.</summary>
+internal sealed record SourceRights(IReadOnlyList<Acl> Acls, Lazy<AccessProperties?> Properties);
+
 /// <summary>Compares what the ACLs of two clusters allow on topics.</summary>
 internal static class AclComparison
 {
-    /// <param name="theirs">The source's ACLs.</param>
     /// <param name="cluster">The destination.</param>
     /// <param name="filter">A right that a principal of acls.principals has only here is a loss. Other users are the operator's.</param>
-    public static IEnumerable<Difference> Run(IReadOnlyList<Acl> theirs, ICluster cluster, CopiedTopic[] topics, CopyFilter filter)
+    public static IEnumerable<Difference> Run(SourceRights theirs, ICluster cluster, CopiedTopic[] topics, CopyFilter filter)
     {
         Acl[]? ours = cluster.Settings.ReadAcls();
 
-        // As in Kafka, a broker shows that this property is set, but not its value.
-        Lazy<bool> mayBeOpen = new(() => ours is null || cluster.Mirrors.ReadBrokerProperty("allow.everyone.if.no.acl.found") is not null);
-        Func<string, Acl[]> there = ByTopic(theirs);
+        Lazy<AccessProperties?> properties = new(() => AccessProperties.Read(cluster));
+        Func<string, Acl[]> there = ByTopic(theirs.Acls);
         Func<string, Acl[]> here = ByTopic(ours ?? []);
-        HashSet<string> administrators = AclChanges.Administrators(ours ?? []);
+        HashSet<string> administrators = AclChanges.Administrators(ours ?? [], cluster.Mirrors.ReadIdentity);
         List<(bool IsLoss, string Text, string Topic)> found = [];
         foreach ((string source, string copy) in topics.Select(static topic => (topic.Source.Name, topic.Note.Name)))
         {
@@ -27,18 +28,27 @@ internal static class AclComparison
             Acl[] now = here(copy);
             if (old.Length > 0 && now.Length == 0)
             {
-                found.Add((filter.HasPrincipals && mayBeOpen.Value, "These topics have ACLs at the source, and none here", copy));
+                bool isLoss = filter.HasPrincipals && (ours is null || properties.Value is { MayBeOpen: true });
+                found.Add((isLoss, "These topics have ACLs at the source, and none here", copy));
                 continue;
             }
 
+            if (now.Length > 0 && now.All(AclPlaceholders.IsOne))
+            {
+                found.Add((false, $"Only super users may use these topics here, whose only ACL is for {AclPlaceholders.Principal}", copy));
+            }
+
+            string[] groups = [.. old.Concat(now).Select(static acl => acl.Principal).Where(GroupSet.IsGroup).Distinct()];
             found.AddRange(
-                from name in old.Concat(now).Select(static acl => acl.Principal).Where(GroupSet.IsGroup).Distinct()
-                select (false, $"The members of {name} were not compared, and decide about rights on these topics", copy));
+                from name in groups
+                from difference in CompareMembers(name, old, now, groups)
+                select (difference.IsLoss, difference.Text, copy));
             found.AddRange(
                 from principal in old.Concat(now).Select(static acl => acl.Principal).Except(administrators)
+                where principal != AclPlaceholders.Principal
                 from operation in (AclOperation[])[AclOperation.Read, AclOperation.Write]
-                let isHere = Allows(now, principal, operation)
-                where isHere != Allows(old, principal, operation)
+                let isHere = Allows(now, [principal], operation)
+                where isHere != Allows(old, [principal], operation)
                 select (isHere && operation == AclOperation.Read && filter.HasPrincipal(principal),
                     $"{principal} has {AclNames.Of(operation)} only {(isHere ? "here" : "at the source")} on these topics", copy));
         }
@@ -46,7 +56,30 @@ internal static class AclComparison
         return found.GroupBy(static each => (each.IsLoss, each.Text), static each => each.Topic).Select(static same => new Difference(
             same.Key.IsLoss,
             $"{same.Key.Text}: {CopyReport.Some([.. same])}."
-                + (same.Key.IsLoss ? " Change the ACLs here, or change acls.principals." : "")));
+                + (same.Key.IsLoss ? " Change the ACLs or lists here, or change acls.principals." : "")));
+
+        IEnumerable<Difference> CompareMembers(string name, Acl[] old, Acl[] now, string[] groups)
+        {
+            string[] listed = properties.Value?.MembersOf(name) ?? [];
+            if (theirs.Properties.Value?.MembersOf(name) is not { } known || properties.Value is null)
+            {
+                // The source may have these members from tokens.
+                string names = listed.Length == 0 ? "" : $", here {CopyReport.Some(listed)},";
+                return [new(false, $"The members of {name}{names} were not compared, and decide about rights on these topics")];
+            }
+
+            return
+            [
+                .. from user in known.Except(listed)
+                   select new Difference(false, $"{user} is listed in {name} only at the source. That group has ACLs on these topics"),
+                .. from user in listed.Except(known)
+                   let former = groups.Where(each => theirs.Properties.Value.MembersOf(each)?.Contains(user) == true)
+                   let gains = Allows(now, [user, name], AclOperation.Read) && !Allows(old, [user, .. former], AclOperation.Read)
+                   select new Difference(
+                       gains && filter.HasPrincipal(name) && !administrators.Overlaps([user, name]),
+                       $"{user} is listed in {name} only here. That group has ACLs on these topics"),
+            ];
+        }
     }
 
     private static Func<string, Acl[]> ByTopic(IEnumerable<Acl> acls)
@@ -57,9 +90,9 @@ internal static class AclComparison
     }
 
     /// <summary>Whether it is allowed from any host.</summary>
-    private static bool Allows(Acl[] acls, string principal, AclOperation operation)
+    private static bool Allows(Acl[] acls, string[] principals, AclOperation operation)
     {
-        ILookup<AclPermission, string> hosts = acls.Where(acl => acl.Principal == principal || acl.Principal == AclNames.AnyUser)
+        ILookup<AclPermission, string> hosts = acls.Where(acl => principals.Contains(acl.Principal) || acl.Principal == AclNames.AnyUser)
             .Where(acl => acl.Operation == operation || acl.Operation == AclOperation.All)
             .ToLookup(static acl => acl.Permission, static acl => acl.Host);
         return !hosts[AclPermission.Deny].Contains("*") && hosts[AclPermission.Allow].Except(hosts[AclPermission.Deny]).Any();

@@ -51,7 +51,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
         [
             .. topics.SelectMany(topic => PropertyComparison.Run(topic, properties[topic.Note.Name])),
             .. GroupComparison.Run(source, destination, [.. topics.Select(static topic => topic.Note.Name)], report),
-            .. source.Acls is { } acls ? AclComparison.Run(acls, destination, topics, source.Filter) : [],
+            .. source.Rights is { } rights ? AclComparison.Run(rights, destination, topics, source.Filter) : [],
         ];
     }
 }

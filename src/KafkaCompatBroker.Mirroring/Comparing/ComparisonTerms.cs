@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Batches;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
@@ -48,7 +47,7 @@ internal sealed record ComparedSource(Point Point, CopyFilter Filter)
     public GroupReader? Groups { get; init; }
 
     /// <summary>Null if it has no authorizer, or if its ACLs are not compared.</summary>
-    public IReadOnlyList<Acl>? Acls { get; init; }
+    public SourceRights? Rights { get; init; }
 
     /// <summary>The topic of its registry, also if that is not copied; null if it has none.</summary>
     public (PointTopic Topic, LogRead Read)? Schemas { get; init; }

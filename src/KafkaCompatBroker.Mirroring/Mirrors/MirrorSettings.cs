@@ -39,18 +39,23 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     {
         Acl[] acls = _source.ReadAcls() ?? throw new CommandFailure("acls.principals is set, but the source has no authorizer.");
         foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
-        foreach (string reason in AclChanges.LeftOut(acls, terms.Filter).Values) report.Warn(reason);
-        _copy.ChangeAcls(ours =>
-        {
-            MirrorData[] notes = terms.Destination.Mirrors.Describe().Topics;
-            string[] promoted = [.. from note in notes where note.IsStopped && terms.IsOfSource(note) select note.Name];
-            (AclStep[] steps, Acl[] kept) = AclChanges.Spare(AclChanges.ForMirror(acls, ours, terms.Filter), ours, promoted);
-            if (kept.Length == 0) return steps;
-            report.Warn("These ACLs are at only one side, and stay so, because they concern a promoted topic or a user with ALTER on "
-                + $"this cluster: {CopyReport.Some(kept)}");
-            return steps;
-        });
+        _copy.ChangeAcls(ours => Plan(acls, ours), () => AccessProperties.Read(terms.Source) is { MayBeOpen: true } ? acls : null);
     });
+
+    private AclStep[] Plan(Acl[] source, Acl[] ours)
+    {
+        IMirrorCalls calls = terms.Destination.Mirrors;
+        ILookup<bool, string> isPromoted =
+            calls.Describe().Topics.Where(terms.IsOfSource).ToLookup(static note => note.IsStopped, static note => note.Name);
+        string[] promoted = [.. isPromoted[true]];
+        AclStep[] all = AclChanges.ForMirror(source, ours, terms.Filter, report.Warn);
+        (AclStep[] steps, Acl[] kept) = AclChanges.Spare(all, ours, promoted, calls.ReadIdentity);
+        steps = AclPlaceholders.ForSpared(all, steps, promoted, [.. isPromoted[false]]);
+        if (kept.All(AclPlaceholders.IsOne)) return steps;
+        report.Warn("These ACLs are at only one side, and stay so, because they concern a promoted topic or a user with ALTER on "
+            + $"this cluster: {CopyReport.Some(kept)}");
+        return steps;
+    }
 
     private CopyProblem? Attempt(string failure, Action work) =>
         report.Attempt(work) is { } cause ? new(ProblemKind.Settings, $"{failure} {cause}") : null;

@@ -53,7 +53,8 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
             OpenLog = key => offset => terms.Source.Topics.Read(key, offset),
             ReadAgain = () => reader.Read(awaitsTransactions: false),
             Groups = reader.Groups,
-            Acls = topics.All(static topic => topic.Note.IsStopped) ? null : ReadAcls(),
+            Rights = topics.All(static topic => topic.Note.IsStopped) || ReadAcls() is not { } acls ? null
+                : new(acls, new(() => AccessProperties.Read(terms.Source))),
             Schemas = terms.Source.Registry is null && reader.Schemas is { } schemas
                 ? (schemas, offset => terms.Source.Topics.Read(SchemaComparison.Log, offset)) : null,
         };

@@ -65,7 +65,7 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
         CopiedTopic[] topics = run.Run(source, origin, terms.SkipsGroups ? null : earlier);
         if (terms.Pattern is null && (topics.Length > 0 || !terms.AddsGroups)) RestoreSettings(point.Settings);
         if (point.Settings.Acls.Count == 0 || topics.Length == 0) return;
-        report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings.Acls, topics), isOptional: true);
+        report.Try("The ACLs were not compared.", () => CompareAcls(point.Settings, topics), isOptional: true);
     }
 
     /// <summary>Refuses before any topic is created, so that the advised command finds none that was begun with --exact.</summary>
@@ -82,19 +82,21 @@ public sealed class BackupRestore(ICluster cluster, IBackupStore store, RestoreT
     }
 
     /// <summary>A restore removes no ACL, and with --topics adds none. The user may have lost the right to read them.</summary>
-    private void CompareAcls(IReadOnlyList<Acl> acls, CopiedTopic[] topics)
+    private void CompareAcls(ClusterSettings settings, CopiedTopic[] topics)
     {
         const int PauseMs = 100;
         const int SettleMs = 1_000;
-        Acl[] added = terms.Pattern is null ? AclChanges.Chosen(acls, terms.Filter) : [];
+        Acl[] added = terms.Pattern is null ? AclChanges.Chosen(settings.Acls, terms.Filter) : [];
         Acl[]? ours = cluster.Settings.ReadAcls();
-        for (int waitedMs = 0; ours is not null && added.Except(ours).Any() && waitedMs < SettleMs; waitedMs += PauseMs)
+        for (int waitedMs = 0; !added.Except(ours ?? added).All(AclPlaceholders.IsOne) && waitedMs < SettleMs; waitedMs += PauseMs)
         {
             report.Pause(PauseMs);
             ours = cluster.Settings.ReadAcls();
         }
 
-        foreach (Difference difference in AclComparison.Run(acls, cluster, topics, terms.Filter)) difference.Report(report);
+        NamedProperties? defaults = settings.BrokerProperties.FirstOrDefault(static broker => broker.Name == "");
+        SourceRights source = new(settings.Acls, new(() => defaults is null ? null : new(defaults.Properties)));
+        foreach (Difference difference in AclComparison.Run(source, cluster, topics, terms.Filter)) difference.Report(report);
     }
 
     private bool Concerns(CopyProblem problem) => problem.Kind == ProblemKind.Offsets ? !terms.SkipsGroups : terms.Pattern is null;

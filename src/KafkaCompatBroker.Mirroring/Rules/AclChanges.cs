@@ -15,21 +15,7 @@ public static class AclChanges
     /// The ACLs of the principals of acls.principals, or all without it. A denial for everyone binds these principals too. It becomes a
     /// denial for each of them, so that it takes nothing from the destination's other users.
     /// </summary>
-    public static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter)
-    {
-        if (!filter.HasPrincipals) return [.. source];
-        Acl[] chosen = [.. source.Where(acl => filter.HasPrincipal(acl.Principal)).Except(LeftOut(source, filter).Keys)];
-        if (filter.HasPrincipal(AclNames.AnyUser)) return chosen;
-        string[] principals = [.. chosen.Select(static acl => acl.Principal).Where(static name => !GroupSet.IsGroup(name)).Distinct()];
-        return
-        [
-            .. chosen.Union(
-                from denial in source
-                where IsDenial(denial) && denial.Principal == AclNames.AnyUser
-                from principal in principals
-                select denial with { Principal = principal }),
-        ];
-    }
+    public static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter) => Chosen(source, filter, LeftOut(source, filter).Keys);
 
     /// <summary>
     /// The grants that are not copied, each with the reason. Anybody may be in a group, so where a grant or a denial is for one, the grant
@@ -47,57 +33,75 @@ public static class AclChanges
     }
 
     /// <summary>The denials for groups that some steps add. A cluster with groups refuses them.</summary>
-    public static Acl[] GroupDenials(AclStep[] steps) =>
-        [.. steps.Where(static step => !step.IsRemoval).SelectMany(static step => step.Acls).Where(IsDenial).Where(IsOfGroup)];
+    public static Acl[] GroupDenials(AclStep[] steps) => [.. Of(steps, isRemoval: false).Where(IsDenial).Where(IsOfGroup)];
 
-    /// <summary>The changes that give a right which one of these denials may limit.</summary>
-    public static Acl[] DependentOn(Acl[] denials, AclStep[] steps) =>
-    [
-        .. from step in steps
-           from acl in step.Acls
-           where step.IsRemoval == IsDenial(acl) && denials.Any(denial => MayLimit(denial, acl with { Permission = AclPermission.Allow }))
-           select acl,
-    ];
+    /// <summary>Takes out denials that were refused, and the changes that give a right which one of them may limit.</summary>
+    public static (AclStep[] Steps, Acl[] Withheld) Withhold(Acl[] denials, AclStep[] steps)
+    {
+        Acl[] added = Of(steps, isRemoval: false);
+        Acl[] removed = Of(steps, isRemoval: true);
+        Acl[] unadded = [.. denials, .. added.Where(static acl => !IsDenial(acl) && !AclPlaceholders.IsOne(acl)).Where(IsLimited)];
+        Acl[] kept = [.. removed.Where(IsDenial).Where(IsLimited)];
+        AclStep[] rest = Steps([.. added.Except(unadded), .. unadded.Select(AclPlaceholders.For)], [.. removed.Except(kept)]);
+        return (rest, [.. unadded, .. kept]);
+
+        bool IsLimited(Acl acl) => denials.Any(denial => MayLimit(denial, acl with { Permission = AclPermission.Allow }));
+    }
 
     /// <summary>A restore removes nothing.</summary>
     public static AclStep[] ForRestore(IEnumerable<Acl> source, IEnumerable<Acl> ours) => Steps([.. source.Except(ours)], []);
 
     /// <summary>A mirror leaves other principals alone, and the ACLs on the cluster, on which the command itself depends.</summary>
-    public static AclStep[] ForMirror(IEnumerable<Acl> source, IEnumerable<Acl> ours, CopyFilter filter)
+    public static AclStep[] ForMirror(IReadOnlyList<Acl> source, IReadOnlyList<Acl> ours, CopyFilter filter, Action<string>? warn = null)
     {
-        Acl[] wanted = [.. Chosen([.. source], filter).Where(IsMirrored)];
-        Acl[] present = [.. ours.Where(IsMirrored)];
+        Dictionary<Acl, string> leftOut = LeftOut(source, filter);
+        foreach (string reason in leftOut.Values) warn?.Invoke(reason);
+        Acl[] wanted = [.. Chosen(source, filter, leftOut.Keys).Where(IsMirrored)];
 
-        // A grant that both sides have stays. It may be a topic's last ACL, without which allow.everyone.if.no.acl.found opens the topic.
-        return Steps([.. wanted.Except(present)], [.. present.Except(wanted).Except(source)]);
+        // A grant that both sides have stays, even if it would not be added now. Then the denials that limit it here must stay too.
+        Acl[] unlimited = [.. leftOut.Keys.Intersect(ours)];
+        IEnumerable<Acl> removed =
+            from acl in ours.Except(wanted).Except(source)
+            where IsMirrored(acl) && filter.HasPrincipal(acl.Principal) && !AclPlaceholders.IsOne(acl)
+            where !unlimited.Any(grant => MayLimit(acl, grant))
+            select acl;
+        return Steps([.. wanted.Except(ours)], [.. removed]);
 
-        bool IsMirrored(Acl acl) => acl.ResourceType != AclResourceType.Cluster && filter.HasPrincipal(acl.Principal);
+        static bool IsMirrored(Acl acl) => acl.ResourceType != AclResourceType.Cluster;
     }
 
     /// <summary>The principals that may change ACLs themselves. A mirror's own user is one of them, or a super user.</summary>
-    public static HashSet<string> Administrators(IEnumerable<Acl> acls) =>
-    [
-        .. from acl in acls
-           where acl is { ResourceType: AclResourceType.Cluster, Operation: AclOperation.Alter or AclOperation.All } && !IsDenial(acl)
-           select acl.Principal,
-    ];
+    /// <param name="readIdentity">The command's own user and groups. Of a group's members, only that user counts.</param>
+    public static HashSet<string> Administrators(IEnumerable<Acl> acls, Func<Identity?> readIdentity)
+    {
+        HashSet<string> principals =
+        [
+            .. from acl in acls
+               where acl is { ResourceType: AclResourceType.Cluster, Operation: AclOperation.Alter or AclOperation.All } && !IsDenial(acl)
+               select acl.Principal,
+        ];
+        if (principals.Any(GroupSet.IsGroup) && readIdentity() is { } own && principals.Any(own.IsMemberOf)) principals.Add(own.User);
+        return principals;
+    }
 
     /// <summary>
     /// Takes out of a mirror's steps what would change who may use a promoted topic, take a group or a transactional id from a user of such
     /// a topic, or take any right from an administrator.
     /// </summary>
-    public static (AclStep[] Steps, Acl[] Spared) Spare(AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted)
+    public static (AclStep[] Steps, Acl[] Spared) Spare(
+        AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted, Func<Identity?> readIdentity)
     {
         if (steps.Length == 0) return ([], []);
-        HashSet<string> administrators = Administrators(ours);
+        HashSet<string> administrators = Administrators(ours, readIdentity);
         HashSet<string> moved = [.. from acl in ours where !IsDenial(acl) && promoted.Any(acl.Concerns) select acl.Principal];
+        bool hasGroupMoved = moved.Any(GroupSet.IsGroup);
         ILookup<bool, Acl> grants = steps.SelectMany(static step => step.Acls.Select(acl => (Grants: step.IsRemoval == IsDenial(acl), acl)))
             .ToLookup(static each => each.Grants, static each => each.acl);
         Acl[] restrictions =
         [
             .. from acl in grants[false]
                where promoted.Any(acl.Concerns) || administrators.Contains(acl.Principal)
-                   || (acl.ResourceType != AclResourceType.Topic && moved.Contains(acl.Principal))
+                   || (acl.ResourceType != AclResourceType.Topic && MayHaveMoved(acl))
                select acl,
         ];
 
@@ -106,9 +110,15 @@ public static class AclChanges
             [.. restrictions, .. grants[true].Where(acl => promoted.Any(acl.Concerns) || restrictions.Any(kept => Overlap(kept, acl)))];
         IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
         return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);
+
+        // Tokens may put anybody into a group.
+        bool MayHaveMoved(Acl acl) => moved.Contains(acl.Principal) || hasGroupMoved || (moved.Count > 0 && IsOfGroup(acl));
     }
 
-    private static AclStep[] Steps(Acl[] added, Acl[] removed)
+    internal static Acl[] Of(AclStep[] steps, bool isRemoval) =>
+        [.. steps.Where(step => step.IsRemoval == isRemoval).SelectMany(static step => step.Acls)];
+
+    internal static AclStep[] Steps(Acl[] added, Acl[] removed)
     {
         AclStep[] steps =
         [
@@ -120,7 +130,25 @@ public static class AclChanges
         return Array.FindAll(steps, static step => step.Acls.Count > 0);
     }
 
-    private static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && one.Permission != other.Permission
+    private static Acl[] Chosen(IReadOnlyList<Acl> source, CopyFilter filter, IReadOnlyCollection<Acl> leftOut)
+    {
+        if (!filter.HasPrincipals) return [.. source];
+        Acl[] placeholders = [.. source.Where(AclPlaceholders.IsOne).Union(leftOut.Select(AclPlaceholders.For))];
+        Acl[] chosen = [.. source.Where(acl => filter.HasPrincipal(acl.Principal)).Except([.. leftOut, .. placeholders])];
+        if (filter.HasPrincipal(AclNames.AnyUser)) return [.. chosen, .. placeholders];
+        string[] principals = [.. chosen.Select(static acl => acl.Principal).Where(static name => !GroupSet.IsGroup(name)).Distinct()];
+        return
+        [
+            .. chosen.Union(
+                from denial in source
+                where IsDenial(denial) && denial.Principal == AclNames.AnyUser
+                from principal in principals
+                select denial with { Principal = principal }),
+            .. placeholders,
+        ];
+    }
+
+    private static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && (IsDenial(one) || IsDenial(other))
         && (one.Principal == other.Principal || MayMeanAnybody(one) || MayMeanAnybody(other))
         && (one.Matches(other.ResourceName) || other.Matches(one.ResourceName));
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Restores;
 using KafkaCompatBroker.Protocol.Messages;
@@ -29,7 +30,10 @@ internal sealed class ModelMirrors(CopyHistory history, ModelCluster cluster) : 
 
     public int CountBrokers() => 1;
 
-    public string? ReadBrokerProperty(string name) => name == "remote.log.storage.system.enable" ? "true" : null;
+    public Dictionary<string, string> DescribeBroker(Func<string, bool> isWanted) =>
+        new() { ["remote.log.storage.system.enable"] = "true" };
+
+    public Identity? ReadIdentity() => null;
 
     public BrokerRoom[] ReadRoom(IReadOnlyList<MirrorData> begun) =>
         [new(1, [Math.Max(0, SpareBytes - ReserveBytes)], begun.Sum(note => cluster.Topics[note.Name].Logs.Sum(log => log.LocalBytes)))];

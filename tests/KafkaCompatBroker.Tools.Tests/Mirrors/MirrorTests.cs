@@ -293,6 +293,33 @@ public sealed class MirrorTests : IAsyncLifetime
         await _new.FailsAsync($"mirror promote {Source("acls.principals=User:ann")}", "have ACLs at the source, and none here");
     }
 
+    [Fact]
+    public async Task A_topic_stays_closed_when_the_mirror_removes_its_last_acl()
+    {
+        await _old.RunAsync("acls --add --allow-principal User:bob --operation Read --topic pay");
+        await _new.RunAsync("acls --add --allow-principal User:ann --operation Read --topic pay");
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.RunAsync($"mirror promote {Source("acls.principals=User:ann")}");
+
+        Assert.Equal(
+            ["Nobody:placeholder"], Regex.Matches((await _new.RunAsync("acls --list")).Output, @"\w+:\w+").Select(match => match.Value));
+    }
+
+    [Fact]
+    public async Task Promote_refuses_a_reader_who_is_in_a_group_only_here()
+    {
+        const string List = "configs --alter --entity-type brokers --entity-default --add-config acl.group.shop=";
+        await _old.RunAsync("acls --add --allow-principal User:ANONYMOUS --allow-principal Group:shop --operation All --topic orders");
+        await _old.RunAsync($"{List}User:ann;User:bob");
+        await _new.RunAsync($"{List}User:ann;User:eve");
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.FailsAsync($"mirror promote {Source("acls.principals=.*")}", "User:eve is listed in Group:shop only here");
+        await _new.RunAsync($"{List}User:ann");
+        await _new.RunAsync($"mirror promote {Source("acls.principals=.*")}");
+    }
+
     private async Task MirrorUntilAsync(string line, string text)
     {
         await using ToolRun mirror = new(_new.Line($"mirror run {Source()}"));

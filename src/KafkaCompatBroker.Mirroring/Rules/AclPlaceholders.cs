@@ -1,0 +1,57 @@
+using KafkaCompatBroker.Metadata.Security;
+
+namespace KafkaCompatBroker.Mirroring.Rules;
+
+/// <summary>
+/// With allow.everyone.if.no.acl.found, a resource without any ACL is open to everybody. Where a copy would leave it so, it adds an ACL for
+/// a principal that no client can have. Only a person removes one, since the mirror of another source may depend on it.
+/// </summary>
+public static class AclPlaceholders
+{
+    public const string Principal = "Nobody:placeholder";
+
+    public static bool IsOne(Acl acl) => acl.Principal == Principal;
+
+    public static Acl For(Acl acl) =>
+        acl with { Principal = Principal, Host = AclNames.Wildcard, Operation = AclOperation.Describe, Permission = AclPermission.Allow };
+
+    /// <summary>Adds placeholders for planned additions that were spared, except where the users of promoted topics could notice.</summary>
+    /// <param name="mirrored">The topics that are not promoted.</param>
+    public static AclStep[] ForSpared(AclStep[] planned, AclStep[] left, IReadOnlyList<string> promoted, IReadOnlyList<string> mirrored)
+    {
+        Acl[] added = AclChanges.Of(left, isRemoval: false);
+        IEnumerable<Acl> placeholders = AclChanges.Of(planned, isRemoval: false).Except(added).Select(For)
+            .Where(acl => acl.ResourceType == AclResourceType.Topic || promoted.Count == 0)
+            .SelectMany(acl => !promoted.Any(acl.Concerns) ? [acl]
+                : mirrored.Where(acl.Concerns).Select(topic => acl with { ResourceName = topic, PatternType = AclPatternType.Literal }));
+        return AclChanges.Steps([.. added.Union(placeholders)], AclChanges.Of(left, isRemoval: true));
+    }
+
+    /// <summary>The steps for a cluster on which a resource without an ACL is closed.</summary>
+    public static AclStep[] Without(AclStep[] steps) => AclChanges.Steps(
+        Array.FindAll(AclChanges.Of(steps, isRemoval: false), static acl => !IsOne(acl)), AclChanges.Of(steps, isRemoval: true));
+
+    /// <summary>The steps with just those placeholders that are needed.</summary>
+    /// <param name="protecting">The ACLs whose resources no removal may open; null if it may open none.</param>
+    public static AclStep[] KeepClosed(AclStep[] steps, IEnumerable<Acl> ours, IEnumerable<Acl>? protecting)
+    {
+        Acl[] added = AclChanges.Of(steps, isRemoval: false);
+        Acl[] removed = AclChanges.Of(steps, isRemoval: true);
+        Acl[] real = Array.FindAll(added, static acl => !IsOne(acl));
+        Acl[] staying = [.. ours.Except(removed).Concat(real)];
+        IEnumerable<Acl> opened =
+            from gone in removed.Select(For).Distinct().Where(IsOpen)
+            from theirs in protecting ?? [gone]
+            where Covers(gone, theirs) || Covers(theirs, gone)
+            select Covers(theirs, gone) ? gone : For(theirs);
+        return AclChanges.Steps([.. real, .. added.Where(IsOne).Union(opened).Where(IsOpen)], removed);
+
+        bool IsOpen(Acl pattern) => !Array.Exists(staying, acl => Covers(acl, pattern));
+    }
+
+    private static bool Covers(Acl wide, Acl narrow) => wide.ResourceType == narrow.ResourceType && (IsWildcard(wide)
+        || (!IsWildcard(narrow) && wide.Matches(narrow.ResourceName)
+            && (wide.PatternType == AclPatternType.Prefixed || narrow.PatternType == AclPatternType.Literal)));
+
+    private static bool IsWildcard(Acl acl) => acl is { PatternType: AclPatternType.Literal, ResourceName: AclNames.Wildcard };
+}
