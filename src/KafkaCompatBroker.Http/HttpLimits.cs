@@ -8,6 +8,9 @@ public static class HttpLimits
     /// <summary>Request line and headers together; twice what common proxies pass on.</summary>
     public const int HeadBytesMax = 16 * 1024;
 
+    /// <summary>A head with a bearer token may be longer by the largest token with groups that a Kafka listener accepts.</summary>
+    public const int TokenBytesMax = 64 * 1024;
+
     /// <summary>Header lines of a request; browsers send about twenty.</summary>
     public const int HeadersMax = 100;
 

@@ -12,6 +12,7 @@ namespace KafkaCompatBroker.Http;
 public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider time, ILogger logger) : IConnectionHandler, IStreamHandler
 {
     private readonly UnsentResponses _unsent = new();
+    private readonly RepeatedFailures _refusals = new(time);
     private readonly Lock _rateGate = new();
     private long _second;
     private int _requestsInSecond;
@@ -51,6 +52,11 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
 
             if (parser.Head is not { } head)
             {
+                if (parser.HasTooLongToken && _refusals.ShouldLog("token", "too long"))
+                {
+                    HttpLog.TokenTooLong(logger, connection.RemoteAddress, HttpLimits.TokenBytesMax);
+                }
+
                 ResponseFrame refusal = parser.Refusal!.ToFrame(hasBody: true, keepsAlive: false);
                 connection.TryOpenSlot(length)?.CompleteAndClose(refusal, CloseReason.ClosedByHandler);
                 return;

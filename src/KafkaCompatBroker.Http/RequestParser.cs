@@ -16,6 +16,7 @@ internal sealed class RequestParser
     private static readonly SearchValues<char> ControlCharacters = SearchValues.Create(
         [.. Enumerable.Range(0, ' ').Append(0x7F).Where(static code => code != '\t').Select(static code => (char)code)]);
 
+    private int _headBytesMax = HttpLimits.HeadBytesMax;
     private int _searchedBytes;
     private int _headBytes;
     private int _requestBytes;
@@ -26,6 +27,9 @@ internal sealed class RequestParser
 
     /// <summary>The response to a request that cannot be parsed or is too large.</summary>
     public HttpResponse? Refusal { get; private set; }
+
+    /// <summary>Whether the request was refused for the size of a head that has a bearer token.</summary>
+    public bool HasTooLongToken => Refusal is not null && _headBytes == HttpLimits.HeadBytesMax + HttpLimits.TokenBytesMax;
 
     private static ReadOnlySpan<byte> HeadEnd => "\r\n\r\n"u8;
 
@@ -50,7 +54,7 @@ internal sealed class RequestParser
 
     private void MeasureHead(ReadOnlySequence<byte> buffered)
     {
-        ReadOnlySequence<byte> allowed = buffered.Slice(0, Math.Min(buffered.Length, HttpLimits.HeadBytesMax));
+        ReadOnlySequence<byte> allowed = buffered.Slice(0, Math.Min(buffered.Length, _headBytesMax));
         SequenceReader<byte> reader = new(allowed);
         reader.Advance(Math.Max(0, _searchedBytes - HeadEnd.Length + 1));
         _searchedBytes = (int)allowed.Length;
@@ -60,10 +64,16 @@ internal sealed class RequestParser
             Refusal = Parse(Encoding.Latin1.GetString(allowed.Slice(0, _headBytes - HeadEnd.Length)));
             if (_chunks is null) _requestBytes = _headBytes + (Head?.BodyBytes ?? 0);
         }
-        else if (allowed.Length == HttpLimits.HeadBytesMax)
+        else if (allowed.Length == _headBytesMax && _headBytesMax == HttpLimits.HeadBytesMax
+            && Encoding.Latin1.GetString(allowed).Contains("\r\nAuthorization: Bearer ", StringComparison.OrdinalIgnoreCase))
         {
-            Refusal = Refuse(431, $"The request line and headers are longer than {HttpLimits.HeadBytesMax} bytes.");
-            _requestBytes = _headBytes = HttpLimits.HeadBytesMax;
+            _headBytesMax += HttpLimits.TokenBytesMax;
+            MeasureHead(buffered);
+        }
+        else if (allowed.Length == _headBytesMax)
+        {
+            Refusal = Refuse(431, $"The request line and headers are longer than {_headBytesMax} bytes.");
+            _requestBytes = _headBytes = _headBytesMax;
         }
     }
 

@@ -6,6 +6,7 @@ const { allow, listenerProperties, serviceToken, startIssuer, tokenOptions } = r
 const { executable, outputOf, play, run, startBroker, until } = require('./stage');
 
 const defaults = ['configs', '--alter', '--entity-type', 'brokers', '--entity-default', '--add-config'];
+const manyGroups = Array.from({ length: 900 }, (_, index) => String(index).padStart(36, 'g'));
 let created = 0;
 
 function isAllowed({ code, output }) {
@@ -30,7 +31,7 @@ async function clientOf(issuer, name, broker, [, , , port, registryPort], unsign
     const tool = (...words) => run(executable, [...words, ...tokenOptions(broker, port, token)]);
     const properties = [
         'security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=OAUTHBEARER', 'enable.sasl.oauthbearer.unsecure.jwt=true',
-        `sasl.oauthbearer.config=principal=${name} scope=${[...issuer.roles[name], 'everybody']}`,
+        `sasl.oauthbearer.config=principal=${name} scope=${[...issuer.roles[name].slice(0, 1), 'everybody']}`,
     ].flatMap(pair => ['-X', pair]);
     const writes = () => run('kcat', ['-P', '-b', unsigned, '-t', 'shop.orders', ...properties], { input: 'a' }).then(isAllowed);
     const creates = () => tool('topics', '--create', '--topic', `shop.${created++}`).then(isAllowed);
@@ -49,7 +50,7 @@ async function clientOf(issuer, name, broker, [, , , port, registryPort], unsign
 }
 
 play(async ports => {
-    const issuer = await startIssuer(ports[15], { member: ['shop'], listed: [], shop: ['other'], own: [] });
+    const issuer = await startIssuer(ports[15], { member: ['shop', ...manyGroups], listed: [], shop: ['other'], own: [] });
     const unsigned = `127.0.0.1:${ports[16]}`;
     const portsOf = id => ports.slice(5 * id - 5, 5 * id);
     const [controller, , broker] = await Promise.all([1, 2, 3].map(id => {
@@ -71,6 +72,8 @@ play(async ports => {
 
     for (const client of [member, listed, stranger]) assert.deepEqual(await client.rights(), Array(5).fill(client !== stranger));
     assert.ok(!isAllowed(await own.tool(...defaults, 'acl.group.admins=User:own')));
+    await fetch(`${broker.url}/metrics`, { headers: { Authorization: `Bearer ${'a'.repeat(90_000)}` } }).catch(() => {});
+    await until(() => broker.log().includes('its bearer token may have at most'));
     if (!process.env.KAFKA_HOME) return;
 
     await controller.stop('SIGTERM');
