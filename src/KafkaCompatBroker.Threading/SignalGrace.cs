@@ -1,12 +1,12 @@
 using System.Runtime.InteropServices;
 
-namespace KafkaCompatBroker.Tools;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
 /// Delays termination by a signal while a producer still buffers lines from its input, as the shutdown hook of Apache Kafka's console
 /// producer does. A tool that waits for input exits at once.
 /// </summary>
-internal sealed class SignalGrace : IDisposable
+public sealed class SignalGrace : IDisposable
 {
     private const int LimitMs = 30_000;
 
