@@ -3,8 +3,8 @@ using System.Runtime.InteropServices;
 namespace KafkaCompatBroker.Threading;
 
 /// <summary>
-/// Delays termination by a signal while a producer still buffers lines from its input, as the shutdown hook of Apache Kafka's console
-/// producer does. A tool that waits for input exits at once.
+/// Delays termination by a signal while a tool has something that would be lost, such as the lines that a producer still buffers. An idle
+/// tool exits at once.
 /// </summary>
 public sealed class SignalGrace : IDisposable
 {

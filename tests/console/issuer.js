@@ -46,12 +46,16 @@ function configuration(issuer, consoleUrl) {
     };
 }
 
-/** Each name in `roles` is a person and a service. A scenario may change the roles, `user`, `seconds`, `claims` and `isDown`. */
+/** Each name in `roles` is a person and a service. A scenario may change the roles, `user`, `seconds`, `claims`, `isDown` and `onGrant`. */
 async function startIssuer(port, roles, consoleUrl = 'http://127.0.0.1/') {
     const url = `http://127.0.0.2:${port}`;
     const issuer = { url, roles, user: Object.keys(roles)[0], seconds: 3600, claims: {}, isDown: false, prompts: 0, issued: [] };
     const provider = new (await import(require.resolve('oidc-provider'))).default(url, configuration(issuer, consoleUrl));
     provider.on('grant.success', context => issuer.issued.push(context.body));
+    provider.use(async (context, next) => {
+        await next();
+        if (context.path === '/token') await issuer.onGrant?.();
+    });
     const serve = provider.callback();
     await once(http.createServer(async (request, response) => {
         if (issuer.isDown) return response.writeHead(404).end('{"error":"The gateway has no route for the secret"}');

@@ -55,6 +55,18 @@ play(async ports => {
     ]);
     assert.match(await outputOf(consume()), /^"first"$/m);
 
+    fs.writeFileSync(file('access-token'), expired);
+    const interrupted = whoami();
+    issuer.onGrant = () => interrupted.child.kill('SIGINT') && new Promise(resolve => setTimeout(resolve, 300));
+    await interrupted;
+    delete issuer.onGrant;
+    // A tool that cannot store a new refresh token does not use up the old one.
+    fs.writeFileSync(file('access-token'), expired);
+    fs.mkdirSync(file('access-token.refresh.tmp'));
+    assert.match((await whoami()).output, /not refreshed/);
+    fs.rmdirSync(file('access-token.refresh.tmp'));
+    await outputOf(whoami());
+
     const edited = `${fs.readFileSync(file('client.properties'), 'utf8').replace(';', ' extension_a="b";')}# mine\nclient.id=\\ a\n`;
     fs.writeFileSync(file('client.properties'), edited);
     issuer.claims = { iat: 1 };

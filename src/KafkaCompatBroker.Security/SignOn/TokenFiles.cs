@@ -26,21 +26,15 @@ public sealed class TokenFiles(string path, TimeProvider time)
     /// <summary>Replaces a file at once by one that only its owner can read. On Windows it has the rights of its folder.</summary>
     public static void WritePrivately(string path, string text)
     {
-        string unfinished = $"{path}.tmp";
-        File.Delete(unfinished);
-        using (FileStream file = OpenPrivately(unfinished, FileMode.CreateNew))
-        {
-            file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
-        }
-
-        File.Move(unfinished, path, overwrite: true);
+        using FileStream unfinished = BeginFile(path);
+        FinishFile(unfinished, path, text);
     }
 
     public async Task SaveAsync(IssuerClient issuer, IssuedTokens tokens)
     {
         using FileStream locked = await LockAsync(LockTimeout).WithoutHostPool();
-        Write(issuer, tokens);
+        using FileStream unfinished = BeginFile(RefreshPath);
+        Write(issuer, tokens, unfinished);
     }
 
     /// <summary>The access token, which is refreshed first if half of its time is over.</summary>
@@ -68,6 +62,22 @@ public sealed class TokenFiles(string path, TimeProvider time)
         }
     }
 
+    private static FileStream BeginFile(string path)
+    {
+        File.Delete($"{path}.tmp");
+        return OpenPrivately($"{path}.tmp", FileMode.CreateNew);
+    }
+
+    private static void FinishFile(FileStream unfinished, string path, string text)
+    {
+        unfinished.Position = 0;
+        unfinished.Write(Encoding.UTF8.GetBytes(text));
+        unfinished.SetLength(unfinished.Position);
+        unfinished.Flush(flushToDisk: true);
+        unfinished.Close();
+        File.Move(unfinished.Name, path, overwrite: true);
+    }
+
     private static FileStream OpenPrivately(string path, FileMode mode)
     {
         FileStreamOptions options = new() { Mode = mode, Access = FileAccess.Write, Share = FileShare.None };
@@ -85,13 +95,20 @@ public sealed class TokenFiles(string path, TimeProvider time)
         string Field(string name) => saved.Text(name) ?? throw new FormatException($"{RefreshPath} has no {name}");
         IssuerClient issuer = new(Field("issuer"), Field("client_id"), properties, warn) { Resource = saved.Text("resource") };
         WritePrivately(AttemptPath, "");
+
+        // The issuer may revoke the old refresh token when it responds. So the new one needs its room first, and Ctrl-C waits for it.
+        using FileStream unfinished = BeginFile(RefreshPath);
+        unfinished.Write(new byte[2 * new FileInfo(RefreshPath).Length]);
+        unfinished.Flush(flushToDisk: true);
+        using SignalGrace grace = new();
+        grace.SetBusy();
         IssuedTokens tokens = await issuer.RefreshAsync(Field("refresh_token")).WithoutHostPool();
-        Write(issuer, tokens);
+        Write(issuer, tokens, unfinished);
         return tokens.Access;
     }
 
     // The refresh token comes first, because only it cannot be fetched again.
-    private void Write(IssuerClient issuer, IssuedTokens tokens)
+    private void Write(IssuerClient issuer, IssuedTokens tokens, FileStream unfinished)
     {
         JsonObject saved = new()
         {
@@ -100,7 +117,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
             ["resource"] = issuer.Resource,
             ["refresh_token"] = tokens.Refresh,
         };
-        WritePrivately(RefreshPath, saved.ToJsonString());
+        FinishFile(unfinished, RefreshPath, saved.ToJsonString());
         if (tokens.EndsAtMs <= 0) throw new FormatException("the issuer's access token is no JWT");
         WritePrivately(path, tokens.Access);
         File.Delete(AttemptPath);
