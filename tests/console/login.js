@@ -2,6 +2,7 @@
 const assert = require('node:assert/strict');
 const fs = require('node:fs');
 const path = require('node:path');
+const { rootCertificates } = require('node:tls');
 const { allow, listenerProperties, startIssuer } = require('./issuer');
 const { executable, openBrowser, outputOf, play, run, startBroker, until } = require('./stage');
 
@@ -72,6 +73,10 @@ play(async ports => {
     issuer.claims = { iat: 1 };
     await confirm();
     assert.equal(fs.readFileSync(file('client.properties'), 'utf8'), edited);
+    fs.appendFileSync(file('client.properties'), 'ssl.key.password=old\\\n  secret\n');
+    fs.writeFileSync(file('ca.pem'), rootCertificates[0]);
+    await confirm('--issuer-ca', file('ca.pem'), '--command-property', 'ssl.key.password=new');
+    assert.match(fs.readFileSync(file('client.properties'), 'utf8'), /# mine\nclient.id=\\ a\n\n.*extension_a="b".*ca.pem";\n.*=new\n$/);
     // That token is due for a refresh, but valid: only the first tool asks the issuer.
     issuer.isDown = true;
     assert.match(await outputOf(whoami()), /not refreshed/);

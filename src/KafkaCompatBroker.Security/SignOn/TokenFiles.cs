@@ -24,10 +24,10 @@ public sealed class TokenFiles(string path, TimeProvider time)
     private long NowMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Replaces a file at once by one that only its owner can read. On Windows it has the rights of its folder.</summary>
-    public static void WritePrivately(string path, string text)
+    public static void WritePrivately(string path, byte[] content)
     {
         using FileStream unfinished = BeginFile(path);
-        FinishFile(unfinished, path, text);
+        FinishFile(unfinished, path, content);
     }
 
     public async Task SaveAsync(IssuerClient issuer, IssuedTokens tokens)
@@ -68,10 +68,10 @@ public sealed class TokenFiles(string path, TimeProvider time)
         return OpenPrivately($"{path}.tmp", FileMode.CreateNew);
     }
 
-    private static void FinishFile(FileStream unfinished, string path, string text)
+    private static void FinishFile(FileStream unfinished, string path, byte[] content)
     {
         unfinished.Position = 0;
-        unfinished.Write(Encoding.UTF8.GetBytes(text));
+        unfinished.Write(content);
         unfinished.SetLength(unfinished.Position);
         unfinished.Flush(flushToDisk: true);
         unfinished.Close();
@@ -94,7 +94,7 @@ public sealed class TokenFiles(string path, TimeProvider time)
         JsonElement saved = JsonText.ObjectOf(File.ReadAllBytes(RefreshPath));
         string Field(string name) => saved.Text(name) ?? throw new FormatException($"{RefreshPath} has no {name}");
         IssuerClient issuer = new(Field("issuer"), Field("client_id"), properties, warn) { Resource = saved.Text("resource") };
-        WritePrivately(AttemptPath, "");
+        WritePrivately(AttemptPath, []);
 
         // The issuer may revoke the old refresh token when it responds. So the new one needs its room first, and Ctrl-C waits for it.
         using FileStream unfinished = BeginFile(RefreshPath);
@@ -117,9 +117,9 @@ public sealed class TokenFiles(string path, TimeProvider time)
             ["resource"] = issuer.Resource,
             ["refresh_token"] = tokens.Refresh,
         };
-        FinishFile(unfinished, RefreshPath, saved.ToJsonString());
+        FinishFile(unfinished, RefreshPath, Encoding.UTF8.GetBytes(saved.ToJsonString()));
         if (tokens.EndsAtMs <= 0) throw new FormatException("the issuer's access token is no JWT");
-        WritePrivately(path, tokens.Access);
+        WritePrivately(path, Encoding.UTF8.GetBytes(tokens.Access));
         File.Delete(AttemptPath);
     }
 

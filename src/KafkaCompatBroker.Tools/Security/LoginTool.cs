@@ -1,16 +1,21 @@
+using System.Text;
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.SignOn;
+using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Security;
 
 /// <summary>kafka-broker login: gets a person's tokens, and writes client properties that use them.</summary>
-internal static class LoginTool
+internal static partial class LoginTool
 {
     private const string Heading = "# Written by kafka-broker login, which keeps the properties that you add.";
     private const string Package = "org.apache.kafka.common.security.oauthbearer";
+    private const string Jaas = "sasl.jaas.config";
     private const string TokenUrl = "sasl.oauthbearer.token.endpoint.url";
 
     private static readonly OptionTable Options = new(
@@ -94,28 +99,46 @@ internal static class LoginTool
             throw new ToolFailure($"{file} is not from this command, and is left alone. Choose another --directory.");
         }
 
-        string trust = given.Value("issuer-ca") is not { } authority ? ""
-            : $" ssl.truststore.type=\"PEM\" ssl.truststore.location={Json.Quote(Path.GetFullPath(authority))}";
         Dictionary<string, string> properties = PropertyArguments.Read(File.Exists(file) ? file : null);
         properties.TryAdd("security.protocol", "SASL_SSL");
         properties["sasl.mechanism"] = "OAUTHBEARER";
         properties["sasl.login.callback.handler.class"] = $"{Package}.OAuthBearerLoginCallbackHandler";
-        if (trust != "") properties.Remove("sasl.jaas.config");
-        properties.TryAdd("sasl.jaas.config", $"{Package}.OAuthBearerLoginModule required {TokenFiles.RefreshOption}=\"true\"{trust};");
+        properties.TryAdd(Jaas, $"{Package}.OAuthBearerLoginModule required {TokenFiles.RefreshOption}=\"true\";");
         properties[TokenUrl] = "file:///" + string.Join('/', tokenFile.TrimStart('/').Split(Path.DirectorySeparatorChar)
             .Select(static part => Uri.EscapeDataString(part).Replace("%3A", ":", StringComparison.Ordinal)));
-        return PropertyArguments.Merge(properties, given.Values(Option.Property.Name));
+        properties = PropertyArguments.Merge(properties, given.Values(Option.Property.Name));
+        if (given.Value("issuer-ca") is { } authority) properties[Jaas] = WithTrust(JaasText.ReadModule(properties[Jaas]), authority);
+        return properties;
     }
 
-    // Only appends what has changed, since the last value of a property counts. So the user's own lines stay as they are.
+    private static string WithTrust(JaasModule module, string authority)
+    {
+        const string Store = "ssl.truststore.";
+        Dictionary<string, string> options = new(module.Options.Where(static each => !each.Key.StartsWith(Store, StringComparison.Ordinal)))
+        {
+            [$"{Store}type"] = "PEM",
+            [$"{Store}location"] = Path.GetFullPath(authority),
+        };
+        return $"{module.ClassName} required {string.Join(' ', options.Select(static each => $"{each.Key}={Json.Quote(each.Value)}"))};";
+    }
+
+    // The lines of all other properties stay as the user wrote them, and so do comments.
     private static void Update(string file, Dictionary<string, string> properties)
     {
         bool exists = File.Exists(file);
-        string lines = string.Concat(properties.Except(PropertyArguments.Read(exists ? file : null))
-            .Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"));
-        if (!exists) TokenFiles.WritePrivately(file, $"{Heading}\n{lines}");
-        else if (lines != "") File.AppendAllText(file, $"\n{lines}");
+        Dictionary<string, string> changed = new(properties.Except(PropertyArguments.Read(exists ? file : null)));
+        if (changed.Count == 0) return;
+        string kept = !exists ? Heading : LogicalLine().Replace(
+            File.ReadAllText(file, Encoding.Latin1),
+            line => JavaProperties.Parse(line.Value).Keys.Any(changed.ContainsKey) ? "" : line.Value);
+        string added = string.Concat(changed.Select(static pair => $"{Escape(pair.Key)}={Escape(pair.Value)}\n"));
+        string target = (exists ? File.ResolveLinkTarget(file, returnFinalTarget: true)?.FullName : null) ?? file;
+        TokenFiles.WritePrivately(target, Encoding.Latin1.GetBytes($"{kept.TrimEnd('\r', '\n')}\n\n{added}"));
     }
+
+    // A comment, or a property with the lines that backslashes continue.
+    [GeneratedRegex(@"(?:[ \t\f]*[#!][^\r\n]*|(?:\\(?:\r\n|[\s\S])|[^\r\n])+)\r?\n?")]
+    private static partial Regex LogicalLine();
 
     private static string Escape(string text) => string.Concat(
         text.Select(static letter => letter == '\\' ? @"\\" : letter is < ' ' or > '~' ? $@"\u{(int)letter:x4}" : $"{letter}"));
