@@ -48,13 +48,14 @@ play(async ports => {
         'console-producer', ...options, '--topic', 'orders', '--line-reader', 'io.confluent.kafka.formatter.AvroMessageReader',
         ...registry('--reader-property', 'value.schema="string"', 'bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT'),
     ], { input: '"first"\n' }));
-    const consume = () => run(executable, [
+    const consume = (tokenUrl = `${issuer.url}/token`) => run(executable, [
         'console-consumer', '--bootstrap-server', `127.0.0.1:${ports[0]}`, '--topic', 'orders', '--from-beginning', '--max-messages', '1',
         '--formatter', 'io.confluent.kafka.formatter.AvroMessageFormatter',
         ...registry('--formatter-property', 'bearer.auth.credentials.source=OAUTHBEARER', 'bearer.auth.client.id=ann',
-            'bearer.auth.client.secret=secret', `bearer.auth.issuer.endpoint.url=${issuer.url}/token`),
+            'bearer.auth.client.secret=secret', `bearer.auth.issuer.endpoint.url=${tokenUrl}`),
     ]);
     assert.match(await outputOf(consume()), /^"first"$/m);
+    assert.match((await consume('no-url')).output, /bearer.auth.issuer.endpoint.url/);
 
     fs.writeFileSync(file('access-token'), expired);
     const interrupted = whoami();

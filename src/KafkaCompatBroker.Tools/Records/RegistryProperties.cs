@@ -58,7 +58,7 @@ internal sealed class RegistryProperties(IReadOnlyDictionary<string, string> pro
         TimeSpan timeout = TimeSpan.FromMilliseconds(Number("http.read.timeout.ms") is > 0 and var ms ? ms : DefaultTimeoutMs);
         Dictionary<string, string> ssl = properties.Where(pair => pair.Key.StartsWith($"{Prefix}ssl.", StringComparison.Ordinal))
             .ToDictionary(pair => pair.Key[Prefix.Length..], pair => pair.Value);
-        Func<CancellationToken, Task<string>>? token = RegistryTokens.Open(context, properties, ssl) is { } holder ? holder.GetAsync : null;
+        Func<CancellationToken, Task<string>>? token = RegistryTokens.Open(context, properties, ssl);
         return Run($"{Prefix}url", () => new HttpRegistryTransport(urls, Authorization(), Tls, timeout) { BearerToken = token });
 
         SslClientAuthenticationOptions Tls(string host) => new TlsClient(ListenerProperties.OfClient(ssl), Warn).Options(host, Warn);

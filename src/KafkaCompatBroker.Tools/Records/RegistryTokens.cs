@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.OAuth;
@@ -31,7 +32,8 @@ internal static class RegistryTokens
 
     /// <summary>Null unless the source is an issuer.</summary>
     /// <param name="ssl">The registry's TLS properties, which also count for the issuer unless a login module is inherited.</param>
-    public static TokenHolder? Open(ToolContext context, IReadOnlyDictionary<string, string> properties, Dictionary<string, string> ssl)
+    public static Func<CancellationToken, Task<string>>? Open(
+        ToolContext context, IReadOnlyDictionary<string, string> properties, Dictionary<string, string> ssl)
     {
         RegistryProperties registry = new(properties);
         string? source = registry.ClientProperty(SourceProperty);
@@ -58,7 +60,30 @@ internal static class RegistryTokens
         ListenerProperties client = ListenerProperties.OfClient(sasl);
         JaasModule module = source != Inherit ? new($"{Package}.OAuthBearerLoginModule", ssl) : client.JaasModule(SaslMechanisms.OAuth)
             ?? throw new ToolFailure($"{SourceProperty}={Inherit} needs a Kafka client that logs in with OAUTHBEARER.");
-        return new(client, module, context.Time, problem => context.Log("WARN", $"Schema registry: {problem}"));
+        TokenHolder holder;
+        try
+        {
+            holder = new(client, module, context.Time, problem => context.Log("WARN", $"Schema registry: {InOwnNames(problem)}"));
+        }
+        catch (BrokerConfigException cause)
+        {
+            throw new ToolFailure(InOwnNames(cause.Message));
+        }
+
+        return async token =>
+        {
+            try
+            {
+                return await holder.GetAsync(token).ConfigureAwait(false);
+            }
+            catch (IOException cause)
+            {
+                throw new IOException(InOwnNames(cause.Message));
+            }
+        };
+
+        string InOwnNames(string message) => Names.Where(name => registry.ClientProperty(name.Registry) is not null)
+            .Aggregate(message, static (text, name) => text.Replace(name.Kafka, name.Registry, StringComparison.Ordinal));
     }
 
     private static bool IsOfSasl(KeyValuePair<string, string> property) => property.Key.StartsWith("sasl.", StringComparison.Ordinal);
