@@ -38,6 +38,8 @@ public static class ConfigProviders
         return resolved;
     }
 
+    public static bool IsVariable(string? text) => text?.Trim() is ['$', '{', .. var name, '}'] && name.Contains(':');
+
     /// <summary>Whether a value has a variable of one of the providers that the properties name.</summary>
     internal static bool HasVariable(string text, IReadOnlyDictionary<string, string> properties) =>
         text.Contains("${", StringComparison.Ordinal) && properties.GetValueOrDefault(Names, "").Split(',', StringSplitOptions.TrimEntries)

@@ -75,6 +75,12 @@ public sealed class SignOnConfig
             return lone is null ? null : throw new BrokerConfigException($"{lone} needs {ClientIdProperty}.");
         }
 
+        // Otherwise the mistake shows only as the issuer's refusal, when the first person signs on.
+        if (Properties.FirstOrDefault(property => ConfigProviders.IsVariable(properties.GetValueOrDefault(property.Name))) is { } unknown)
+        {
+            throw new BrokerConfigException($"{unknown} is a variable without a value. Name its provider in config.providers, and set it.");
+        }
+
         return new()
         {
             Url = UrlProperty.Read(properties)

@@ -135,7 +135,7 @@ public static class Findings
 
     public static readonly Finding IgnoredGroups = new(
         "ignoredGroups", IsCritical: false, "Some users lack the rights of their groups.",
-        "Upgrade the nodes, or correct the lists. Until then, give these users ACLs of their own.");
+        "Upgrade the nodes, or correct the lists and ACLs. Until then, give these users ACLs of their own.");
 
     public static readonly Finding UnusedRule = new(
         "unusedRule", IsCritical: false, "A rule for topics has no effect.",

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Security.Listeners;
 
 namespace KafkaCompatBroker.Host;
@@ -34,6 +35,7 @@ internal static class CheckRun
             NodeProtection protection = new(config, static () => MetadataImage.Empty, TimeProvider.System, refused.Add);
             findings.Errors.AddRange([.. protection.FindProblems(), .. refused]);
             findings.Warnings.AddRange(protection.FindWarnings().Select(warning => warning.TrimEnd('.')));
+            findings.Warnings.AddRange(FindUndefinedNames(config, properties));
             open = protection.FindUnauthenticatedListeners();
             remoteStore = RemoteStores.Check(config, findings);
         }
@@ -44,6 +46,22 @@ internal static class CheckRun
         if (remoteStore is not null) output.WriteLine($"Note: the remote store {remoteStore} works.");
         if (findings.Errors.Count == 0) output.WriteLine("The node can start with these properties.");
         return findings.Errors.Count == 0;
+    }
+
+    private static IEnumerable<string> FindUndefinedNames(BrokerConfig config, Dictionary<string, string> properties)
+    {
+        foreach ((string name, _) in properties.Where(static property => ConfigProviders.IsVariable(property.Value)))
+        {
+            yield return $"{name} is a variable for which no config provider has a value, so the text of the variable is used";
+        }
+
+        // A controller gets the groups of tokens from the brokers.
+        if (!config.IsBroker || AclGroupProperties.AreSetIn(properties)) yield break;
+        foreach (string group in AclGroupProperties.MembersIn(properties.GetValueOrDefault("super.users", "")).Where(GroupSet.IsGroup))
+        {
+            yield return $"super.users names {group}, which has no members unless a dynamic list gives it some. "
+                + $"Set {AclGroupProperties.Claim} or {AclGroupProperties.ListPrefix}NAME";
+        }
     }
 
     /// <summary>Drops each rejected property and continues without it; null if an error cannot be bypassed that way.</summary>

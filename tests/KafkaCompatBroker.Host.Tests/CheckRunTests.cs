@@ -37,6 +37,13 @@ public sealed class CheckRunTests
         Assert.Equal(refused.Length + ignored.Length, lines.Length);
     }
 
+    [Theory]
+    [InlineData("console.oidc.client.secret is a variable", "console.oidc.client.id=a", "console.oidc.client.secret=${env:SECRET}")]
+    [InlineData("Warning: delegation.token.secret.key is a variable", "delegation.token.secret.key=${env:KEY}")]
+    [InlineData("Warning: super.users names Group:admins", "super.users=User:node; Group:admins")]
+    public void A_secret_without_a_value_and_a_group_without_members_are_named(string text, params string[] properties) =>
+        Assert.Contains(Check(["console.url=https://kafka.example.com/", .. properties]).Lines, line => line.Contains(text));
+
     [Fact]
     public void Properties_of_Confluent_Server_are_one_warning_and_do_not_stop_the_start()
     {

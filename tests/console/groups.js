@@ -74,6 +74,8 @@ play(async ports => {
     assert.ok(!isAllowed(await own.tool(...defaults, 'acl.group.admins=User:own')));
     await fetch(`${broker.url}/metrics`, { headers: { Authorization: `Bearer ${'a'.repeat(90_000)}` } }).catch(() => {});
     await until(() => broker.log().includes('its bearer token may have at most'));
+    allow(broker, 'Group:*', '--topic', 'news');
+    await until(async () => (await own.tool('doctor')).output.includes('is only for a group of the name *'));
     if (!process.env.KAFKA_HOME) return;
 
     await controller.stop('SIGTERM');

@@ -37,6 +37,9 @@ internal static class ImageFacts
             IgnoredGroups =
             [
                 .. lists.Warnings,
+                .. from acl in hasGroups ? image.Acls.Values : []
+                   where acl.Principal == "Group:*"
+                   select $"\"{Acl.Of(acl)}\" is only for a group of the name *. For everybody, use {AclNames.AnyUser}",
                 .. from id in hasGroups ? image.NodesWithoutGroups().Intersect(members) : []
                    select $"node {id} runs Apache Kafka or an earlier release, and knows no groups" + (id != cluster.ActiveControllerId ? ""
                        : ". It is the active controller, so groups give no right to change topics, configs or ACLs"),
