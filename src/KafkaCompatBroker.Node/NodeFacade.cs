@@ -54,6 +54,8 @@ internal sealed class NodeFacade(
 
     public AclAuthorizer? Authorizer => authorizer.Rules;
 
+    public GroupLists Groups => cluster.TopicRules.Groups;
+
     public HttpAuthenticator Authenticator => LazyInitializer.EnsureInitialized(ref _authenticator, () => new(this));
 
     public IReadOnlyDictionary<string, IPEndPoint> Endpoints => endpoints();

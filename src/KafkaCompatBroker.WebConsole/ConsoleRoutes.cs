@@ -4,7 +4,6 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metadata.Audit;
-using KafkaCompatBroker.Metadata.Policies;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Security.SignOn;
@@ -186,7 +185,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         if (issuer is not null) response["signOnAt"] = issuer.Config.Url.AbsoluteUri;
         if (_sessions.Find(caller) is not { } session) return response;
         response["user"] = session.Principal.Name;
-        Identity client = GroupLists.None.Update(node.Config.Resolver.StaticConfigs, node.Image).IdentityOf(session.Principal);
+        Identity client = node.Groups.IdentityOf(session.Principal);
         response["groups"] = client.OfToken.Names.Union(client.OfLists.Names).ToJson(static name => name);
         response["groupsProblem"] = session.Principal.GroupsProblem;
         response["isKnown"] = access.AuthenticatesUsers;

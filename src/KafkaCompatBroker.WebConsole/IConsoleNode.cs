@@ -37,6 +37,8 @@ internal interface IConsoleNode
     /// <summary>Null when the node has no authorizer.</summary>
     AclAuthorizer? Authorizer { get; }
 
+    GroupLists Groups { get; }
+
     /// <summary>The bound addresses of the listeners that are open now, by listener name.</summary>
     IReadOnlyDictionary<string, IPEndPoint> Endpoints { get; }
 

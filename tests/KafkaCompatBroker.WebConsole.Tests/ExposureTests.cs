@@ -120,6 +120,8 @@ public sealed class ExposureTests
 
         public ListenerIdentity? Https => null;
 
+        public GroupLists Groups => GroupLists.None;
+
         public string ClusterId => "";
 
         public HttpAuthenticator Authenticator => throw new NotSupportedException();
