@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Controller;
 
@@ -15,11 +16,11 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly HashSet<int> _heard = [];
     private readonly HashSet<int> _refusing = [];
     private readonly HashSet<int> _removedEarly = [];
-    private bool _isFromCopy;
+    private readonly HashSet<int> _following = [];
 
-    public void Forget(bool isFromCopy)
+    public void Forget()
     {
-        _isFromCopy = isFromCopy;
+        _following.Clear();
         _lastContactMs.Clear();
         _readOffsets.Clear();
         _leaving.Clear();
@@ -40,7 +41,11 @@ internal sealed class BrokerSessions(int timeoutMs)
     public bool HasHeardFrom(int broker) => _heard.Contains(broker);
 
     /// <summary>Whether all that this controller knows of a broker comes from a copy of a metadata log.</summary>
-    public bool IsKnownOnlyFromCopy(int broker) => _isFromCopy && !HasHeardFrom(broker);
+    public bool IsKnownOnlyFromCopy(MetadataImage image, int broker) =>
+        !FollowsThisLog(broker) && image.Brokers.GetValueOrDefault(broker)?.Epoch <= CopiedLogNote.Of(image)?.LastOffset;
+
+    /// <summary>Whether a heartbeat has shown that a broker runs with this metadata, and not with later metadata that was lost.</summary>
+    public bool FollowsThisLog(int broker) => _following.Contains(broker);
 
     /// <summary>Notes that a broker's listeners refuse connections, and whether it was taken out of service for that.</summary>
     public void NoteRefusal(int broker, bool isRemoved)
@@ -55,8 +60,14 @@ internal sealed class BrokerSessions(int timeoutMs)
     /// <summary>The brokers that were taken out of service for refusing connections and whose sessions have not expired.</summary>
     public HashSet<int> RemovedEarly(long nowMs) => [.. _removedEarly.Where(broker => IsAlive(broker, nowMs))];
 
-    /// <summary>Records the metadata offset that a heartbeat reports.</summary>
-    public void SetMetadataOffset(int broker, long offset) => _readOffsets[broker] = offset;
+    /// <summary>Records what a heartbeat of the registered incarnation says about its metadata.</summary>
+    public void NoteMetadata(MetadataImage image, BrokerHeartbeatRequest request)
+    {
+        if (image.Brokers.GetValueOrDefault(request.BrokerId) is not { } broker || broker.Epoch != request.BrokerEpoch) return;
+        _readOffsets[broker.Id] = request.CurrentMetadataOffset;
+        bool lacksNote = CopiedLogNote.Of(image) is { } note && request.CopiedLogId != note.Id && broker.ConfirmsCopiedLogs();
+        if (!lacksNote && request.CurrentMetadataOffset <= image.Offset) _following.Add(broker.Id);
+    }
 
     /// <summary>Whether a heartbeat of a broker has reported that it has read the metadata log up to an offset.</summary>
     public bool HasRead(int broker, long offset) => _readOffsets.GetValueOrDefault(broker, -1) >= offset;

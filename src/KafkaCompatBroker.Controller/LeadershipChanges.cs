@@ -26,10 +26,7 @@ internal static class LeadershipChanges
                 bool isEligible = partition.EligibleLeaderReplicas.Contains(broker);
                 if (partition.Leader != broker && !partition.Isr.Contains(broker) && !(isUncleanShutdown && isEligible)) continue;
 
-                // A member that stays and runs with this metadata vouches for it.
-                bool isOutdated = (isRolledBack || partition.Isr.Any(context.Sessions.IsKnownOnlyFromCopy))
-                    && !partition.Isr.Any(id => id != broker && context.Sessions.HasRead(id, 0));
-                PartitionChangeRecord? record = isOutdated ? UncleanRecovery.BeginAfterRollback(context, topic, index) : null;
+                PartitionChangeRecord? record = GiveUpOutdatedIsr(context, topic, index, broker, isRolledBack);
                 record ??= new PartitionTransition(context, topic, index)
                 {
                     TargetIsr = [.. partition.Isr.Where(id => id != broker)],
@@ -65,7 +62,7 @@ internal static class LeadershipChanges
         PartitionImage partition = topic.Partitions[index];
         return partition.Leader != broker && !partition.Isr.Contains(broker)
             ? null
-            : new PartitionTransition(context, topic, index)
+            : GiveUpOutdatedIsr(context, topic, index, broker, isRolledBack: false) ?? new PartitionTransition(context, topic, index)
             {
                 TargetIsr = [.. partition.Isr.Where(id => id != broker)],
                 LeavingBroker = broker,
@@ -112,6 +109,16 @@ internal static class LeadershipChanges
                 if (record is not null) yield return record;
             }
         }
+    }
+
+    // A member that stays and runs with this metadata shows that the ISR is current.
+    private static PartitionChangeRecord? GiveUpOutdatedIsr(
+        ControllerContext context, TopicImage topic, int index, int leaving, bool isRolledBack)
+    {
+        int[] isr = topic.Partitions[index].Isr;
+        bool isOutdated = (isRolledBack || isr.Any(id => context.Sessions.IsKnownOnlyFromCopy(context.Image, id)))
+            && !isr.Any(id => id != leaving && context.Sessions.FollowsThisLog(id));
+        return isOutdated ? UncleanRecovery.BeginAfterRollback(context, topic, index) : null;
     }
 
     private static IEnumerable<IMessage> Elect(

@@ -92,12 +92,15 @@ public sealed class MetadataController
     }
 
     /// <summary>Clears all broker sessions. A newly active controller gives every broker a fresh one.</summary>
-    /// <param name="isFromCopy">Whether it was elected with a copy of a metadata log, whose original may have gone on.</param>
-    public void ForgetSessions(bool isFromCopy = false)
+    public void ForgetSessions()
     {
-        _sessions.Forget(isFromCopy);
+        _sessions.Forget();
         _reportedLogs.Forget();
     }
+
+    /// <summary>For a controller that was elected with a copy of a metadata log. The note tells the next controller too.</summary>
+    public IReadOnlyList<IMessage> NoteCopiedLog() => Image.Brokers.Values.All(static broker => broker.IsFenced) ? []
+        : [OwnNotes.Record(CopiedLogNote.Name, new CopiedLogNote(Image.Offset, (long)_newTopicId().High | 1).ToString())];
 
     /// <summary>
     /// The records that a controller writes when it becomes active: the feature levels of a new cluster, or records that an older cluster
@@ -149,7 +152,7 @@ public sealed class MetadataController
     public Decision<BrokerRegistrationResponse> RegisterBroker(BrokerRegistrationRequest request, long nextOffset, long nowMs)
     {
         bool isRolledBack = Image.Brokers.TryGetValue(request.BrokerId, out BrokerImage? before)
-            && (request.PreviousBrokerEpoch > before.Epoch || (before.IsActive && _sessions.IsKnownOnlyFromCopy(before.Id)));
+            && (request.PreviousBrokerEpoch > before.Epoch || (before.IsActive && _sessions.IsKnownOnlyFromCopy(Image, before.Id)));
         if (!isRolledBack && BrokerCommands.MustAwaitSilentBrokers(Context, request))
         {
             // The others are then fenced first. Kafka responds likewise until the session of the previous incarnation has expired.
@@ -168,15 +171,11 @@ public sealed class MetadataController
     /// <summary>Renews a broker's session, and fences, unfences or shuts down the broker as it requests.</summary>
     public Decision<BrokerHeartbeatResponse> BrokerHeartbeat(BrokerHeartbeatRequest request, long nowMs)
     {
+        _sessions.NoteMetadata(Image, request);
         bool mayStop = Image.Brokers.GetValueOrDefault(request.BrokerId) is not { IsInControlledShutdown: true } leaving
             || _sessions.HaveAllReadShutdown(Image, leaving);
         Decision<BrokerHeartbeatResponse> decision = BrokerCommands.Heartbeat(Context, request, mayStop);
-        if (decision.Response.ErrorCode == ErrorCode.None)
-        {
-            _sessions.Renew(request.BrokerId, nowMs);
-            _sessions.SetMetadataOffset(request.BrokerId, request.CurrentMetadataOffset);
-        }
-
+        if (decision.Response.ErrorCode == ErrorCode.None) _sessions.Renew(request.BrokerId, nowMs);
         return decision;
     }
 
@@ -199,7 +198,10 @@ public sealed class MetadataController
             if (!_sessions.IsAlive(broker.Id, nowMs)) return [.. BrokerCommands.Fence(Context, broker)];
         }
 
-        return [];
+        // Each broker of a copied log has either confirmed it by now, or has left.
+        bool isSettled = CopiedLogNote.Of(Image) is not null
+            && Image.Brokers.Values.All(broker => broker.IsFenced || !_sessions.IsKnownOnlyFromCopy(Image, broker.Id));
+        return isSettled ? [OwnNotes.Record(CopiedLogNote.Name, null)] : [];
     }
 
     /// <summary>Takes a broker incarnation whose listeners refuse connections out of service, as far as that is safe.</summary>

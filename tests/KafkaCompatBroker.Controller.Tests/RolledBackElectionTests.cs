@@ -18,7 +18,7 @@ public sealed class RolledBackElectionTests
     [InlineData(true)]
     public void The_most_recent_log_wins_over_a_replica_that_was_in_sync_then(bool isFromCopy)
     {
-        _cluster.Fixture.Controller.ForgetSessions(isFromCopy);
+        if (isFromCopy) BeginWithCopy();
         ExpireSession(nowMs: 0);
         _cluster.Start(2, previousEpoch: isFromCopy ? _cluster.Fixture.Image.Brokers[2].Epoch : LostEpoch);
         _cluster.Fence(3);
@@ -52,7 +52,7 @@ public sealed class RolledBackElectionTests
     [InlineData(true)]
     public void Brokers_that_start_late_stay_candidates_unless_one_has_kept_running(bool hasKeptRunning)
     {
-        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        BeginWithCopy();
         ExpireSession(nowMs: 0);
         if (hasKeptRunning) _cluster.Fixture.Heartbeat(3, nowMs: 8_000);
         ExpireSession(nowMs: 9_000);
@@ -63,17 +63,54 @@ public sealed class RolledBackElectionTests
     [Fact]
     public void A_leader_that_stops_hands_nothing_to_brokers_that_are_active_only_in_the_copy()
     {
-        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        BeginWithCopy();
         _cluster.Heartbeat(1);
         _cluster.Fixture.Heartbeat(1, wantShutDown: true);
 
         Assert.Equal([1, 2, 3], _cluster.Partition.LastKnownElr);
     }
 
+    [Theory]
+    [InlineData(30, false)]
+    [InlineData(0, false)]
+    [InlineData(0, true)]
+    public void A_leader_that_runs_with_the_original_hands_nothing_over_when_it_stops(int offsetsAhead, bool hasControllerRestarted)
+    {
+        MetadataController controller = _cluster.Fixture.Controller;
+        RequireTwoInSync();
+        _cluster.Fence(2, 3);
+        BeginWithCopy();
+        _cluster.Start(3, previousEpoch: controller.Image.Brokers[3].Epoch);
+        if (hasControllerRestarted) controller.ForgetSessions();
+        foreach (bool stops in (bool[])[false, true])
+        {
+            (long epoch, long offset) = (controller.Image.Brokers[1].Epoch, controller.Image.Offset + offsetsAhead);
+            controller.RenewSession(1, epoch, nowMs: 0);
+            ExpireSession(nowMs: 0);
+            _cluster.Fixture.Run(controller.BrokerHeartbeat(
+                new() { BrokerId = 1, BrokerEpoch = epoch, CurrentMetadataOffset = offset, WantShutDown = stops }, nowMs: 0));
+        }
+
+        Assert.Equal(PartitionImage.NoLeader, _cluster.Partition.Leader);
+        Assert.Equal([1, 3], _cluster.Partition.LastKnownElr);
+    }
+
+    [Fact]
+    public void The_note_on_the_copy_goes_when_the_last_broker_has_confirmed_it()
+    {
+        BeginWithCopy();
+        for (int id = 1; id <= 3; id++)
+        {
+            _cluster.Heartbeat(id);
+            ExpireSession(nowMs: 0);
+            Assert.Equal(id == 3, CopiedLogNote.Of(_cluster.Fixture.Image) is null);
+        }
+    }
+
     [Fact]
     public void A_broker_that_has_run_with_the_copy_restarts_as_usual()
     {
-        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        BeginWithCopy();
         _cluster.Heartbeat(1, 2, 3);
         _cluster.Start(2, previousEpoch: _cluster.Fixture.Image.Brokers[2].Epoch);
 
@@ -100,8 +137,7 @@ public sealed class RolledBackElectionTests
     [Fact]
     public void No_replica_is_awaited_if_fewer_than_min_insync_replicas_are_down()
     {
-        _cluster.Fixture.Commit(
-            [new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = "t", Name = MinInSync, Value = "2" }]);
+        RequireTwoInSync();
         ReportEqualLogsWithoutTheThird();
 
         Assert.Equal(1, _cluster.Partition.Leader);
@@ -111,7 +147,7 @@ public sealed class RolledBackElectionTests
     public void The_only_member_of_an_outdated_isr_does_not_win_over_a_longer_log()
     {
         _cluster.Fence(2, 3);
-        _cluster.Fixture.Controller.ForgetSessions(isFromCopy: true);
+        BeginWithCopy();
         _cluster.Start(2, previousEpoch: LostEpoch);
         _cluster.Start(1, previousEpoch: _cluster.Fixture.Image.Brokers[1].Epoch);
         _cluster.ReportLog(1, lastEpoch: 0, end: 50);
@@ -128,6 +164,15 @@ public sealed class RolledBackElectionTests
         _cluster.ReportLog(1, lastEpoch: 0, end: 50, aheadOf: aheadOf);
         _cluster.ReportLog(2, lastEpoch: 0, end: 50);
     }
+
+    private void BeginWithCopy()
+    {
+        _cluster.Fixture.Controller.ForgetSessions();
+        _cluster.Fixture.Commit(_cluster.Fixture.Controller.NoteCopiedLog());
+    }
+
+    private void RequireTwoInSync() => _cluster.Fixture.Commit(
+        [new ConfigRecord { ResourceType = (sbyte)ConfigResourceType.Topic, ResourceName = "t", Name = MinInSync, Value = "2" }]);
 
     private void ExpireSession(long nowMs) => _cluster.Fixture.Commit(_cluster.Fixture.Controller.FenceExpiredBroker(nowMs));
 }

@@ -111,8 +111,12 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
             IReadOnlyList<IMessage> records;
             lock (_gate)
             {
-                controller.ForgetSessions(isFromCopy);
-                records = [.. AcceptedLoss.Records(controller.Image, undoneCount), .. controller.Activate(bootstrap)];
+                controller.ForgetSessions();
+                records =
+                [
+                    .. AcceptedLoss.Records(controller.Image, undoneCount), .. controller.Activate(bootstrap),
+                    .. isFromCopy ? controller.NoteCopiedLog() : [],
+                ];
             }
 
             await CommitAsync(records, isAtomic: true, epoch).WithoutHostPool();

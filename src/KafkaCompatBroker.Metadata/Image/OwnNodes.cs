@@ -13,8 +13,8 @@ public static class OwnNodes
 
     /// <summary>
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
-    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, and ACLs
-    /// may name groups. Each release raises it, so that a cluster of mixed releases is recognized.
+    /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
+    /// confirm a <see cref="CopiedLogNote"/>, and ACLs may name groups. Each release raises it, so that mixed releases are recognized.
     /// </summary>
     public const short Level = 4;
 
@@ -22,6 +22,7 @@ public static class OwnNodes
     private const short LevelOfMirrors = 3;
     private const short LevelOfFindings = 3;
     private const short LevelOfUsedNumbers = 4;
+    private const short LevelOfCopiedLogs = 4;
     private const short LevelOfGroups = 4;
 
     public static bool IsOwn(this BrokerImage broker) => broker.Features.ContainsKey(Feature);
@@ -31,6 +32,9 @@ public static class OwnNodes
     /// <summary>Whether a broker sends ReportReplicas to a controller that accepts it.</summary>
     public static bool ReportsReplicas(this BrokerImage broker) =>
         broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfReplicaReports;
+
+    public static bool ConfirmsCopiedLogs(this BrokerImage broker) =>
+        broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfCopiedLogs;
 
     /// <summary>Whether a broker serves DescribeFindings.</summary>
     public static bool HasFindings(this BrokerImage broker) => broker.Features.GetValueOrDefault(Feature)?.Highest >= LevelOfFindings;

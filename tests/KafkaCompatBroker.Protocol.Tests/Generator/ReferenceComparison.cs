@@ -41,7 +41,9 @@ internal sealed class ReferenceComparison(MessageSpec ours, JsonElement referenc
         var expected = fields.EnumerateArray()
             .Where(field => !FieldVersions(field).Intersect(owner.Versions).IsEmpty)
             .ToList();
-        Check(path, "fields", Join(expected.Select(Name)), Join(owner.Fields.Select(field => field.Name)));
+        const int FirstOwnTag = 20_000;
+        IEnumerable<FieldSpec> ofKafka = owner.Fields.Where(static field => field.Tag is not >= FirstOwnTag);
+        Check(path, "fields", Join(expected.Select(Name)), Join(ofKafka.Select(field => field.Name)));
         foreach ((JsonElement field, FieldSpec own) in expected.Zip(owner.Fields))
         {
             CompareField($"{path}.{own.Name}", field, own, owner.Versions);
