@@ -96,7 +96,8 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
     {
         // An acknowledged record is on min.insync.replicas replicas, so one of the complete logs has it if fewer are missing.
         LogData[] logs = [.. live.Select(LogOf).OfType<LogData>()];
-        int missing = partition.Replicas.Length - logs.Count(static log => !log.IsIncomplete);
+        bool areCopiesCurrent = partition.LastKnownElr.Intersect(live).Any(context.Sessions.HasConfirmedCopy);
+        int missing = partition.Replicas.Length - logs.Count(log => !log.IsIncomplete && (areCopiesCurrent || !log.IsFromCopy));
         if (missing < context.MinInSyncReplicas(context.Image.Topic(id.TopicId)!.Name, partition.Replicas.Length)) return false;
 
         // Any of the most recent logs may be the only one that was there when that broker came back.

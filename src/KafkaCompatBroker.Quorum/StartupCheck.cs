@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Raft;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Metadata;
 using Microsoft.Extensions.Logging;
 
@@ -48,6 +49,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         if (scan.HasLostRecords) NoteLoss(scan, isAccepted);
         new MetadataLogCut(directory, scan, nowMs).Run();
         isDamaged |= new QuorumStateFile(directory.Store, _logPath).Repair(isAccepted, AcceptPath, logger);
+        if (LastRun.IsCopy) CopiedDirectories.Mark(directory);
         if (!isAccepted) return isDamaged;
         if (scan.HasLostRecords)
         {

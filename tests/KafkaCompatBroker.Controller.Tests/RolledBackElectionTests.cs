@@ -134,13 +134,34 @@ public sealed class RolledBackElectionTests
         Assert.Equal(PartitionImage.NoLeader, _cluster.Partition.Leader);
     }
 
-    [Fact]
-    public void No_replica_is_awaited_if_fewer_than_min_insync_replicas_are_down()
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData(2, PartitionImage.NoLeader)]
+    public void No_replica_is_awaited_if_fewer_than_min_insync_replicas_are_down_or_restored(int? restored, int leader)
     {
         RequireTwoInSync();
+        _cluster.RestoredBroker = restored;
         ReportEqualLogsWithoutTheThird();
 
-        Assert.Equal(1, _cluster.Partition.Leader);
+        Assert.Equal(leader, _cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(2, 2)]
+    [InlineData(3, PartitionImage.NoLeader)]
+    public void A_moved_node_counts_as_complete_if_a_broker_that_still_runs_has_confirmed_its_metadata(int confirming, int leader)
+    {
+        RequireTwoInSync();
+        BeginWithCopy();
+        _cluster.RestoredBroker = 1;
+        _cluster.Start(1);
+        _cluster.Heartbeat(confirming);
+        if (confirming != 2) _cluster.Start(2);
+        _cluster.Fence(3);
+        _cluster.ReportLog(1, lastEpoch: 0, end: 50);
+        _cluster.ReportLog(2, lastEpoch: 0, end: 60);
+
+        Assert.Equal(leader, _cluster.Partition.Leader);
     }
 
     [Fact]

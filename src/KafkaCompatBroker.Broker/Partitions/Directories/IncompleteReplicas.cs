@@ -52,6 +52,7 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
     /// <summary>Removes the replicas that are in sync again, or are no longer on this broker.</summary>
     public void Update(MetadataImage image)
     {
+        if (!logs.Copied.IsEmpty && image.TopicsById.Values.All(topic => topic.Partitions.All(IsSettled))) logs.Copied.Clear();
         if (logs.Incomplete.IsEmpty) return;
         foreach ((TopicPartition name, long formerEnd) in logs.Incomplete.FormerEnds)
         {
@@ -63,9 +64,11 @@ internal sealed partial class IncompleteReplicas(int brokerId, LogStore logs, IL
             }
         }
 
-        logs.Incomplete.Remove(name => PlacementOf(image, name) is not { } placement || !placement.Replicas.Contains(brokerId)
-            || (placement.Leader != PartitionImage.NoLeader && placement.Isr.Contains(brokerId)));
+        logs.Incomplete.Remove(name => PlacementOf(image, name) is not { } placement || IsSettled(placement));
     }
+
+    private bool IsSettled(PartitionImage placement) =>
+        !placement.Replicas.Contains(brokerId) || (placement.Leader != PartitionImage.NoLeader && placement.Isr.Contains(brokerId));
 
     // The controller has accepted that the last run lost nothing, so the broker was killed before it made this log. That proof goes by
     // names: a directory of another topic id may have stood in for the log.

@@ -87,6 +87,7 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
                     LastRecordEpoch = end > log.LogStartOffset ? log.EpochOf(end - 1) : -1,
                     EndOffset = end,
                     IsIncomplete = end < logs.Incomplete.FormerEnds.GetValueOrDefault(log.TopicPartition),
+                    IsFromCopy = logs.Copied.Contains(logs.DirectoryOf(log)),
                     AheadOf = FencedReplicas.Behind(logs, image, new(topic.Id, index), placement, end),
                 });
             }
