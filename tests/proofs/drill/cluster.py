@@ -31,7 +31,7 @@ PROPERTIES = """
 TIERING = """
     remote.log.storage.system.enable=true remote.log.manager.task.interval.ms=500 remote.log.metadata.manager.listener.name=PLAINTEXT
     remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage
-    rlmm.config.remote.log.metadata.topic.num.partitions=1 rlmm.config.remote.log.metadata.topic.min.isr=1""".split()
+    rlmm.config.remote.log.metadata.topic.num.partitions=1""".split()
 
 
 @dataclass(frozen=True)
@@ -103,7 +103,8 @@ class Cluster:
         if history.has("days pass"):
             node.set(f"log.kept.retention.ms={DAY_MS}", f"log.cleaner.delete.retention.ms={DAY_MS}")
         if "tiered" in history.topics:
-            node.set(*TIERING, f"rsm.config.dir={self.remote}", f"rlmm.config.remote.log.metadata.topic.replication.factor={copies}")
+            node.set(*TIERING, f"rsm.config.dir={self.remote}", f"rlmm.config.remote.log.metadata.topic.replication.factor={copies}",
+                     f"rlmm.config.remote.log.metadata.topic.min.isr={max(1, copies - 1)}")
             if self.site.kafka_home:
                 node.set(f"remote.log.storage.manager.class.path={self.site.storage_test_jar}")
 
@@ -143,9 +144,9 @@ class Cluster:
         return subprocess.run([f"{self.site.home}/kafka-broker", "tier", "rebuild", *options], capture_output=True).returncode == 0
 
     def accept_metadata_loss_if_advised(self) -> bool:
-        """Only after mishaps that have removed the metadata segments of every voter. Leaves the voters stopped."""
+        """Only after mishaps that have removed the metadata log of every voter. Leaves the voters stopped."""
         voters = {*self.history.voters} - self.gone
-        harmed = {id for mishap in self.history.mishaps if mishap.what == "metadata segments" for id in mishap.nodes}
+        harmed = {id for mishap in self.history.mishaps if mishap.what in ("metadata segments", "metadata log") for id in mishap.nodes}
         if not voters <= harmed or not all("metadata-accept-loss" in self.nodes[id].log() for id in voters):
             return False
         self.stop(voters)

@@ -116,10 +116,10 @@ def copy_at_once(source: pathlib.Path, target: pathlib.Path) -> None:
 
 
 def contents(directory: pathlib.Path) -> Iterator[bytes]:
-    """Of every file below a directory but the indexes, which are large and have no records."""
+    """Of every file below a directory but the indexes, which have no records, and segments that a broker has deleted."""
     for parent, _, names in os.walk(directory):
         for name in names:
-            if not name.endswith("index"):
+            if not name.endswith(("index", ".log.deleted")):
                 with contextlib.suppress(FileNotFoundError), open(os.path.join(parent, name), "rb") as file:
                     yield file.read()
 

@@ -14,6 +14,7 @@ STUCK = "a consumer is stuck"
 # Why no broker could have done better.
 TAKEN, FORGOTTEN, LEFT = "a mishap took every copy", "a mishap took the topic from every voter", "only a dead node has a copy"
 UNSEEN = "a node died before the others could see that its copy is gone too"
+MAY_HAVE_FETCHED = "the others cannot tell a dead node from a fenced one that has fetched the records"
 
 
 @dataclass(frozen=True)
@@ -60,6 +61,8 @@ class Losses:
     forced: dict[Mark, str] = field(default_factory=dict)
     # Every copy of those is gone, but the nodes have not all been up together since, which they need to find that out.
     uncompared: set[Mark] = field(default_factory=set)
+    # The same for those that went when a node was dead already.
+    taken_after_death: set[Mark] = field(default_factory=set)
     # The records next to lost ones, whose transaction may have lost its marker.
     unmarked: set[Mark] = field(default_factory=set)
     # Every copy of a marker, or of the coordinator's state, may be gone. Whether a transaction was open just then is chance.

@@ -13,7 +13,22 @@ from . import disks, load
 from .client import TOPIC_ALREADY_EXISTS, Refused
 from .cluster import DAY_MS, Cluster, Site, until
 from .history import SEGMENTS, History, Mishap, parse
-from .outcome import FORGOTTEN, LEFT, NO_RETENTION, NO_WRITES, NOT_IN_SYNC, STUCK, TAKEN, UNSEEN, Flaw, Losses, Outcome, examine
+from .outcome import (
+    FORGOTTEN,
+    LEFT,
+    MAY_HAVE_FETCHED,
+    NO_RETENTION,
+    NO_WRITES,
+    NOT_IN_SYNC,
+    STUCK,
+    TAKEN,
+    UNSEEN,
+    Flaw,
+    Losses,
+    Outcome,
+    examine,
+)
+from .records import Mark
 
 # How long the next mishap waits for the cluster, and how long the cluster has to come back after the last one.
 SETTLE_SECONDS, RECOVERY_SECONDS = 12, 30
@@ -50,7 +65,8 @@ class Play:
         self._end_lasting_mishaps()
         self._recover()
         # Older metadata may bring back revoked rights and shorter retentions, so a person decides. All else must then be as on Kafka.
-        if self._lagging(1) and FORGOTTEN not in self.losses.forced.values() and cluster.accept_metadata_loss_if_advised():
+        has_forgotten_records = any(self.losses.forced.get(mark) == FORGOTTEN for mark in self._stored_acknowledged())
+        if self._lagging(1) and not has_forgotten_records and cluster.accept_metadata_loss_if_advised():
             self._recover()
         self.outcome.last_phase = self.phase + 1
         flaws = self._check(shortens_retention=True)
@@ -247,7 +263,9 @@ class Play:
         self.forgotten |= topics - cluster.topics_in_metadata()
         lost = reachable - (cluster.stored(remaining) if cluster.gone else after)
         forced.update(dict.fromkeys(lost, LEFT) | dict.fromkeys(before - after, TAKEN))
-        if self.history.gone and not cluster.gone:
+        if cluster.gone:
+            self.losses.taken_after_death |= before - after
+        elif self.history.gone:
             self.losses.uncompared |= before - after
         for producer in self.producers:
             if producer.topic == "transactional":
@@ -330,11 +348,13 @@ class Play:
             flaws += [flaw for producer in writing if producer.topic == "expiring" for flaw in self._shorten_retention(producer)]
         return flaws
 
+    def _stored_acknowledged(self) -> set[Mark]:
+        acknowledged = {(each.name, record.number) for each in self.producers for record in each.sent if record.offset is not None}
+        return acknowledged & self.cluster.stored(self.cluster.nodes)
+
     def _reason_to_wait(self, producer: load.Producer) -> str:
         """A dead node has acknowledged records of the partition, or no voter knows a topic whose records a person can restore."""
-        acknowledged = {(each.name, record.number) for each in self.producers for record in each.sent if record.offset is not None}
-        stored = acknowledged & self.cluster.stored(self.cluster.nodes)
-        causes = {self.losses.forced.get(mark) for mark in stored if self.outcome.is_down or mark[0] == producer.name}
+        causes = {self.losses.forced.get(mark) for mark in self._stored_acknowledged() if self.outcome.is_down or mark[0] == producer.name}
         if self._unseen_losses(producer):
             return UNSEEN
         return LEFT if LEFT in causes else FORGOTTEN if FORGOTTEN in causes and self.outcome.is_down else ""
@@ -347,13 +367,18 @@ class Play:
     def _examine_records(self, writing: list[load.Producer]) -> list[Flaw]:
         def read(producer: load.Producer) -> load.Consumer:
             firsts = [record.offset or 0 for phase in range(self.phase + 1) for record in producer.acknowledged(phase)[:1]]
-            left = only_on_dead_node(producer) | self._unseen_losses(producer)
+            left = only_on_dead_node(producer) | perhaps_on_dead_node(producer)
             return load.Consumer(cluster, producer.topic, producer.index).read([*firsts, *{offset + 1 for offset in left} - left])
 
         def only_on_dead_node(producer: load.Producer) -> set[int]:
             return {record.offset for record in producer.sent
                     if record.offset is not None and not record.is_deleted
                     and self.losses.forced.get((producer.name, record.number)) == LEFT}
+
+        def perhaps_on_dead_node(producer: load.Producer) -> set[int]:
+            """A broker that is cut off from the controller is fenced like a dead one, but goes on fetching."""
+            return self._unseen_losses(producer) | {record.offset for record in producer.sent if record.offset is not None
+                                                    and (producer.name, record.number) in self.losses.taken_after_death}
 
         cluster, flaws = self.cluster, []
         with concurrent.futures.ThreadPoolExecutor(len(self.producers)) as pool:
@@ -368,7 +393,8 @@ class Play:
                 self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
             elif consumer.obstacle:
                 unexplained = consumer.stuck_at - only_on_dead_node(producer)
-                forced = LEFT if not unexplained else UNSEEN if unexplained <= self._unseen_losses(producer) else ""
+                forced = (LEFT if not unexplained else UNSEEN if unexplained <= self._unseen_losses(producer)
+                          else MAY_HAVE_FETCHED if unexplained <= perhaps_on_dead_node(producer) else "")
                 flaws.append(Flaw(STUCK, producer.topic, forced=forced, detail=f"{producer.name} {consumer.obstacle}"))
         for producer in self.producers:
             served = consumers[producer].served if producer in consumers else None
