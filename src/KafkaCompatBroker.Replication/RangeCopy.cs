@@ -12,6 +12,9 @@ public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, boo
 {
     /// <summary>Whether a gap between the intact batches of another replica is no loss, as also in a copy of a log with gaps.</summary>
     public bool MayHaveGaps { get; init; } = IsCompacted;
+
+    /// <summary>Whether this replica has a <see cref="LostBatch"/> from an offset to before another.</summary>
+    public Func<long, long, bool>? HasLost { get; init; }
 }
 
 /// <summary>
@@ -37,6 +40,9 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
 
     /// <summary>Set if nothing is stored, so that the range may begin inside a batch.</summary>
     public bool IsProbe { get; init; }
+
+    /// <summary>Set to get each <see cref="LostBatch"/> that overlaps the range, instead of stopping at it. Not for storing.</summary>
+    public bool ShowsLosses { get; init; }
 
     /// <summary>Whether every offset was copied or given up.</summary>
     public bool IsDone => Offset >= nextOffset;
@@ -114,7 +120,14 @@ public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica 
             isBehindDamage |= !batch.IsCrcValid();
             if (batch.LastOffset < Offset || (isBehindDamage && !batch.IsCrcValid())) continue;
 
-            bool isLost = LostBatch.Is(batch);
+            if (ShowsLosses && !isBehindDamage && LostBatch.Is(batch))
+            {
+                batches.Add(bytes);
+                _copiedTo = Math.Min(batch.NextOffset, nextOffset);
+                continue;
+            }
+
+            bool isLost = LostBatch.Is(batch) && replica.HasLost?.Invoke(batch.BaseOffset, batch.NextOffset) != true;
             if (isLost || (batch.BaseOffset > Offset && (isBehindDamage || !replica.MayHaveGaps)))
             {
                 _offered = isLost && batch.BaseOffset <= Offset ? batch.NextOffset : batch.BaseOffset;

@@ -107,6 +107,14 @@ public sealed class RepairTests
     }
 
     [Fact]
+    public void Offsets_that_both_replicas_have_lost_do_not_stop_a_copy()
+    {
+        RangeCopy copy = new(10, 16, new(0, 100, IsCompacted: true, static _ => Epoch) { HasLost = static (_, next) => next <= 14 }, [2]);
+
+        Assert.Equal([10, 12], Take(copy, LostBatch.Build(10, 11, Epoch), Batch(12), LostBatch.Build(14, 15, Epoch)));
+    }
+
+    [Fact]
     public void Uncommitted_batches_of_another_leader_epoch_are_no_copy()
     {
         RangeCopy copy = Copy();

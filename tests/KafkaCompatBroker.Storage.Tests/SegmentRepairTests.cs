@@ -149,6 +149,8 @@ public class SegmentRepairTests
         Repair(test, repair => repair.GiveUp(3, 4));
         Assert.True(test.Store.CleanNext(new CleanerOptions(), TestLog.NowMs));
         Assert.Equal(test.Log.ActiveSegmentBaseOffset - 1, Keyed.ReadAll(test.Log)[0].Offset);
+        RecordBatchView.TryRead(TestLog.ReadBytes(test.Log, 3, 1), out RecordBatchView placeholder);
+        Assert.True(LostBatch.Is(placeholder));
     }
 
     [Fact]

@@ -33,7 +33,9 @@ internal sealed class BatchCleaner(CleaningRound round)
     public ReadOnlySpan<byte> Clean(in RecordBatchView batch, out AbortedTransaction? aborted)
     {
         bool isUseless = _transactions.IsDiscardable(batch, out aborted);
-        if (batch.BaseOffset > round.Keys.LatestOffset)
+
+        // Without its placeholder a loss would look like compaction, and a replica that still has those values would remove them.
+        if (batch.BaseOffset > round.Keys.LatestOffset || LostBatch.Is(batch))
         {
             return batch.Bytes;
         }

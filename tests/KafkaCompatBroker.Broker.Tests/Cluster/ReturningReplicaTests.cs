@@ -54,9 +54,10 @@ public sealed class ReturningReplicaTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Only_values_that_all_others_lack_are_removed(bool wasOpen)
+    [InlineData(false, false, "both first tombstone")]
+    [InlineData(true, false, "both first tombstone")]
+    [InlineData(false, true, "both first neither tombstone")]
+    public void Only_values_that_all_others_lack_are_removed(bool wasOpen, bool hasOneLostThem, string expected)
     {
         using ScratchDirectory home = new();
         LogConfig config = new() { IsCompacted = true, DeleteRetentionMs = 1 };
@@ -79,6 +80,7 @@ public sealed class ReturningReplicaTests
 
         byte[] first = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1]), ("first", [1])), .. later];
         byte[] second = [.. BatchOf(new() { LastOffset = 3 }, ("both", [1])), .. BatchOf(new() { BaseOffset = 5 }, ("new", [1])), .. later];
+        if (hasOneLostThem) second = LostBatch.Build(0, 12, leaderEpoch: 0);
         ErasedValues erased = new(log, new(0, 10, IsCompacted: true, log.EpochOf), NowMs);
         foreach (RepairFetch fetch in erased.Remove(4, [2, 1]))
         {
@@ -89,7 +91,7 @@ public sealed class ReturningReplicaTests
         LogSlice slice = log.Read(0, 1000, 9, atLeastOneBatch: true);
         using var lease = slice.Lease;
         RecordBatchView.TryRead(slice.Memory.Span, out RecordBatchView batch);
-        Assert.Equal((true, "both first tombstone", batch.SizeInBytes), (erased.AreRemoved, string.Join(' ', KeysOf(batch)), slice.Length));
+        Assert.Equal((true, expected, batch.SizeInBytes), (erased.AreRemoved, string.Join(' ', KeysOf(batch)), slice.Length));
 
         LogStore Open() => LogStore.Open(new() { Directories = [home.Path] }, TimeProvider.System, NullLogger.Instance);
     }

@@ -18,6 +18,7 @@ internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
 
     // The last offsets of their batches. One without records keeps the state of a producer.
     private readonly HashSet<long> _theirBatchEnds = [];
+    private readonly List<(long First, long Next)> _theirLosses = [];
     private long _nextOffset = Math.Max(into.BaseOffset, log.LogStartOffset);
 
     /// <summary>Takes a replica's next batches. With those before, they are all that the others have below an offset.</summary>
@@ -42,10 +43,13 @@ internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
     private void Note(ReadOnlyMemory<byte> bytes)
     {
         RecordBatchView.TryRead(bytes.Span, out RecordBatchView batch);
+        if (LostBatch.Is(batch)) _theirLosses.Add((batch.BaseOffset, batch.NextOffset));
         _theirBatchEnds.Add(batch.LastOffset);
         using RecordReader records = new(batch);
         while (records.MoveNext()) _theirs.Add(records.Current.Offset);
     }
+
+    private bool IsLostThere(long first, long next) => _theirLosses.Exists(lost => lost.First < next && first < lost.Next);
 
     private bool TryAddOwn(long knownEnd)
     {
@@ -55,7 +59,8 @@ internal sealed class CommonRecords(PartitionLog log, SegmentRepair into)
         for (ReadOnlySpan<byte> rest = slice.Memory.Span; !rest.IsEmpty;)
         {
             if (RecordBatchView.TryRead(rest, out RecordBatchView batch) != RecordBatchStatus.Ok || !batch.IsCrcValid()) throw Unreadable();
-            var kept = BatchFilter.Keep(batch, _theirs, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
+            var kept = IsLostThere(batch.BaseOffset, batch.NextOffset) ? batch.Bytes
+                : BatchFilter.Keep(batch, _theirs, staysEmpty: _theirBatchEnds.Contains(batch.LastOffset));
             if (!kept.IsEmpty) into.Add(kept);
             _nextOffset = batch.NextOffset;
             rest = rest[batch.SizeInBytes..];

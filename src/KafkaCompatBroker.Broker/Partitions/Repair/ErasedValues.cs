@@ -28,7 +28,8 @@ internal sealed class ErasedValues(PartitionLog log, DamagedReplica local, long 
             WasDisturbed = repair is null;
             if (repair is null) yield break;
             CommonRecords common = new(log, repair);
-            RangeCopy[] copies = Array.ConvertAll(sources, id => new RangeCopy(segment.BaseOffset, segment.NextOffset, local, [id]));
+            RangeCopy[] copies =
+                Array.ConvertAll(sources, id => new RangeCopy(segment.BaseOffset, segment.NextOffset, local, [id]) { ShowsLosses = true });
             while (copies.MinBy(static copy => copy.Offset) is { IsDone: false } last)
             {
                 if (last.Source is not { } source) yield break;

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Damage;
@@ -74,7 +75,17 @@ internal sealed class ReplicaRepair(
     private static DamagedReplica Describe(ReplicaReport replica)
     {
         PartitionLog log = replica.Log;
-        return new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf) { MayHaveGaps = log.Damage.MayHaveGaps };
+        return new(log.LogStartOffset, replica.HighWatermark, log.Config.IsCompacted, log.EpochOf)
+        {
+            MayHaveGaps = log.Damage.MayHaveGaps,
+            HasLost = (firstOffset, nextOffset) =>
+            {
+                LogSlice own = log.Read(firstOffset, 1, log.LogEndOffset, atLeastOneBatch: true);
+                using var lease = own.Lease;
+                return own.Status == ReadStatus.Ok && RecordBatchView.TryRead(own.Memory.Span, out var batch) == RecordBatchStatus.Ok
+                    && LostBatch.Is(batch) && batch.BaseOffset <= firstOffset && batch.NextOffset >= nextOffset;
+            },
+        };
     }
 
     // Only between replicas in sync: the source has then removed no value in favour of one that this log does not have yet.
