@@ -29,7 +29,8 @@ public sealed class FailedCallTests
     {
         foreach (Aftermath aftermath in Enum.GetValues<Aftermath>())
         {
-            (int calls, IReadOnlyList<string> violations) = new FailedCallRun(isLeader, flushes, failure, aftermath).FailEachCall();
+            (int calls, IReadOnlyList<string> violations) =
+                new FailedCallRun(isLeader, flushes, failure, aftermath).FailEachCall(step: SeedCount.IsFull ? 1 : 11);
 
             Assert.True(violations.Count == 0, $"{aftermath}, {violations.Count} of {calls}:\n{string.Join('\n', violations)}");
             Assert.True(calls > 100, $"{calls} calls say little");

@@ -1,5 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -21,7 +23,8 @@ internal sealed class MutatedProduct : AssemblyLoadContext
         internal static class Mutation { [ThreadStatic] public static string? Name; }
         """;
 
-    private static readonly CSharpParseOptions Options = new(LanguageVersion.Preview);
+    private static readonly CSharpParseOptions Options =
+        new CSharpParseOptions(LanguageVersion.Preview, DocumentationMode.None).WithFeatures([new("run-nullable-analysis", "never")]);
     private static readonly Mutant[] Mutants =
     [
         .. RaftMutantTests.Mutants, .. GroupMutantTests.Mutants, .. LogMutantTests.Mutants, .. ReplicationMutantTests.Mutants,
@@ -36,7 +39,7 @@ internal sealed class MutatedProduct : AssemblyLoadContext
     private MutatedProduct()
     {
         _projects = Mutants.GroupBy(mutant => mutant.Project).ToDictionary(
-            project => project.Key, project => new Lazy<Assembly>(() => Compile(project.Key, project.ToLookup(mutant => mutant.File))));
+            project => project.Key, project => new Lazy<Assembly>(() => LoadMutated(project.Key, [.. project])));
         _simulation = LoadFromAssemblyPath(typeof(Simulator).Assembly.Location);
     }
 
@@ -74,16 +77,35 @@ internal sealed class MutatedProduct : AssemblyLoadContext
             ? LoadFromAssemblyPath(Default.LoadFromAssemblyName(name).Location)
         : null;
 
-    private Assembly Compile(string project, ILookup<string, Mutant> mutants)
+    // Compiling takes longer than the histories do, so the result is kept. A module's id changes with its references.
+    private Assembly LoadMutated(string project, Mutant[] mutants)
     {
-        var folder = Path.Combine(RepositoryRoot, "src", project);
-        var trees = new List<SyntaxTree> { CSharpSyntaxTree.ParseText(ImplicitUsings + Additions, Options) };
-        foreach (var path in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories))
-        {
-            var relative = Path.GetRelativePath(folder, path).Replace('\\', '/');
-            if (relative.StartsWith("obj/", StringComparison.Ordinal) || relative.StartsWith("bin/", StringComparison.Ordinal)) continue;
-            var text = File.ReadAllText(path);
+        Guid product = Default.LoadFromAssemblyName(new AssemblyName(project)).ManifestModule.ModuleVersionId;
+        string folder = Path.Combine(AppContext.BaseDirectory, "mutated", project);
+        string tests = Path.Combine(RepositoryRoot, "tests", typeof(Mutant).Namespace!);
+        IEnumerable<string> texts = SourcesIn(Path.Combine(RepositoryRoot, "src", project)).Concat(SourcesIn(tests))
+            .Select(static source => source.Text).Concat(mutants.Select(static mutant => $"{mutant}"));
+        string hash = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(product + string.Concat(texts))));
+        string path = Path.Combine(folder, $"{hash}.dll");
+        if (File.Exists(path)) return LoadFromAssemblyPath(path);
+        byte[] compiled = Compile(project, mutants.ToLookup(static mutant => mutant.File));
+        Array.ForEach(Directory.CreateDirectory(folder).GetFiles(), static outdated => outdated.Delete());
+        File.WriteAllBytes($"{path}.part", compiled);
+        File.Move($"{path}.part", path);
+        return LoadFromAssemblyPath(path);
+    }
 
+    private static IEnumerable<(string RelativePath, string Text)> SourcesIn(string folder) =>
+        from path in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
+        let relative = Path.GetRelativePath(folder, path).Replace('\\', '/')
+        where relative.Split('/')[0] is not ("obj" or "bin")
+        select (relative, File.ReadAllText(path));
+
+    private static byte[] Compile(string project, ILookup<string, Mutant> mutants)
+    {
+        var trees = new List<SyntaxTree> { CSharpSyntaxTree.ParseText(ImplicitUsings + Additions, Options) };
+        foreach ((string relative, string text) in SourcesIn(Path.Combine(RepositoryRoot, "src", project)))
+        {
             // Generators do not run here, and no simulation reads JSON.
             if (text.Contains(": JsonSerializerContext", StringComparison.Ordinal)) continue;
             trees.Add(Parse(mutants.Contains(relative) ? MutantSwitches.Insert(text, mutants[relative]) : text, relative));
@@ -97,13 +119,12 @@ internal sealed class MutatedProduct : AssemblyLoadContext
             select MetadataReference.CreateFromFile(path);
         var options = new CSharpCompilationOptions(
             OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release, allowUnsafe: true,
-            nullableContextOptions: NullableContextOptions.Annotations);
+            nullableContextOptions: NullableContextOptions.Annotations, warningLevel: 0);
         using var bytes = new MemoryStream();
         var result = CSharpCompilation.Create(project, trees, references, options).Emit(bytes);
         Assert.True(
             result.Success, string.Join('\n', result.Diagnostics.Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)));
-        bytes.Position = 0;
-        return LoadFromStream(bytes);
+        return bytes.ToArray();
     }
 
     private static SyntaxTree Parse(string text, string path)

@@ -45,16 +45,17 @@ public sealed record FailedCallRun(bool IsLeader, bool FlushesEveryAppend, CallF
     ];
 
     /// <summary>Fails each call in turn. Returns the number of calls and the violations, each with the call that failed.</summary>
-    public (int Calls, IReadOnlyList<string> Violations) FailEachCall()
+    /// <param name="step">1 for every call, 2 for every second one, and so on.</param>
+    public (int Calls, IReadOnlyList<string> Violations) FailEachCall(int step)
     {
         List<string> violations = [];
-        for (int call = 1; ; call++)
+        for (int call = 1; ; call += step)
         {
             string? failed = null;
             try
             {
                 Run(call, ref failed);
-                if (failed is null) return (call - 1, violations);
+                if (failed is null) return (call - step, violations);
             }
             catch (Exception violation) when (failed is not null)
             {
