@@ -41,6 +41,7 @@ public sealed class MirrorRounds
     private long _fullAtMs;
     private bool _isFullRound;
     private CopyProblem? _aclProblem;
+    private HashSet<MirroredTopic> _topicsWithAcls = [];
 
     public MirrorRounds(MirrorTerms terms, CopyReport report, ICopier copier)
     {
@@ -77,18 +78,15 @@ public sealed class MirrorRounds
     /// <summary>How many topics the last cut had.</summary>
     public int TopicsInCut { get; private set; }
 
-    /// <summary>Finds new topics and partitions, changed properties, and once a minute changed ACLs.</summary>
+    /// <summary>Finds new topics and partitions, changed properties, and changed ACLs: those once a minute, or for a new topic.</summary>
     public void SynchronizeTopics(bool isFull = false)
     {
         isFull |= _report.NowMs >= _fullAtMs;
         Set.Synchronize(Reader.ReadTopics(isFull || Set.Topics.Count <= FewTopics), isFull);
         _report.Problems(Set.FindProblems());
-        if (!isFull) return;
-        _fullAtMs = _report.NowMs + FullRoundMs;
-        _isFullRound = true;
-
-        // The records can be read here long before the first cut, so their ACLs do not wait for it.
-        _aclProblem = Set.Topics.Count > 0 || _report.IsDryRun ? _settings.CopyAcls() : null;
+        if (isFull) _fullAtMs = _report.NowMs + FullRoundMs;
+        _isFullRound |= isFull;
+        CopyAcls(isFull);
     }
 
     /// <summary>Reads a point after <see cref="SynchronizeTopics"/>. Each of its topics then has a mirror or a problem.</summary>
@@ -97,6 +95,7 @@ public sealed class MirrorRounds
         PointTopic[] before = Reader.Topics;
         Point point = Reader.Read(topic => !Set.IsStopped(topic), awaitsTransactions);
         if (!before.Select(Shape).SequenceEqual(Reader.Topics.Select(Shape))) Set.Synchronize(Reader.Topics, isFull: false);
+        CopyAcls(isFull: false);
         return point;
 
         static (string, Uuid, int, bool) Shape(PointTopic topic) => (topic.Name, topic.Id, topic.Partitions.Count, topic.IsComplete());
@@ -211,5 +210,13 @@ public sealed class MirrorRounds
         }
 
         Mirrors.Alter(MirrorOperation.Update, updates);
+    }
+
+    // The records can be read here long before the first cut, so their ACLs do not wait for it.
+    private void CopyAcls(bool isFull)
+    {
+        if (!isFull && _topicsWithAcls.IsSupersetOf(Set.Topics)) return;
+        _aclProblem = Set.Topics.Count > 0 || _report.IsDryRun ? _settings.CopyAcls() : null;
+        if (_aclProblem is null) _topicsWithAcls = [.. Set.Topics];
     }
 }
