@@ -32,14 +32,14 @@ public sealed class GroupHistoryTests
     public void One_seed_gives_one_history(GroupProtocol protocol)
     {
         HashSet<string> histories = [];
-        for (ulong seed = 0; seed < 20; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(20); seed++)
         {
             string history = Tell(seed, protocol);
             Assert.Equal(history, Tell(seed, protocol));
             histories.Add(history);
         }
 
-        Assert.Equal(20, histories.Count);
+        Assert.Equal((int)SeedCount.Of(20), histories.Count);
     }
 
     private static string Tell(ulong seed, GroupProtocol protocol)

@@ -46,13 +46,13 @@ public sealed class LogHistoryTests
     public void One_seed_gives_one_history()
     {
         HashSet<string> histories = [];
-        for (ulong seed = 0; seed < 50; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(50); seed++)
         {
             string history = string.Join('\n', LogSimulator.Run(seed).Acts);
             Assert.Equal(history, string.Join('\n', LogSimulator.Run(seed).Acts));
             histories.Add(history);
         }
 
-        Assert.Equal(50, histories.Count);
+        Assert.Equal((int)SeedCount.Of(50), histories.Count);
     }
 }

@@ -16,12 +16,15 @@ internal static class PinnedSeeds
         .ToDictionary(static fields => fields[0], static fields => ulong.Parse(fields[1], CultureInfo.InvariantCulture));
 
     /// <summary>A violation that a mutant causes with a seed below <paramref name="end"/>; null if there is none.</summary>
-    public static string? FindViolation(string mutant, Type simulator, ulong end)
+    public static string? FindViolation(string mutant, Type simulator, ulong end) =>
+        FindViolation(mutant, (first, next) => MutatedProduct.FirstViolation(mutant, simulator, first, next), end);
+
+    /// <param name="search">Gives the first violation from one seed to before another.</param>
+    public static string? FindViolation(string mutant, Func<ulong, ulong, string?> search, ulong end)
     {
         ulong pinned;
         lock (Seeds) pinned = Seeds.GetValueOrDefault(mutant);
-        string? violation = MutatedProduct.FirstViolation(mutant, simulator, pinned, pinned + 1)
-            ?? MutatedProduct.FirstViolation(mutant, simulator, 0, end);
+        string? violation = search(pinned, pinned + 1) ?? search(0, end);
         if (violation is null || Environment.GetEnvironmentVariable("PIN_SEEDS") != "1") return violation;
 
         lock (Seeds)

@@ -90,7 +90,8 @@ public sealed class RaftMutantTests(ITestOutputHelper output)
     [MemberData(nameof(Faults))]
     public void A_bug_in_the_driver_is_caught(HarnessFault fault)
     {
-        var violation = Simulator.FirstViolation(0, Seeds, SimulationForm.Short, fault);
+        var violation =
+            PinnedSeeds.FindViolation($"{fault}", (first, end) => Simulator.FirstViolation(first, end, SimulationForm.Short, fault), Seeds);
         output.WriteLine(violation?.Split('\n')[0] ?? "not caught");
         Assert.NotNull(violation);
     }

@@ -50,7 +50,7 @@ public sealed class ReplicationHistoryTests
     public void One_seed_gives_one_history()
     {
         HashSet<ulong> hashes = [];
-        for (ulong seed = 0; seed < 30; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(30); seed++)
         {
             ulong hash = ClusterSimulator.Run(seed).Hash;
             Assert.Equal(hash, ClusterSimulator.Run(seed).Hash);

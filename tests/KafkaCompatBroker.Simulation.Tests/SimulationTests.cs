@@ -34,12 +34,12 @@ public sealed class SimulationTests
     public void One_seed_gives_one_history()
     {
         var hashes = new HashSet<ulong>();
-        for (ulong seed = 0; seed < 40; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
         {
             var hash = Simulator.Run(seed, SimulationForm.Short).Hash;
             Assert.Equal(hash, Simulator.Run(seed, SimulationForm.Short).Hash);
             hashes.Add(hash);
         }
-        Assert.Equal(40, hashes.Count);
+        Assert.Equal((int)SeedCount.Of(40), hashes.Count);
     }
 }

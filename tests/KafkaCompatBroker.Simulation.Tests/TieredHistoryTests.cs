@@ -37,7 +37,7 @@ public sealed class TieredHistoryTests
     [Fact]
     public void One_seed_gives_one_history()
     {
-        for (ulong seed = 0; seed < 10; seed++)
+        for (ulong seed = 0; seed < SeedCount.Of(10); seed++)
         {
             Assert.Equal(ClusterSimulator.Run(seed, isTiered: true).Hash, ClusterSimulator.Run(seed, isTiered: true).Hash);
         }

@@ -12,14 +12,14 @@ public sealed class TransactionHistoryTests
     public void Every_history_keeps_transactions_whole_and_partitions_moving(int firstSeed)
     {
         int committed = 0;
-        for (int seed = firstSeed; seed < firstSeed + 25; seed++)
+        for (int seed = firstSeed; seed < firstSeed + (int)SeedCount.Of(25); seed++)
         {
             SimulatedCluster cluster = new(seed, SeededBug.None);
             Assert.True(cluster.Play() is not { } problem, $"seed {seed}: {new SimulatedCluster(seed, SeededBug.None).Play()}");
             committed += cluster.Transactions.Count(static transaction => transaction.Outcome == true);
         }
 
-        Assert.True(committed > 200, $"only {committed} transactions committed");
+        if (SeedCount.IsFull) Assert.True(committed > 200, $"only {committed} transactions committed");
     }
 
     [Theory]
