@@ -113,6 +113,7 @@ public sealed class DecisionTests
         Add(0, 10);
 
         Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 0, 1, NowMs: 0).In(Segments, Replica(0)));
+        Assert.Empty(new RemoteGarbage(BrokerId: 0, 1, NowMs: 0) { Lost = [(9, 12)] }.In(Segments, Replica(0)));
         Assert.Empty(new RemoteGarbage(BrokerId: 1, 1, NowMs: 0).In(Segments, Replica(0)));
         Assert.Equal([unfinished], new RemoteGarbage(BrokerId: 1, 1, RemoteGarbage.ForeignCopyMs).In(Segments, Replica(0)));
     }

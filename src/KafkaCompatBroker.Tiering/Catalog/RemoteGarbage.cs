@@ -15,6 +15,9 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long 
     /// <summary>How long the unfinished copy of another broker is kept; that broker may still be uploading.</summary>
     public const long ForeignCopyMs = 3_600_000;
 
+    /// <summary>The offsets that the log has given up, both ends inclusive. Its later copies have no records there.</summary>
+    public IReadOnlyList<(long First, long Last)> Lost { get; init; } = [];
+
     public RemoteSegment[] In(RemoteSegments segments, ReplicaExtent replica)
     {
         RemoteGarbage rules = this;
@@ -28,6 +31,8 @@ public readonly record struct RemoteGarbage(int BrokerId, int LeaderEpoch, long 
         if (!segment.IsCopied && segment.BrokerId != BrokerId && NowMs - segment.StartedMs < ForeignCopyMs) return false;
         if (segment.NextOffset <= replica.LogStartOffset) return true;
         if (segment.IsCopied) return RetentionMs >= 0 && NowMs - segment.MaxTimestampMs > RetentionMs && replica.DivergesFrom(segment);
+
+        if (Lost.Any(lost => lost.First < segment.NextOffset && lost.Last >= segment.StartOffset)) return false;
 
         // The record that finishes a copy may still arrive or may have been lost, and replicas may have deleted their local segments.
         return replica.HasWholeCopies(segments, Math.Max(segment.StartOffset, replica.LogStartOffset), segment.NextOffset);

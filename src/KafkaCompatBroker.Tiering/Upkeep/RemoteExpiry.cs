@@ -30,6 +30,13 @@ internal sealed class RemoteExpiry(TieringContext context, StoreMarker marker)
         leader.ThrowIfEnded();
         RemoteGarbage rules = new(context.Host.BrokerId, leader.Epoch, context.NowMs, config.IsDeleted ? config.RetentionMs : -1);
         RemoteSegment[] garbage = feed.Query(log.Id(), segments => rules.In(segments, replica));
+        if (garbage.Any(static segment => segment.State == RemoteSegmentState.CopyStarted))
+        {
+            var lost = await log.OnDiskAsync(() => log.Damage.Lost, cancellation).WithoutHostPool();
+            rules = rules with { Lost = [.. lost.Select(static range => (range.FirstOffset, range.LastOffset))] };
+            garbage = [.. garbage.Intersect(feed.Query(log.Id(), segments => rules.In(segments, replica)))];
+        }
+
         if (garbage.Length > 0) await log.OnDiskAsync(log.Tier.PersistLogStart, cancellation).WithoutHostPool();
         RemoteSegment[] divergent = feed.Query(log.Id(), segments => segments.All
             .Where(segment => segment.LastEpoch < leader.Epoch && replica.DivergesFrom(segment)).Except(garbage).ToArray());
