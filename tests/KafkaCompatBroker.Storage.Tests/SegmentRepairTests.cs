@@ -247,7 +247,7 @@ public class SegmentRepairTests
         using (TestLog test = TestLog.Open(home.Path, Config))
         {
             Assert.Empty(test.Log.AbortedTransactions(0, 4));
-            Assert.True(test.Log.Damage.AreTransactionsInDoubt);
+            Assert.Equal([true, true, false], ((long[])[0, 1, 2]).Select(test.Log.Damage.AreTransactionsInDoubtAt));
             Repair(test, repair => repair.Add(good));
             Assert.False(test.Log.Damage.AreTransactionsInDoubt);
             Assert.Equal([(0, 1)], test.Log.AbortedTransactions(0, 4).Select(aborted => (aborted.FirstOffset, aborted.LastOffset)));

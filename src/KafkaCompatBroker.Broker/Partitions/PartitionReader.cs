@@ -17,7 +17,8 @@ internal static class PartitionReader
     {
         if (!Check(ref read, parameters, notesProgress, out PartitionView view)) return;
 
-        if (parameters.Limit == ReadLimit.LastStableOffset && read.Partition!.Log.Damage.AreTransactionsInDoubt)
+        if (parameters.Limit == ReadLimit.LastStableOffset
+            && read.Partition!.Log.Damage.AreTransactionsInDoubtAt(read.Requested.FetchOffset))
         {
             SetError(ref read, view, ErrorCode.KafkaStorageError);
             return;

@@ -59,17 +59,22 @@ public sealed class LogDamage
     /// Whether the aborted transactions may be wrong until the repair: recovery had to skip batches, and a marker among them would have
     /// joined its transaction to the next one of that producer.
     /// </summary>
-    public bool AreTransactionsInDoubt
-    {
-        get
-        {
-            if (!_wasFound) return false;
+    public bool AreTransactionsInDoubt => AreTransactionsInDoubtAt(0);
 
-            bool hasSkipped = false;
-            foreach (Segment segment in _log.Segments.All) hasSkipped |= segment.StateMadeOverDamage != DerivedState.None;
-            if (!hasSkipped) return false;
-            lock (_log.MemoryLock) return _log.Producers.States.Producers.Any(static producer => producer.CoordinatorEpoch >= 0);
+    /// <summary>The same for the records from an offset on. Those after the damage depend only on later markers.</summary>
+    public bool AreTransactionsInDoubtAt(long offset)
+    {
+        if (!_wasFound) return false;
+
+        bool hasSkipped = false;
+        foreach (Segment segment in _log.Segments.All)
+        {
+            hasSkipped |= segment.StateMadeOverDamage != DerivedState.None
+                && offset < (segment.Damage.Ranges is [.., var last] ? last.NextOffset : segment.End.NextOffset);
         }
+
+        if (!hasSkipped) return false;
+        lock (_log.MemoryLock) return _log.Producers.States.Producers.Any(static producer => producer.CoordinatorEpoch >= 0);
     }
 
     /// <summary>The damage that waits for a repair, in order of offsets.</summary>
