@@ -1,6 +1,8 @@
 """Plays one history on one product. As a program it reads the history and the site from its arguments, and prints the outcome."""
+import bisect
 import concurrent.futures
 import contextlib
+import itertools
 import json
 import pathlib
 import signal
@@ -368,7 +370,9 @@ class Play:
         def read(producer: load.Producer) -> load.Consumer:
             firsts = [record.offset or 0 for phase in range(self.phase + 1) for record in producer.acknowledged(phase)[:1]]
             left = only_on_dead_node(producer) | perhaps_on_dead_node(producer)
-            return load.Consumer(cluster, producer.topic, producer.index).read([*firsts, *{offset + 1 for offset in left} - left])
+            owed = sorted({record.offset for record in producer.sent if record.offset is not None})
+            after_left = [later for offset, later in itertools.pairwise(owed) if offset in left and later not in left]
+            return load.Consumer(cluster, producer.topic, producer.index).read([*firsts, *after_left])
 
         def only_on_dead_node(producer: load.Producer) -> set[int]:
             return {record.offset for record in producer.sent
@@ -392,9 +396,10 @@ class Play:
             if consumer.is_behind_transaction and self.losses.may_leave_transaction_open:
                 self.losses.unmarked |= {(producer.name, each.number) for each in producer.sent if (each.offset or 0) >= consumer.position}
             elif consumer.obstacle:
-                unexplained = consumer.stuck_at - only_on_dead_node(producer)
-                forced = (LEFT if not unexplained else UNSEEN if unexplained <= self._unseen_losses(producer)
-                          else MAY_HAVE_FETCHED if unexplained <= perhaps_on_dead_node(producer) else "")
+                unexplained = _not_waiting_for(only_on_dead_node(producer), consumer.stuck_at, consumer)
+                forced = (LEFT if not unexplained
+                          else UNSEEN if not _not_waiting_for(self._unseen_losses(producer), unexplained, consumer)
+                          else MAY_HAVE_FETCHED if not _not_waiting_for(perhaps_on_dead_node(producer), unexplained, consumer) else "")
                 flaws.append(Flaw(STUCK, producer.topic, forced=forced, detail=f"{producer.name} {consumer.obstacle}"))
         for producer in self.producers:
             served = consumers[producer].served if producer in consumers else None
@@ -418,6 +423,13 @@ class Play:
                     record.may_be_deleted |= record.phase < self.phase
         if not until(has_expired, self.cluster.patience(SETTLE_SECONDS)):
             yield Flaw(NO_RETENTION, producer.topic, detail=f"{producer.name} starts at {starts[-1:]}, and is expired up to {first_young}")
+
+
+def _not_waiting_for(offsets: set[int], stuck_at: set[int], consumer: load.Consumer) -> set[int]:
+    """A missing segment also has markers, and aborted or replaced records. They count with the acknowledged records around them."""
+    served = sorted(consumer.served.values())
+    gaps = {bisect.bisect(served, offset) for offset in offsets}
+    return {offset for offset in stuck_at if bisect.bisect(served, offset) not in gaps}
 
 
 def main(history: str, site: str, ends_with_kill: str) -> None:
