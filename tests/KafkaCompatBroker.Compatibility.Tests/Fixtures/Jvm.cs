@@ -6,7 +6,8 @@ namespace KafkaCompatBroker.Compatibility.Tests.Fixtures;
 /// </summary>
 internal static class Jvm
 {
-    private const string ShortLived = "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -Xlog:disable";
+    private const string ShortLived = "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable "
+        + "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dlog4j2.disableJmx=true";
 
     private static readonly string Archive = Path.Combine(AppContext.BaseDirectory, "kafka-tools.jsa");
     private static int _isArchiveClaimed;

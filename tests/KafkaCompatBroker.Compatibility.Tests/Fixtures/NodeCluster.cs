@@ -279,7 +279,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         (await CommandResult.RunAsync(
             BrokerNode.Script("kafka-storage.sh", Home(plan)),
             ["format", "-t", BrokerNode.ClusterId, "-c", PropertiesFile(id), .. quorum, .. plan.FormatOptions],
-            environment: new Dictionary<string, string> { ["KAFKA_RELEASE"] = "4.4" })).Succeeded();
+            environment: new Dictionary<string, string> { ["KAFKA_RELEASE"] = "4.4", ["KAFKA_OPTS"] = Jvm.Options })).Succeeded();
     }
 
     private Task<BrokerProcess> LaunchAsync(int id)
