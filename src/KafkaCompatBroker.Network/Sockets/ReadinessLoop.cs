@@ -99,8 +99,13 @@ internal sealed class ReadinessLoop
     /// <summary>Ends the thread, after what it is doing.</summary>
     public void Stop()
     {
-        _isStopped = true;
-        NativeEpoll.Ring(_bell);
+        // A thread that is awake sees the flag at once, and must not close the descriptor before it is written to.
+        lock (_gate)
+        {
+            if (_isStopped) return;
+            _isStopped = true;
+            NativeEpoll.Ring(_bell);
+        }
     }
 
     private int TakeSlot()
@@ -124,7 +129,7 @@ internal sealed class ReadinessLoop
             if (_isStopped)
             {
                 _epoll.Dispose();
-                _bell.Dispose();
+                lock (_gate) _bell.Dispose();
                 return;
             }
 
