@@ -6,6 +6,31 @@ const { rootCertificates } = require('node:tls');
 const { allow, listenerProperties, startIssuer } = require('./issuer');
 const { executable, openBrowser, outputOf, play, run, startBroker, until } = require('./stage');
 
+async function disturbRefreshes({ issuer, file, whoami, expired }) {
+    fs.writeFileSync(file('access-token'), expired);
+    const interrupted = whoami();
+    issuer.onGrant = () => interrupted.child.kill('SIGINT') && new Promise(resolve => setTimeout(resolve, 300));
+    await interrupted;
+    delete issuer.onGrant;
+    // A tool that cannot store a new refresh token does not use up the old one.
+    fs.writeFileSync(file('access-token'), expired);
+    fs.mkdirSync(file('access-token.refresh.tmp'));
+    assert.match((await whoami()).output, /not refreshed/);
+    fs.rmdirSync(file('access-token.refresh.tmp'));
+    await outputOf(whoami());
+}
+
+async function logInAgain({ issuer, file, confirm }) {
+    const edited = `${fs.readFileSync(file('client.properties'), 'utf8').replace(';', ' extension_a="b";')}# mine\nclient.id=\\ a\n`;
+    fs.writeFileSync(file('client.properties'), edited);
+    issuer.claims = { iat: 1 };
+    await confirm();
+    assert.equal(fs.readFileSync(file('client.properties'), 'utf8'), edited);
+    fs.appendFileSync(file('client.properties'), 'ssl.key.password=old\\\n  secret\n');
+    fs.writeFileSync(file('ca.pem'), rootCertificates[0]);
+    await confirm('--issuer-ca', file('ca.pem'), '--command-property', 'ssl.key.password=new');
+}
+
 play(async ports => {
     const issuer = await startIssuer(ports[5], { ann: ['shop'] });
     const broker = await startBroker(ports, { ...listenerProperties(issuer.url, ports), 'acl.group.staff': 'User:ann' });
@@ -57,26 +82,8 @@ play(async ports => {
     assert.match(await outputOf(consume()), /^"first"$/m);
     assert.match((await consume('no-url')).output, /bearer.auth.issuer.endpoint.url/);
 
-    fs.writeFileSync(file('access-token'), expired);
-    const interrupted = whoami();
-    issuer.onGrant = () => interrupted.child.kill('SIGINT') && new Promise(resolve => setTimeout(resolve, 300));
-    await interrupted;
-    delete issuer.onGrant;
-    // A tool that cannot store a new refresh token does not use up the old one.
-    fs.writeFileSync(file('access-token'), expired);
-    fs.mkdirSync(file('access-token.refresh.tmp'));
-    assert.match((await whoami()).output, /not refreshed/);
-    fs.rmdirSync(file('access-token.refresh.tmp'));
-    await outputOf(whoami());
-
-    const edited = `${fs.readFileSync(file('client.properties'), 'utf8').replace(';', ' extension_a="b";')}# mine\nclient.id=\\ a\n`;
-    fs.writeFileSync(file('client.properties'), edited);
-    issuer.claims = { iat: 1 };
-    await confirm();
-    assert.equal(fs.readFileSync(file('client.properties'), 'utf8'), edited);
-    fs.appendFileSync(file('client.properties'), 'ssl.key.password=old\\\n  secret\n');
-    fs.writeFileSync(file('ca.pem'), rootCertificates[0]);
-    await confirm('--issuer-ca', file('ca.pem'), '--command-property', 'ssl.key.password=new');
+    await disturbRefreshes({ issuer, file, whoami, expired });
+    await logInAgain({ issuer, file, confirm });
     assert.match(fs.readFileSync(file('client.properties'), 'utf8'), /# mine\nclient.id=\\ a\n\n.*extension_a="b".*ca.pem";\n.*=new\n$/);
     // That token is due for a refresh, but valid: only the first tool asks the issuer.
     issuer.isDown = true;
