@@ -41,7 +41,7 @@ def _judge(stage: Stage, history: History, outcome: Outcome, output: pathlib.Pat
     if lacking := stage.lacks_for_kafka(history):
         return Result(history, UNDECIDED, f"{summary}; to compare, set {lacking}", flaws)
     # Chance decides some histories, such as which voter is elected, so Kafka has to end better in every run.
-    worse, kafkas = flaws, None
+    worse, kafkas = [flaw for flaw in flaws if not verdict.is_kafkas_too(history, flaw)], None
     for run in range(stage.kafka_runs):
         if worse:
             kafkas = stage.play_on_kafka(history, any(flaw.after_last_kill for flaw in worse), run, output)

@@ -32,6 +32,13 @@ def broken_promise(history: History, outcome: Outcome, flaw: Flaw) -> str:
     return ""
 
 
+def is_kafkas_too(history: History, flaw: Flaw) -> bool:
+    """One of two replicas that is away for longer than a tombstone is kept has the key for good. In Kafka only timing avoids that."""
+    is_one_away = any(mishap.last_is_late or mishap.down and mishap.over == "later" for mishap in history.mishaps)
+    needs_repair = any(mishap.kind in ("remove", "roll back") for mishap in history.mishaps)
+    return flaw.kind == KEY_IS_BACK and len(history.brokers) == 2 and history.has("days pass") and is_one_away and not needs_repair
+
+
 def is_worse(flaw: Flaw, ours: Outcome, kafkas: Outcome) -> bool:
     """Whether Kafka ended better in this respect."""
     others = [other for other in kafkas.flaws if flaw.after_last_kill or not other.after_last_kill]
