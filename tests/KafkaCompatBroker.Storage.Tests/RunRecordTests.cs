@@ -27,6 +27,25 @@ public class RunRecordTests
     }
 
     [MountFact]
+    public void An_unflushed_segment_that_is_removed_after_a_kill_costs_no_later_record()
+    {
+        using var home = new TestDirectory();
+        Write(home.Path);
+        string directory = Path.Combine(home.Path, "a-0");
+        string[] segments = [.. Directory.GetFiles(directory, "*.log").Order(StringComparer.Ordinal)];
+        string[] ofFlushes = [.. Directory.GetFiles(directory, "*.snapshot"), .. Directory.GetFiles(directory, "*.deleted")];
+        Array.ForEach([segments[1], .. ofFlushes, Path.Combine(home.Path, "recovery-point-offset-checkpoint")], File.Delete);
+        File.WriteAllText(Path.ChangeExtension(segments[2], ".unflushed.deleted"), "");
+
+        using LogStore store = Open(home.Path);
+        store.Load(_ => Config);
+
+        PartitionLog log = store.Find(new("a", 0))!;
+        Assert.Equal((20, -1), (log.LogEndOffset, store.Directories[0].PreviousBrokerEpoch));
+        Assert.EndsWith($"0{Assert.Single(log.Damage.Ranges).FirstOffset}.log", segments[1], StringComparison.Ordinal);
+    }
+
+    [MountFact]
     public void A_batch_that_was_being_written_is_no_loss()
     {
         using var home = new TestDirectory();

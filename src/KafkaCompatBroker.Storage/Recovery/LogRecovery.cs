@@ -432,6 +432,7 @@ internal sealed class LogRecovery
                 _environment.Run.NoteLoss();
             }
 
+            continues = continues || (valid == length && TryNoteRemoved(segment, baseOffsets[at + 1], recovery));
             if (isCut || !continues)
             {
                 StorageLog.TailCut(
@@ -465,6 +466,22 @@ internal sealed class LogRecovery
         for (int at = first; at + 1 < _segments.All.Length; at++) _segments.All[at].ReachTo(baseOffsets[at + 1]);
         _producers.States.AdvanceTo(_segments.Active.End.NextOffset);
         return _segments.Active.End.NextOffset;
+    }
+
+    // A killed process loses no write, so a file was removed. That is damage, as after a clean shutdown, and the later segments stay.
+    private bool TryNoteRemoved(Segment segment, long nextBaseOffset, SegmentRecovery recovery)
+    {
+        long end = segment.End.NextOffset;
+        if (end >= nextBaseOffset || !_environment.Run.HasKernelSurvived()) return false;
+
+        // A truncation that was interrupted leaves a gap too, but only before an empty segment.
+        using Segment next = OpenSegment(nextBaseOffset);
+        if (next.File.FileLength == 0) return false;
+        if (segment.SizeBytes > 0) recovery.KeepEpochs(end, nextBaseOffset);
+        if (_missing.Exists(known => known.Segment == segment)) return true;
+        segment.SuccessorOffset = segment.SizeBytes > 0 ? end : Segment.NoBatchesLeft;
+        _missing.Add((segment, end));
+        return true;
     }
 
     // Drops empty last segments after a gap: the records before them are lost, and no reader or replica could ever reach the log end
