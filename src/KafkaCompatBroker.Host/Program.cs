@@ -4,6 +4,7 @@ using KafkaCompatBroker.Host.Configuration;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tools;
 using KafkaCompatBroker.Tools.Formatting;
 using KafkaCompatBroker.Tools.Tiering;
@@ -73,7 +74,7 @@ internal static class Program
         ServerLogFile? logFile = ServerLogFile.In(Environment.GetEnvironmentVariable("LOG_DIR"));
         try
         {
-            new NodeRun(options, Environment.GetEnvironmentVariables(), TimeProvider.System, logFile).RunAsync().GetAwaiter().GetResult();
+            new NodeRun(options, Environment.GetEnvironmentVariables(), Workers.Time, logFile).RunAsync().GetAwaiter().GetResult();
         }
         catch (Exception problem) when (logFile is { HasLines: false })
         {

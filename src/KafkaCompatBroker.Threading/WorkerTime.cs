@@ -1,7 +1,7 @@
 namespace KafkaCompatBroker.Threading;
 
-/// <summary>The system's clock with timers that fire on a <see cref="WorkerPool"/>. One thread waits for them all. Thread-safe.</summary>
-internal sealed class WorkerTime(WorkerPool pool) : TimeProvider
+/// <summary>The system's clock with timers that fire on <see cref="Workers"/>. One thread waits for them all. Thread-safe.</summary>
+internal sealed class WorkerTime : TimeProvider
 {
     private readonly SortedSet<WorkerTimer> _timers =
         new(Comparer<WorkerTimer>.Create(static (one, other) => (one.DueMs, one.Id).CompareTo((other.DueMs, other.Id))));
@@ -31,7 +31,7 @@ internal sealed class WorkerTime(WorkerPool pool) : TimeProvider
             timer.DueMs = NowMs + (long)Math.Ceiling(dueTime.TotalMilliseconds) + 1;
             timer.PeriodMs = (long)period.TotalMilliseconds;
             _timers.Add(timer);
-            if (!_hasThread) pool.Start(new Thread(Work) { IsBackground = true, Name = "kafka-timers" });
+            if (!_hasThread) new Thread(Work) { IsBackground = true, Name = "kafka-timers" }.StartDetached();
             else if (timer.DueMs < _wakesAtMs) Monitor.Pulse(_timers);
             _hasThread = true;
             return true;
@@ -60,7 +60,7 @@ internal sealed class WorkerTime(WorkerPool pool) : TimeProvider
         {
             if (timer.DueMs > nowMs) return timer.DueMs;
             _timers.Remove(timer);
-            pool.Queue(timer.Fire);
+            Workers.Queue(timer);
             if (timer.PeriodMs <= 0) continue;
             timer.DueMs = nowMs + timer.PeriodMs;
             _timers.Add(timer);
@@ -69,7 +69,7 @@ internal sealed class WorkerTime(WorkerPool pool) : TimeProvider
         return long.MaxValue;
     }
 
-    private sealed class WorkerTimer(WorkerTime time, long id, TimerCallback callback, object? state) : ITimer
+    private sealed class WorkerTimer(WorkerTime time, long id, TimerCallback callback, object? state) : ITimer, IThreadPoolWorkItem
     {
         private volatile bool _isDisposed;
 
@@ -83,7 +83,7 @@ internal sealed class WorkerTime(WorkerPool pool) : TimeProvider
 
         public bool Change(TimeSpan dueTime, TimeSpan period) => time.Schedule(this, dueTime, period);
 
-        public void Fire()
+        public void Execute()
         {
             if (!_isDisposed) callback(state);
         }

@@ -16,8 +16,8 @@ public static class Workers
 
     public static TaskScheduler Scheduler => Pool ?? TaskScheduler.Default;
 
-    /// <summary>The system's clock, with timers that fire on a worker.</summary>
-    public static TimeProvider Time { get; } = Pool is null ? TimeProvider.System : new WorkerTime(Pool);
+    /// <summary>The system's clock, with timers that fire on a worker. .NET's timers wake their thread several times for each.</summary>
+    public static TimeProvider Time { get; } = new WorkerTime();
 
     /// <summary>Whether the calling thread is a worker.</summary>
     public static bool IsCurrent => Pool is null ? Thread.CurrentThread.IsThreadPoolThread : WorkerPool.IsCurrent;

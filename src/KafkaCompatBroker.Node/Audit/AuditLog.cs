@@ -28,6 +28,7 @@ internal sealed partial class AuditLog : IAuditLog
     private readonly RepeatedLines _repeated;
     private readonly Func<MetadataImage> _image;
     private readonly ITimer _timer;
+    private readonly Lock _flushing = new();
     private readonly ConcurrentDictionary<Access, bool> _accesses = new();
     private volatile GroupLists _lists = GroupLists.None;
     private int _accessCount;
@@ -150,7 +151,9 @@ internal sealed partial class AuditLog : IAuditLog
     public async Task StopAsync()
     {
         await _timer.DisposeAsync().WithoutHostPool();
-        _repeated.Flush();
+
+        // The timer's callback may still be adding its lines.
+        lock (_flushing) _repeated.Flush();
         await _writer.StopAsync().WithoutHostPool();
     }
 
@@ -189,7 +192,7 @@ internal sealed partial class AuditLog : IAuditLog
 
     private void OnMinute()
     {
-        _repeated.Flush();
+        lock (_flushing) _repeated.Flush();
         _writer.Wake();
         if (Interlocked.Increment(ref _minutes) % MinutesPerAccessLine != 0) return;
         _accesses.Clear();
