@@ -16,7 +16,7 @@ public sealed class FollowerHighWatermarkTests : IDisposable
     public async Task The_next_records_carry_the_high_watermark(bool isLastToAcknowledge)
     {
         Task<FetchResponse> fetch = await CommitAsync(isLastToAcknowledge);
-        _broker.Advance(49);
+        _broker.Advance(249);
         Assert.False(fetch.IsCompleted);
 
         _broker.Append(0, Batches.Of("b"));
@@ -31,7 +31,21 @@ public sealed class FollowerHighWatermarkTests : IDisposable
     {
         Task<FetchResponse> fetch = await CommitAsync(isLastToAcknowledge);
 
-        _broker.Advance(50);
+        _broker.Advance(250);
+
+        Assert.Equal((1, 0), Result(await WithinAsync(fetch)));
+    }
+
+    [Fact]
+    public async Task A_new_high_watermark_does_not_extend_the_wait_of_a_fetch()
+    {
+        _broker.Append(0, Batches.Of("a"));
+        int session = (await FetchAsync(2, offset: 0, session: 0, epoch: 0)).SessionId;
+        Task<FetchResponse> fetch = FetchAsync(2, offset: 1, session, epoch: 1, waitMs: 500);
+        _broker.Advance(490);
+        await FetchAsync(3, offset: 1, session: 0, epoch: -1, waitMs: 0);
+
+        _broker.Advance(10);
 
         Assert.Equal((1, 0), Result(await WithinAsync(fetch)));
     }

@@ -28,7 +28,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
 
     // A response for every new high watermark would double the fetches of a busy partition, where the next records carry it anyway.
     // Apache Kafka waits the whole replica.fetch.wait.max.ms. There is no delay if consumers may read from followers.
-    private const int HighWatermarkDelayMs = 50;
+    private const int HighWatermarkDelayMs = 250;
 
     private readonly ConcurrentDictionary<long, FetcherConnection> _connections = new();
 

@@ -28,10 +28,10 @@ public sealed class WaitingFetches(TimerQueue timers, IDiskReads disk, int proce
         if (waitMsMax > 0) timers.AddOfRequest(fetch, waitMsMax);
     }
 
-    /// <summary>Replaces the deadline of a waiting fetch, unless it has passed.</summary>
+    /// <summary>Brings the deadline of a waiting fetch forward, unless it is earlier anyway.</summary>
     internal void Reschedule(FetchOperation fetch, long waitMsMax)
     {
-        if (timers.Cancel(fetch)) timers.Add(fetch, waitMsMax);
+        if (fetch.DueMs > timers.NowMs + waitMsMax && timers.Cancel(fetch)) timers.Add(fetch, waitMsMax);
     }
 
     /// <summary>Continues a fetch after a change of its partition: the first few on this thread, the others on the thread pool.</summary>
