@@ -104,8 +104,13 @@ public sealed class QuorumEndpoints
     }
 
     /// <summary>Creates a connection to a controller, whose id may be that of a bootstrap server.</summary>
-    public NodeConnection Connect(int id, DnsEndPoint address, string clientId) =>
-        new(address, clientId, Security) { Link = Link, Peer = Faults is null ? null : new(Faults, "controller", id, address) };
+    public NodeConnection Connect(int id, DnsEndPoint address, string clientId, string? threadName = null) =>
+        new(address, clientId, Security)
+        {
+            Link = Link,
+            Peer = Faults is null ? null : new(Faults, "controller", id, address),
+            ThreadName = threadName,
+        };
 
     /// <summary>Completes when the active controller changes.</summary>
     public Task LeaderChange

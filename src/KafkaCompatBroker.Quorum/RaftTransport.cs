@@ -47,7 +47,9 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         if (!_connections.TryGetValue(address, out var connection) || connection.IsBroken)
         {
             connection?.Dispose();
-            _connections[address] = connection = Endpoints.Connect(request.Destination, address, $"raft-client-{nodeId}");
+
+            // With a thread of its own, a response does not wait for the pool, whose threads a slow disk can block.
+            _connections[address] = connection = Endpoints.Connect(request.Destination, address, $"raft-client-{nodeId}", "raft-client");
             connection.Traffic = Traffic;
         }
         _ = SendAsync(connection, request, response);

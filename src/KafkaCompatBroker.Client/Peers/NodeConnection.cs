@@ -178,8 +178,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _stage = ConnectionStage.Connecting;
         Completion<Stream> connected = new();
         void Run() => _ = ConnectAndReceiveAsync(addresses, connected, token);
-        if (HasThread) new Thread(Run) { IsBackground = true, Name = ThreadName }.StartDetached();
-        else Run();
+        Thread? thread = HasThread ? new(Run) { IsBackground = true, Name = ThreadName } : null;
+        if (thread is null) Run();
+        else if (!thread.TryStartDetached()) throw new IOException("The system refuses another thread.");
 
         try
         {
