@@ -37,7 +37,8 @@ public sealed class ProducerStates
         }
     }
 
-    public IReadOnlyCollection<ProducerEntry> Producers => _producers.Values;
+    // Not Values, which stores a new object in the dictionary. With one in every log, the next garbage collections visit them all.
+    public IReadOnlyCollection<ProducerEntry> Producers => new Dictionary<long, ProducerEntry>.ValueCollection(_producers);
 
     /// <summary>Whether the restored snapshot shows that a transaction which was copied from another cluster has ended here.</summary>
     public bool HasCopiedMarkers { get; private set; }

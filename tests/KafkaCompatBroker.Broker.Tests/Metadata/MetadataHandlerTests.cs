@@ -33,6 +33,31 @@ public class MetadataHandlerTests
     }
 
     [Fact]
+    public async Task A_description_of_a_partition_is_reused_only_if_all_of_it_still_holds()
+    {
+        using AdministrationFixture fixture = await AdministrationFixture.StartAsync();
+        await fixture.CreateAsync("t");
+        MetadataHandler handler = new(fixture.Cluster, fixture.Handlers.Creation, fixture.Handlers.RecentlyFenced);
+        Action<MetadataResponse.MetadataResponsePartition>[] changes =
+        [
+            static old => old.ErrorCode = ErrorCode.ListenerNotFound, static old => old.LeaderId++, static old => old.LeaderEpoch++,
+            static old => old.ReplicaNodes = [2], static old => old.IsrNodes = [2], static old => old.OfflineReplicas = [1],
+        ];
+
+        foreach (var change in changes)
+        {
+            var earlier = await DescribeAsync();
+            Assert.Same(earlier, await DescribeAsync());
+            change(earlier);
+            Assert.NotSame(earlier, await DescribeAsync());
+        }
+
+        async Task<MetadataResponse.MetadataResponsePartition> DescribeAsync() =>
+            (await handler.HandleAsync(AdministrationFixture.Context(ApiKey.Metadata, 13), new() { Topics = null }, default))
+                .Topics[0].Partitions[0];
+    }
+
+    [Fact]
     public async Task Unknown_topics_are_auto_created_when_both_sides_allow_it_and_exist_on_the_next_request()
     {
         using AdministrationFixture fixture = await AdministrationFixture.StartAsync(("num.partitions", "3"));

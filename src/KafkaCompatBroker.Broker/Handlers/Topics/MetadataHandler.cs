@@ -25,10 +25,13 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     : IRequestHandler<MetadataRequest, MetadataResponse>
 {
     private const short FirstVersionWithNoneAsEmpty = 1;
-    private const short FirstVersionWithListenerErrors = 6;
     private const short FirstVersionWithTopicIds = 10;
     private const short FirstVersionByTopicId = 12;
     private const short FirstVersionWithRebootstrap = 13;
+
+    // The topics of the last response for all of them. A garbage collection during a response stops the node while it moves the new
+    // objects of that response, so the next one reuses the partitions of these.
+    private volatile MetadataResponseTopic[] _lastOfAll = [];
 
     /// <summary>
     /// Topics without DESCRIBE get an error, or are left out if all topics are requested. Auto-creation also needs CREATE.
@@ -78,7 +81,13 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         short version = context.ApiVersion;
         if (IsEverything(request, version))
         {
-            return ValueTask.FromResult(BuildResponse(context, request, cluster.Image, cluster.Image.TopicsByName.Values, []));
+            (MetadataImage image, MetadataResponseTopic[] last) = (cluster.Image, _lastOfAll);
+            MetadataResponseTopic[] all = _lastOfAll =
+            [
+                .. image.TopicsByName.Values.Select((topic, at) =>
+                    Describe(context, request, image, topic, at < last.Length ? last[at].Partitions : [])),
+            ];
+            return ValueTask.FromResult(BuildResponse(context, request, image, all));
         }
 
         MetadataRequest.MetadataRequestTopic[] topics = request.Topics!;
@@ -161,7 +170,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
 
     private MetadataResponse BuildResponseForNamed(RequestContext context, MetadataRequest request, MetadataImage image)
     {
-        var found = new List<TopicImage>();
+        var found = new List<MetadataResponseTopic>();
         var missing = new List<MetadataResponseTopic>();
         var seen = new HashSet<(string?, Uuid)>();
         foreach (MetadataRequest.MetadataRequestTopic topic in request.Topics!)
@@ -169,11 +178,11 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
             bool isById = topic.TopicId != default;
             if (!seen.Add((isById ? null : topic.Name, topic.TopicId))) continue;
             TopicImage? known = isById ? image.Topic(topic.TopicId) : image.Topic(topic.Name!);
-            if (known is not null) found.Add(known);
+            if (known is not null) found.Add(Describe(context, request, image, known, earlier: []));
             else missing.Add(Missing(request, topic, isById));
         }
 
-        return BuildResponse(context, request, image, found, missing);
+        return BuildResponse(context, request, image, [.. found, .. missing]);
     }
 
     private static MetadataResponseTopic Missing(MetadataRequest request, MetadataRequest.MetadataRequestTopic topic, bool isById)
@@ -195,13 +204,12 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         request.IncludeTopicAuthorizedOperations && isKnown ? AuthorizedOperations.EveryTopicOperation : AuthorizedOperations.Omitted;
 
     private MetadataResponse BuildResponse(
-        RequestContext context, MetadataRequest request, MetadataImage image, IEnumerable<TopicImage> topics,
-        IEnumerable<MetadataResponseTopic> missing) => new()
+        RequestContext context, MetadataRequest request, MetadataImage image, MetadataResponseTopic[] topics) => new()
         {
             Brokers = BrokersOf(image, context.ListenerName, NeedsTimeToLeave(context, request) ? recentlyFenced : null),
             ClusterId = cluster.ClusterId,
             ControllerId = cluster.AnyLiveBroker(),
-            Topics = [.. topics.ToArray(topic => Describe(context, request, image, topic)), .. missing],
+            Topics = topics,
             ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations
                 ? AuthorizedOperations.EveryClusterOperation : AuthorizedOperations.Omitted,
         };
@@ -228,33 +236,15 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
         return [.. brokers];
     }
 
-    private static MetadataResponseTopic Describe(RequestContext context, MetadataRequest request, MetadataImage image, TopicImage topic)
+    private static MetadataResponseTopic Describe(
+        RequestContext context, MetadataRequest request, MetadataImage image, TopicImage topic, MetadataResponsePartition[] earlier)
     {
-        var partitions = new MetadataResponsePartition[topic.Partitions.Length];
-        for (int index = 0; index < partitions.Length; index++)
-        {
-            PartitionImage partition = topic.Partitions[index];
-            ErrorCode error = PartitionHealth.ErrorOf(image, partition, context.ListenerName);
-            bool hasLeader = error == ErrorCode.None;
-            partitions[index] = new MetadataResponsePartition
-            {
-                ErrorCode = error == ErrorCode.ListenerNotFound && context.ApiVersion < FirstVersionWithListenerErrors
-                    ? ErrorCode.LeaderNotAvailable : error,
-                PartitionIndex = index,
-                LeaderId = hasLeader ? partition.Leader : PartitionImage.NoLeader,
-                LeaderEpoch = partition.LeaderEpoch,
-                ReplicaNodes = partition.Replicas,
-                IsrNodes = partition.Isr,
-                OfflineReplicas = PartitionHealth.OfflineReplicas(image, partition, context.ListenerName),
-            };
-        }
-
         return new MetadataResponseTopic
         {
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicName.IsInternal(topic.Name),
-            Partitions = partitions,
+            Partitions = PartitionDescriptions.Of(image, topic, context.ListenerName, context.ApiVersion, earlier),
             TopicAuthorizedOperations = TopicOperations(request, isKnown: true),
         };
     }
