@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Node;
 /// </summary>
 internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, QuorumEndpoints endpoints) : IDisposable
 {
-    // A leader that has been replaced notices that within one and a half fetch timeouts.
+    // Within one and a half fetch timeouts, a leader that has been replaced resigns or no longer counts as followed.
     private const int Confirmations = 3;
 
     private readonly CancellationTokenSource _stopping = new();
@@ -56,6 +56,14 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
         Task<DescribeQuorumResponse> describing = connection.CallAsync(PartitionRequests.DescribeQuorum(), timeout);
         await describing.SuppressThrowing();
         return describing is { IsCompletedSuccessfully: true, Result.Topics: [{ Partitions: [{ ErrorCode: ErrorCode.None } quorum] }] }
-            ? quorum.LeaderEpoch : null;
+            && IsFollowed(quorum, timeout) ? quorum.LeaderEpoch : null;
+    }
+
+    /// <summary>Whether a majority has fetched lately. A leader with a slow disk describes the quorum for longer than that.</summary>
+    internal static bool IsFollowed(DescribeQuorumResponse.PartitionData quorum, TimeSpan fetchTimeout)
+    {
+        // A leader gives its current time as its own last fetch.
+        long[] fetchedMs = quorum.CurrentVoters.ToArray(static voter => voter.LastFetchTimestamp);
+        return 2 * fetchedMs.Count(atMs => fetchedMs.Max() - atMs <= 1.5 * fetchTimeout.TotalMilliseconds) > fetchedMs.Length;
     }
 }

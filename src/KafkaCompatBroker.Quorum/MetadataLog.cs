@@ -73,7 +73,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
             DoubtfulEndOffset = isWiped ? 0 : check.LastRun.CopiedEndOffset is > 0 and var copiedEnd ? copiedEnd : -1,
         };
         var files = new MetadataLogFiles(
-            adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone);
+            adapter, snapshots, new QuorumStateFile(directory.Store, log.DirectoryPath), check.AcceptPath, check.Undone, directory.Store);
         return new MetadataLog(options, files, wasDamaged, time, logger);
     }
 

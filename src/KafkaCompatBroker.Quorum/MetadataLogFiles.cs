@@ -1,10 +1,11 @@
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Quorum;
 
 /// <summary>The files of the metadata log.</summary>
 internal sealed record MetadataLogFiles(
-    RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath, UndoneRecords Undone)
+    RaftLogAdapter Log, SnapshotStore Snapshots, QuorumStateFile QuorumState, string AcceptPath, UndoneRecords Undone, IFileStore Store)
 {
     /// <summary>
     /// Adds the records or snapshot bytes to a response just before it is sent, so that it includes what was appended while it waited.

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Threading;
@@ -30,6 +31,7 @@ internal sealed class RaftDriver
     private readonly SnapshotKeeper _keeper;
     private readonly MetadataScrub _scrub;
     private readonly LeaderWatch _leaderWatch;
+    private readonly OwnDiskWaits _diskWaits;
     private readonly LastBatchCheck _lastBatch;
     private readonly FullDiskRecovery _fullDisk;
     private readonly Completion _started = new();
@@ -41,6 +43,7 @@ internal sealed class RaftDriver
     // Voters to which EndQuorumEpoch was delivered, or that could not be reached.
     private readonly HashSet<int> _notifiedVoters = [];
     private long _lastCorrelationId;
+    private Thread? _probe;
     private VoterSet? _known;
     private RaftNode? _node;
     private Leadership? _unannounced;
@@ -63,6 +66,7 @@ internal sealed class RaftDriver
         _logger = logger;
         _feed = new CommittedFeed(files.Log, machine);
         _leaderWatch = new LeaderWatch(options.Raft.Local.Id);
+        _diskWaits = new OwnDiskWaits(options.Raft);
         _lastBatch = new LastBatchCheck(files.Log, SendRequest);
         _fullDisk = new FullDiskRecovery(options.Raft.Local.Id);
         Measures = new QuorumMeasures(options.Raft.Local);
@@ -165,6 +169,7 @@ internal sealed class RaftDriver
         _isStopping = true;
         _wake.Set();
         if (_thread.IsAlive) _thread.Join();
+        _probe?.Join();
         _scrub.Dispose();
         _keeper.Writing.Wait();
     }
@@ -235,6 +240,11 @@ internal sealed class RaftDriver
         try
         {
             if (_node is null && _clock.NowMs >= _fullDisk.RestartMs) StartNode();
+            lock (_gate)
+            {
+                if (_node is not null) _diskWaits.CountProbe(_node, _clock.NowMs);
+            }
+
             Drain();
             if (_node is { } node)
             {
@@ -327,8 +337,14 @@ internal sealed class RaftDriver
             lock (_gate) taken = (node.TakeReady(), node.EndOffset);
             if (_initialHighWatermark < 0 && node.InitialHighWatermark is { } initial) Volatile.Write(ref _initialHighWatermark, initial);
             if (taken.Ready.TruncateTo is { } cut && cut < _files.Log.CommittedOffset && GiveUpCommitted(cut)) return;
+            long beganMs = _clock.NowMs;
             ProcessReady(node, taken.Ready, taken.EndOffset);
-            lock (_gate) node.Advance(taken.Ready, _clock.NowMs);
+            lock (_gate)
+            {
+                if (taken.Ready.ChangesLog) _diskWaits.Count(node, beganMs, _clock.NowMs);
+                node.Advance(taken.Ready, _clock.NowMs);
+            }
+
             foreach (var chunk in taken.Ready.SnapshotChunks) StoreSnapshotChunk(node, chunk);
         }
     }
@@ -496,6 +512,7 @@ internal sealed class RaftDriver
             _keeper.WriteIfDue(node, _feed, _machine, nowMs, (id, failure) => Post(() => SnapshotWritten(id, failure)));
         }
 
+        if (nowMs >= _diskWaits.ProbeDueMs(node)) StartProbe(nowMs);
         _scrub.StartIfDue(_feed.Applied, nowMs, Post, _keeper.Repair);
         if (node.GivenUpEnd is { Offset: > 1 } givenUp && !_hasReportedGivenUp) QuorumLog.LossGivenUp(_logger, givenUp.Offset);
         _hasReportedGivenUp = node.GivenUpEnd is not null;
@@ -503,6 +520,21 @@ internal sealed class RaftDriver
         if (nowMs < _cleanMs) return;
         _cleanMs = nowMs + _options.CleanIntervalMs;
         lock (_gate) _keeper.Clean(node, _clock.TimestampMs);
+    }
+
+    // Not on a worker, because a wait for the pool would count as one for the disk.
+    private void StartProbe(long nowMs)
+    {
+        _diskWaits.ProbeBegan(nowMs);
+        Thread thread = new(Probe) { Name = "raft-disk-probe", IsBackground = true };
+        if (thread.TryStartDetached()) _probe = thread;
+        else _diskWaits.ProbeEnded(nowMs);
+
+        void Probe()
+        {
+            DiskProbe.Sync(_files.Store);
+            Post(() => _diskWaits.ProbeEnded(_clock.NowMs));
+        }
     }
 
     private void ReportLoss(RaftNode node)
@@ -524,7 +556,8 @@ internal sealed class RaftDriver
 
     private int WaitMs()
     {
-        var nextMs = _node is { } node ? Math.Min(Math.Min(_cleanMs, _scrub.DueMs), node.DeadlineMs) : _fullDisk.RestartMs;
+        var nextMs = _node is { } node
+            ? Math.Min(Math.Min(_cleanMs, _scrub.DueMs), Math.Min(node.DeadlineMs, _diskWaits.ProbeDueMs(node))) : _fullDisk.RestartMs;
         var nowMs = _clock.NowMs;
         // Compare before subtracting: a deadline may be long.MinValue, and the subtraction would overflow.
         return nextMs <= nowMs ? 0 : (int)Math.Min(nextMs - nowMs, int.MaxValue);

@@ -91,11 +91,23 @@ public sealed class RaftNode
     /// </summary>
     public long DeadlineMs => _state.Role.DeadlineMs;
 
+    /// <summary>
+    /// When a voter gives up on its silent leader, or a leader on its silent followers. Null if no leadership depends on such a timeout.
+    /// </summary>
+    public long? SilenceDeadlineMs => _state.Role.SilenceDeadlineMs;
+
     /// <summary>Whether <see cref="TakeReady"/> has something to carry out.</summary>
     public bool HasReady => _outstanding is null && _state.HasReady;
 
     /// <summary>Advances time and handles expired timeouts.</summary>
     public void Tick(long nowMs) => _state.Role.Tick(nowMs);
+
+    /// <summary>Gives the other nodes more time to respond. It changes when elections begin, and never who can win them.</summary>
+    public void ExtendTimeouts(long byMs)
+    {
+        _state.Role.ExtendTimeouts(byMs);
+        _state.Requests.ExtendTimeouts(byMs);
+    }
 
     /// <summary>
     /// Handles a request from another node or a response to one of ours. Nothing that another node sends makes this throw.

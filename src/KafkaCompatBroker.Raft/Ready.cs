@@ -34,6 +34,9 @@ public sealed class Ready
 
     /// <summary>A new epoch or leader; null when unchanged.</summary>
     public Leadership? Leadership { get; internal init; }
+
+    /// <summary>Whether the log or its high watermark changes, for which the driver writes, syncs and applies records.</summary>
+    public bool ChangesLog => Entries.Count > 0 || ResetTo is not null || TruncateTo is not null || HighWatermark is not null;
 }
 
 /// <summary>An epoch and its leader.</summary>

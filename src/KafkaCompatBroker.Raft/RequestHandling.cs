@@ -19,7 +19,8 @@ internal sealed class RequestHandling(RaftState state)
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
         // Lost records count too, or this node could vote for a candidate that lacks what was committed with its acknowledgement.
         var granted = request.Epoch == state.Epoch
-            && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd));
+            && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd), nowMs);
+        if (!granted && request.PreVote) state.Role.OnPreVoteRefused();
         if (granted && !request.PreVote)
         {
             state.GrantVote(request.Candidate);

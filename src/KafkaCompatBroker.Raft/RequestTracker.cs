@@ -27,6 +27,11 @@ internal sealed class RequestTracker(int requestTimeoutMs, int retryBackoffMs)
         _inFlight.TryGetValue(response.Source, out var request) && request.CorrelationId == response.CorrelationId
             && _inFlight.Remove(response.Source);
 
+    public void ExtendTimeouts(long byMs)
+    {
+        foreach (var (node, request) in _inFlight) _inFlight[node] = request with { SentMs = request.SentMs + byMs };
+    }
+
     public void BackOff(int node, long nowMs) => _backoffUntilMs[node] = nowMs + retryBackoffMs;
 
     /// <summary>Called on a role change, because the new role sends different requests.</summary>

@@ -36,7 +36,7 @@ internal sealed class Candidate(RaftState state, long nowMs) : Role(state)
     }
 
     /// <summary>A candidate has voted for itself, but a pre-vote is not binding.</summary>
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) => request.PreVote && isLogUpToDate;
 
     public override void OnVoteResponse(RaftVoteResponse response, long nowMs)
     {

@@ -30,7 +30,8 @@ internal sealed class FirstDiscovery(RaftState state, long electionDeadlineMs) :
         }
     }
 
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) =>
+        ElectionRules.CanGrant(State, request, isLogUpToDate);
 
     // A response that has a later epoch or a leader ends this role before it gets here.
     public override void OnFetchResponse(RaftFetchResponse response, long nowMs)

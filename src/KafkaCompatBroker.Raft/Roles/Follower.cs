@@ -6,6 +6,10 @@ namespace KafkaCompatBroker.Raft.Roles;
 internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role(state)
 {
     private long _fetchDeadlineMs = nowMs + state.Options.FetchTimeoutMs;
+
+    // The same without the extensions for this node's own disk. After it, a voter with a quicker disk gets this node's pre-vote.
+    private long _leaderOverdueMs = long.MaxValue;
+    private bool _hasRefusedPreVote;
     private long _voterChangeMs = nowMs + state.Options.FetchTimeoutMs;
     private bool _hasFetched;
     private bool _hasUpdatedLeader;
@@ -18,6 +22,17 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         ? _fetchDeadlineMs : Math.Min(_fetchDeadlineMs, State.Requests.ReadyAtMs(leaderId));
 
     public override int LeaderToFollow => leaderId;
+
+    public override long? SilenceDeadlineMs => _hasFetched && State.IsVoter && !_hasRefusedPreVote ? _fetchDeadlineMs : null;
+
+    public override void ExtendTimeouts(long byMs) => _fetchDeadlineMs += _hasRefusedPreVote ? 0 : byMs;
+
+    // The other voter will wait a whole timeout before it retries, so the next election is up to this node, whatever its disk does.
+    public override void OnPreVoteRefused()
+    {
+        _hasRefusedPreVote = true;
+        _fetchDeadlineMs = Math.Min(_fetchDeadlineMs, _leaderOverdueMs);
+    }
 
     public override void Tick(long nowMs)
     {
@@ -32,8 +47,9 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
         }
     }
 
-    /// <summary>Never against the leader; a pre-vote is granted only by a node that has not heard from its leader yet.</summary>
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && !_hasFetched && isLogUpToDate;
+    /// <summary>Never against the leader; a pre-vote is granted only by a node that has not heard from its leader lately.</summary>
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) =>
+        request.PreVote && (!_hasFetched || nowMs >= _leaderOverdueMs) && isLogUpToDate;
 
     public override void OnLeaderResigned(int timeoutMs, long nowMs)
     {
@@ -149,7 +165,8 @@ internal sealed class Follower(RaftState state, int leaderId, long nowMs) : Role
     private void HeardFromLeader(long nowMs)
     {
         _hasFetched = true;
-        _fetchDeadlineMs = nowMs + State.Options.FetchTimeoutMs;
+        _hasRefusedPreVote = false;
+        _fetchDeadlineMs = _leaderOverdueMs = nowMs + State.Options.FetchTimeoutMs;
         Tick(nowMs);
     }
 

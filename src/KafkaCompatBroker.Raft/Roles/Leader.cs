@@ -10,6 +10,9 @@ internal sealed class Leader : Role
     private readonly HashSet<int> _fetchedSinceCheck = [];
     private readonly long _epochStartOffset;
     private long _checkQuorumMs;
+
+    // A leader that is cut off keeps appending, and must resign even if it waits for its disk all the time.
+    private long _latestCheckQuorumMs;
     private long _announceMs;
     private long _highWatermark = -1;
 
@@ -19,7 +22,7 @@ internal sealed class Leader : Role
         _parked = new WaitingFetches(state);
         Replicas = new ReplicaTable(state.Options.Local, state.Log.Voters);
         Changes = new VoterChanges(state, this);
-        _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;
+        RestartQuorumCheck(nowMs);
         _announceMs = nowMs;
     }
 
@@ -50,6 +53,10 @@ internal sealed class Leader : Role
         }
     }
 
+    public override long? SilenceDeadlineMs => IsAlone ? null : _checkQuorumMs;
+
+    public override void ExtendTimeouts(long byMs) => _checkQuorumMs = Math.Min(_checkQuorumMs + byMs, _latestCheckQuorumMs);
+
     public void Start(IReadOnlyList<int> grantingVoters, long nowMs)
     {
         var voters = State.Log.Voters;
@@ -78,7 +85,7 @@ internal sealed class Leader : Role
         Replicas.SetVoters(voters);
         // A new voter has had no time to fetch, and a sole voter has not been running this timer.
         _fetchedSinceCheck.Clear();
-        _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;
+        RestartQuorumCheck(nowMs);
         _announceMs = Math.Min(_announceMs, nowMs);
         _parked.CompleteAll(_highWatermark);
         return offset;
@@ -102,7 +109,7 @@ internal sealed class Leader : Role
         _announceMs = nowMs + State.Options.FetchTimeoutMs / 2;
     }
 
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => false;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) => false;
 
     /// <summary>Resigns and notifies the voters, with the most up-to-date one as the first successor.</summary>
     public void Resign(long nowMs)
@@ -205,8 +212,11 @@ internal sealed class Leader : Role
         _fetchedSinceCheck.Add(replica.Id);
         if (_fetchedSinceCheck.Count < State.Log.Voters.Majority - (State.IsVoter ? 1 : 0)) return;
         _fetchedSinceCheck.Clear();
-        _checkQuorumMs = nowMs + CheckQuorumTimeoutMs;
+        RestartQuorumCheck(nowMs);
     }
+
+    private void RestartQuorumCheck(long nowMs) =>
+        (_checkQuorumMs, _latestCheckQuorumMs) = (nowMs + CheckQuorumTimeoutMs, nowMs + (4L * CheckQuorumTimeoutMs));
 
     private void RaiseHighWatermark(long nowMs)
     {

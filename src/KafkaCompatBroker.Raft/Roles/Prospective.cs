@@ -33,7 +33,8 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
         }
     }
 
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) =>
+        ElectionRules.CanGrant(State, request, isLogUpToDate);
 
     public override void OnVoteResponse(RaftVoteResponse response, long nowMs)
     {

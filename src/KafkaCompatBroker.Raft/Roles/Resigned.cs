@@ -30,7 +30,7 @@ internal sealed class Resigned(RaftState state, IReadOnlyList<ReplicaKey> prefer
         }
     }
 
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => request.PreVote && isLogUpToDate;
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) => request.PreVote && isLogUpToDate;
 
     public override void OnEndQuorumEpochResponse(RaftEndQuorumEpochResponse response, long nowMs)
     {

@@ -13,10 +13,18 @@ internal abstract class Role(RaftState state)
     /// <summary>The leader that clients of this node should use; -1 while there is no responsive one.</summary>
     public virtual int LeaderToFollow => QuorumStateRecord.NoLeader;
 
+    /// <inheritdoc cref="RaftNode.SilenceDeadlineMs"/>
+    public virtual long? SilenceDeadlineMs => null;
+
     public abstract void Tick(long nowMs);
 
+    /// <inheritdoc cref="RaftNode.ExtendTimeouts"/>
+    public virtual void ExtendTimeouts(long byMs) { }
+
     /// <summary>Whether the sender of this request, of the current epoch, gets this node's vote.</summary>
-    public abstract bool Grants(RaftVoteRequest request, bool isLogUpToDate);
+    public abstract bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs);
+
+    public virtual void OnPreVoteRefused() { }
 
     public virtual void OnVoteResponse(RaftVoteResponse response, long nowMs) { }
 

@@ -25,7 +25,8 @@ internal sealed class Unattached(RaftState state, long electionDeadlineMs) : Rol
         else if (_discoveryNodes.Length > 0 && nowMs >= _nextDiscoveryMs) DiscoverLeader(nowMs);
     }
 
-    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate) => ElectionRules.CanGrant(State, request, isLogUpToDate);
+    public override bool Grants(RaftVoteRequest request, bool isLogUpToDate, long nowMs) =>
+        ElectionRules.CanGrant(State, request, isLogUpToDate);
 
     public override void OnLeaderResigned(int timeoutMs, long nowMs) =>
         _electionDeadlineMs = Math.Min(_electionDeadlineMs, nowMs + timeoutMs);

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Storage.Disks;
 /// Finds out, on a thread of the log directory, whether its file system takes changes: for a thread that serves all directories and is
 /// about to create or delete files in one. The probe counts as a write, so one that hangs stalls the directory. Any thread.
 /// </summary>
-internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
+public sealed class DiskProbe(IFileStore store, DiskActivity disk)
 {
     private const string FileName = ".kafka_probe";
 
@@ -19,6 +19,27 @@ internal sealed class DiskProbe(IFileStore store, DiskActivity disk)
     private Task _probe = Task.CompletedTask;
     private long _startedTicks;
     private long _endedTicks;
+
+    /// <summary>Waits for the device as long as a small durable write does. It does not throw.</summary>
+    public static void Sync(IFileStore store)
+    {
+        try
+        {
+            string path = Path.Combine(store.Root, FileName);
+
+            // A wait for a file descriptor says nothing about the disk.
+            FileShortage.WithoutWaiting(() =>
+            {
+                store.Write(path, "\n"u8, durable: true);
+                store.Delete(path);
+                return true;
+            });
+        }
+        catch (IOException)
+        {
+            // Only the time matters. A write that something depends on reports the error.
+        }
+    }
 
     /// <summary>False when the directory is stalled or a probe hangs. Waits for two seconds at most, and only once for each hang.</summary>
     public bool IsResponsive()

@@ -57,6 +57,27 @@ public sealed class MetadataDiskTests
         await load.CheckAsync(cluster.Addresses);
     }
 
+    [StraceFact]
+    public async Task A_slow_disk_causes_an_election_only_if_the_other_voters_have_quicker_ones()
+    {
+        await using var cluster = await StartAsync(null, null, null);
+        var (leader, epoch) = await cluster.ActiveControllerAsync(1);
+
+        await DelaySyncsAsync(seconds: 12, 1, 2, 3);
+        await cluster.CreateAsync(leader, "after");
+        Assert.Equal((leader, epoch), await cluster.ActiveControllerAsync(leader));
+
+        await DelaySyncsAsync(seconds: 4, leader);
+        await UntilAsync(async () => (await cluster.ActiveControllerAsync(leader % 3 + 1)).Epoch > epoch, "no other controller took over");
+
+        Task DelaySyncsAsync(int seconds, params int[] ids) => CommandResult.RunAsync(
+            "timeout",
+            [
+                $"{seconds}", "strace", "-f", "-q", "-p", string.Join(',', ids.Select(id => cluster.Node(id).Id)), "-o", "/dev/null",
+                "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=3s",
+            ]);
+    }
+
     private static Task<NodeCluster> StartAsync(params string?[] directories) =>
         NodeCluster.StartAsync([.. directories.Select(static directory => NodeCluster.Ours() with
     {
