@@ -64,6 +64,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             var notice = new SystemdNotifier(environment["NOTIFY_SOCKET"] as string, logger);
             notice.Ready();
             using var idle = IdleHeap.Watch(time);
+            ResidentCode.Watch(time);
             using var running = new CancellationTokenSource();
             if (config.IsBroker) _ = topics.RetryAsync(server.CreateTopicsAsync, logger, time, running.Token);
             await Task.WhenAny(signals.First, server.Failure);
