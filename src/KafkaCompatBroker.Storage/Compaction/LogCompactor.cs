@@ -234,7 +234,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, DelayedDeleti
 
         // A bad sector is damage for a repair, and no reason to take the whole directory offline.
         using var scanner = new BatchScanner(
-            new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset, segment.File);
+            new BadSectorReader(segment.File.ReadInto).ReadInto, size, segment.BaseOffset, segment.End.NextOffset, segment.TryMap);
         _ = scanner.TryScanToEnd((in RecordBatchView batch, int position) =>
         {
             // The batch may be in a mapping, so it is not touched after the wait.

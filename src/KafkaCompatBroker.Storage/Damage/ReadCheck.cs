@@ -10,6 +10,9 @@ internal static class ReadCheck
     // So few that they are still in the processor's cache when their checksum is computed.
     private const int WindowBytes = 128 * 1024;
 
+    // To check a smaller batch again costs less than the calls that skip it.
+    private const int SkippedBytesMin = 32 * 1024;
+
     /// <summary>False when the segment has to be searched for damage, or when the walk has become cold.</summary>
     /// <param name="walk">The walk that found the bytes.</param>
     /// <param name="offset">The requested offset.</param>
@@ -30,15 +33,30 @@ internal static class ReadCheck
         if (!walk.At(from).MoveNext()) return false;
 
         long firstOffset = from == 0 ? segment.BaseOffset : walk.Current.BaseOffset;
-        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset)
+        SegmentBytesMapper? map = walk.OnlyCached ? segment.TryMap : null;
+        using var scanner = new BatchScanner(walk.ReadInto, segment.SizeBytes, firstOffset, segment.End.NextOffset, map)
         {
             Position = from,
             WindowBytes = WindowBytes,
             EpochOf = segment.EpochOf,
         };
+        if (!isDoubted && walk.Current.SizeInBytes >= SkippedBytesMin) SkipVerified(scanner, segment, stop);
+        int checkedFrom = scanner.Position;
         if (!scanner.TryScanTo(stop, static (in RecordBatchView _, int _) => { }) || walk.IsCold) return false;
 
-        segment.Verified.Add(from, scanner.Position);
+        if (scanner.Position > checkedFrom) segment.Verified.Add(checkedFrom, scanner.Position);
         return true;
+    }
+
+    // A consumer's last fetch has checked the batch before the start, and often the first one. Each may be as large as a whole fetch.
+    private static void SkipVerified(BatchScanner scanner, Segment segment, int stop)
+    {
+        while (scanner.Position < stop)
+        {
+            if (!scanner.TrySkip(IsVerified)) return;
+        }
+
+        bool IsVerified(int position, int size) =>
+            size >= SkippedBytesMin && segment.Verified.Covers(position, position + size) && segment.IsCached(position, size);
     }
 }

@@ -17,14 +17,14 @@ internal delegate void BatchVisitor(in RecordBatchView batch, int position);
 /// <param name="length">How many bytes of the file belong to the segment.</param>
 /// <param name="nextOffset">The lowest offset that the first batch may have.</param>
 /// <param name="endOffset">No batch of the segment reaches this offset.</param>
-/// <param name="mappable">The same file, to read it in place where it is cached. A scan for checksums alone is faster without.</param>
-internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset, ISegmentFile? mappable = null)
+/// <param name="map">Maps the same file, to read it in place where it is cached.</param>
+internal sealed class BatchScanner(SegmentBytesReader read, int length, long nextOffset, long endOffset, SegmentBytesMapper? map = null)
     : IDisposable
 {
     // How far behind the first intact batch the true end of a damaged batch is looked for: more than the batches of any usual topic.
     private const int BatchBytesSearched = 16 * 1024 * 1024;
 
-    private readonly ScanBuffer _bytes = new(read, length, mappable);
+    private readonly ScanBuffer _bytes = new(read, length, map);
     private int _epoch = -1;
     private int _doubtfulEnd;
     private bool _isHistoryContradicted;
@@ -94,17 +94,25 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
             }
 
             // The visitor may wait, and a mapped batch must not be touched after a wait.
-            long next = batch.NextOffset;
-            int epoch = batch.PartitionLeaderEpoch;
-            int size = batch.SizeInBytes;
-            _isHistoryContradicted = ContradictsHistory(batch.BaseOffset, epoch);
-            _hasSeenGap |= batch.BaseOffset > NextOffset;
+            (long first, long next, int epoch, int size) =
+                (batch.BaseOffset, batch.NextOffset, batch.PartitionLeaderEpoch, batch.SizeInBytes);
             visit(batch, Position);
-            NextOffset = next;
-            _epoch = epoch < 0 ? _epoch : epoch;
-            Position += size;
+            Pass(first, next, epoch, size);
         }
 
+        return true;
+    }
+
+    /// <summary>Moves past the next batch if its checksum is known to be right. Only its header is read and checked.</summary>
+    /// <param name="isKnown">Gets the position and the size of the batch.</param>
+    public bool TrySkip(Func<int, int, bool> isKnown)
+    {
+        if (!_bytes.TryPeek(Position, out BatchHeader header, out int epoch) || !isKnown(Position, header.SizeInBytes)) return false;
+
+        int end = Position + header.SizeInBytes;
+        if (!AreOffsetsPossible(header, NextOffset) || !IsEpochInOrder(header, epoch, end) || OverlapsNextBatch(header, end)) return false;
+
+        Pass(header.BaseOffset, header.LastOffset + 1, epoch, header.SizeInBytes);
         return true;
     }
 
@@ -120,6 +128,15 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     }
 
     public void Dispose() => _bytes.Dispose();
+
+    private void Pass(long firstOffset, long next, int epoch, int size)
+    {
+        _isHistoryContradicted = ContradictsHistory(firstOffset, epoch);
+        _hasSeenGap |= firstOffset > NextOffset;
+        NextOffset = next;
+        _epoch = epoch < 0 ? _epoch : epoch;
+        Position += size;
+    }
 
     // Records may contain bytes that look like a batch. So the damaged batch ends where its checksum comes out right (only its length was
     // damaged), else where its length says, and only without either at the first bytes that are an intact batch.

@@ -8,11 +8,14 @@ namespace KafkaCompatBroker.Storage.Segments;
 /// <summary>Copies bytes of a segment file; returns fewer when the file ends before.</summary>
 internal delegate int SegmentBytesReader(int position, Span<byte> destination);
 
+/// <inheritdoc cref="ISegmentFile.TryMap"/>
+internal delegate MappedBytes? SegmentBytesMapper(int position, int length);
+
 /// <summary>
 /// The first <paramref name="length"/> bytes of a segment file, seen through a window that moves from front to back. The window is a
-/// mapping where <paramref name="mappable"/> offers one, and otherwise a buffer that <paramref name="read"/> fills.
+/// mapping where <paramref name="map"/> offers one, and otherwise a buffer that <paramref name="read"/> fills.
 /// </summary>
-internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFile? mappable = null) : IDisposable
+internal sealed class ScanBuffer(SegmentBytesReader read, int length, SegmentBytesMapper? map = null) : IDisposable
 {
     private const int BufferBytes = 1024 * 1024;
 
@@ -26,7 +29,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
     /// <summary>Bytes from here on are read only when they are asked for.</summary>
     public int ReadAheadEnd { get; set; } = int.MaxValue;
 
-    /// <summary>The size of the window, unless more is asked for.</summary>
+    /// <summary>The size of a window that is a buffer, unless more is asked for.</summary>
     public int WindowBytes { get; set; } = BufferBytes;
 
     /// <summary>Some bytes, valid until the next call; fewer when the file ends before.</summary>
@@ -35,13 +38,14 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, ISegmentFi
         count = Math.Min(count, length - position);
         if (TryGet(position, count, out ReadOnlySpan<byte> bytes)) return bytes;
 
-        int wanted = Math.Max(count, Math.Min(WindowBytes, Math.Min(length, ReadAheadEnd) - position));
+        int ahead = Math.Min(length, ReadAheadEnd) - position;
+        int wanted = Math.Max(count, Math.Min(WindowBytes, ahead));
 
         // The beginning of a batch that reaches beyond the window is not read again.
         bool overlaps = _mapped is null && position >= _from && position - _from < _filled;
         ReadOnlySpan<byte> kept = overlaps ? _buffer.AsSpan((position - _from).._filled) : [];
         ReleaseMapping();
-        _mapped = mappable?.TryMap(position, wanted, MappedContent.Records);
+        _mapped = map?.Invoke(position, Math.Max(count, Math.Min(BufferBytes, ahead)));
         _from = position;
         _filled = _mapped?.Length ?? 0;
         if (_mapped is not null && TryGet(position, count, out bytes)) return bytes;
