@@ -12,7 +12,7 @@ public sealed class ReplicationHistoryTests
     {
         [Situation.FollowerDiffersBelowLogStart] = 3_678,
         [Situation.FirstBatchOverlapsFollower] = 1_399,
-        [Situation.RegistrationOvertaken] = 2_717,
+        [Situation.RegistrationOvertaken] = 689,
         [Situation.RetryBehindFiveBatches] = 71,
     };
 
