@@ -56,7 +56,7 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
             {
                 if (unknown == PartitionImage.NoLeader) unknown = broker;
             }
-            else if (IsAhead(log, best))
+            else if (!IsReplaced(broker, live) && (IsAhead(log, best) || IsReplaced(chosen, live)))
             {
                 best = log;
                 chosen = broker;
@@ -66,6 +66,38 @@ internal readonly struct UncleanRecovery(ControllerContext context, TopicIdParti
         bool isEmpty = best.EndOffset == 0 || best is { IsIncomplete: true, LastRecordEpoch: < 0 };
         return isEmpty && unknown != PartitionImage.NoLeader ? unknown : chosen;
     }
+
+    // A leader that appends nothing commits records of earlier epochs. A former leader may still have other records at those offsets,
+    // whose epoch is higher although they were never committed (Raft, figure 8).
+    private bool IsReplaced(int broker, int[] live)
+    {
+        if (partition.IsLastLeaderUnknown || WasLastLeader(broker) || LogOf(broker) is not { } log) return false;
+        LogData? ofLeader = live.Where(WasLastLeader).Select(LogOf).FirstOrDefault();
+        foreach (LogData? other in live.Select(LogOf))
+        {
+            if (other is not { LastRecordEpoch: >= 0, IsFromCopy: false }) continue;
+            if (DifferenceOf(log, other) is not { } offset || offset < log.HighWatermark) continue;
+            if (ReferenceEquals(other, ofLeader)) return true;
+
+            // An unclean election may have abandoned what a follower knows as committed.
+            bool isOutdated = ofLeader?.LastRecordEpoch > other.LastRecordEpoch;
+            if (offset < other.HighWatermark && log.HighWatermark >= 0 && !isOutdated) return true;
+        }
+
+        return false;
+    }
+
+    // An offset at which a log with a higher last epoch has another record than the other log; null if it may only be longer.
+    private static long? DifferenceOf(LogData log, LogData other)
+    {
+        EpochStartData[] starts = [.. log.LastEpochs];
+        int higher = Array.FindIndex(starts, start => start.Epoch > other.LastRecordEpoch);
+        if (higher >= 0 && starts[higher].StartOffset < other.EndOffset) return starts[higher].StartOffset;
+        return higher > 0 && starts[higher - 1].Epoch < other.LastRecordEpoch ? other.EndOffset - 1 : null;
+    }
+
+    // Without eligible leader replicas, the last leader stays in the ISR.
+    private bool WasLastLeader(int broker) => partition.LastKnownElr.Contains(broker) || partition.Isr.Contains(broker);
 
     private bool MustWait(int first, int[] live, int[] down, ElectionKind election)
     {

@@ -61,6 +61,19 @@ internal sealed class ReportingCluster
         ],
     });
 
+    /// <summary>A log whose last epoch begins at an offset, after epoch 0.</summary>
+    public void ReportTail(int id, int epoch, long from, long end, long highWatermark) => Send(id, new()
+    {
+        LeaderlessLogs =
+        [
+            new()
+            {
+                TopicId = TopicId, LeaderEpoch = Partition.LeaderEpoch, LastRecordEpoch = epoch, EndOffset = end,
+                HighWatermark = highWatermark, LastEpochs = [new(), new() { Epoch = epoch, StartOffset = from }],
+            },
+        ],
+    });
+
     public void ReportEpoch(int id, int leaderEpoch, int usedEpoch) =>
         Send(id, new() { HigherEpochs = [new() { TopicId = TopicId, LeaderEpoch = leaderEpoch, UsedEpoch = usedEpoch }] });
 

@@ -42,6 +42,56 @@ public sealed class UncleanRecoveryTests
         Assert.Equal(1, cluster.Partition.Leader);
     }
 
+    [Theory]
+    [InlineData(6, 6, false, 1)]
+    [InlineData(8, 6, false, 2)]
+    [InlineData(6, 7, false, 2)]
+    [InlineData(6, 6, true, 2)]
+    public void A_higher_epoch_loses_if_it_is_not_committed_and_the_last_leader_has_other_records_there(
+        long epochStart, long highWatermark, bool isLeaderRestored, int expected)
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.RestoredBroker = isLeaderRestored ? 1 : null;
+        cluster.Start(2);
+        cluster.Start(1);
+
+        cluster.ReportTail(2, epoch: 1, epochStart, end: 10, highWatermark);
+        cluster.ReportLog(1, lastEpoch: 0, end: 8);
+
+        Assert.Equal(expected, cluster.Partition.Leader);
+    }
+
+    [Theory]
+    [InlineData(7, 4, -1, 3)]
+    [InlineData(6, 4, -1, 2)]
+    [InlineData(7, -1, -1, 2)]
+    [InlineData(7, 4, 1, 2)]
+    public void A_higher_epoch_loses_against_records_that_a_follower_knows_as_committed(
+        long highWatermark, long ownHighWatermark, int epochOfLeader, int expected)
+    {
+        ReportingCluster cluster = AllDown();
+        for (int id = 1; id <= 3; id++) cluster.Start(id);
+
+        cluster.ReportLog(1, epochOfLeader, end: epochOfLeader < 0 ? 0 : 7, isIncomplete: true);
+        cluster.ReportTail(2, epoch: 1, from: 6, end: 10, ownHighWatermark);
+        cluster.ReportTail(3, epoch: 0, from: 0, end: 8, highWatermark);
+
+        Assert.Equal(expected, cluster.Partition.Leader);
+    }
+
+    [Fact]
+    public void A_higher_epoch_loses_if_its_log_lacks_the_last_epoch_of_the_last_leader()
+    {
+        ReportingCluster cluster = AllDown();
+        cluster.Start(2);
+        cluster.Start(1);
+
+        cluster.ReportTail(2, epoch: 2, from: 10, end: 12, highWatermark: 5);
+        cluster.ReportLog(1, lastEpoch: 1, end: 8);
+
+        Assert.Equal(1, cluster.Partition.Leader);
+    }
+
     [Fact]
     public void A_replica_that_is_down_is_not_waited_for_if_the_last_leader_is_ahead_of_it()
     {

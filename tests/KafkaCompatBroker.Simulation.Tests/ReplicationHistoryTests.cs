@@ -47,6 +47,10 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
+    public void Records_that_a_leader_committed_without_appending_survive_the_loss_of_its_log() =>
+        Assert.Null(ClusterSimulator.Run(5_784).Violation);
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         HashSet<ulong> hashes = [];

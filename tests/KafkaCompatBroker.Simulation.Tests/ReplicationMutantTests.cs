@@ -118,7 +118,7 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         .. Mutant.In("Controller",
         [
             new("grants_every_withdrawal", "AssignReplicasCommand.cs", "if (!broker.IsOwn())", "if (true)"),
-            new("elects_the_last_leader_whatever_its_log", Recovery, "else if (IsAhead(log, best))", "else if (false)"),
+            new("elects_the_last_leader_whatever_its_log", Recovery, "(IsAhead(log, best) ||", "(false ||"),
             new("does_not_wait_for_a_replica_that_is_down", Recovery, "!IsKnownToBeBehind(broker, first)", "false"),
         ]),
         .. Mutant.In("Storage",

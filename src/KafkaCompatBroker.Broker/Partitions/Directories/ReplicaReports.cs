@@ -10,6 +10,8 @@ namespace KafkaCompatBroker.Broker.Partitions.Directories;
 /// <summary>Observes this broker's directories and logs for <see cref="DiskFaultRequests"/>. Any thread.</summary>
 internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
 {
+    private const int ReportedEpochsMax = 16;
+
     /// <summary>Whether the controller may need this broker's log to elect a leader.</summary>
     public static bool IsLeaderless(PartitionImage partition) => partition is { Leader: PartitionImage.NoLeader, Replicas.Length: > 1 };
 
@@ -89,11 +91,28 @@ internal sealed class ReplicaReports(PartitionHost host, LogStore logs)
                     IsIncomplete = end < logs.Incomplete.FormerEnds.GetValueOrDefault(log.TopicPartition),
                     IsFromCopy = logs.Copied.Contains(logs.DirectoryOf(log)),
                     AheadOf = FencedReplicas.Behind(logs, image, new(topic.Id, index), placement, end),
+
+                    // Without a checkpoint, the high watermark is the log start offset and says nothing.
+                    HighWatermark = log.HighWatermark > log.LogStartOffset ? log.HighWatermark : -1,
+                    LastEpochs = LastEpochs(log, end),
                 });
             }
         }
 
         return [.. found];
+    }
+
+    // They matter only if one begins in the part that is not committed, so a report of very many partitions stays small.
+    private static ReportReplicasRequest.EpochStartData[] LastEpochs(PartitionLog log, long end)
+    {
+        List<ReportReplicasRequest.EpochStartData> starts = [];
+        foreach ((int epoch, long offset) in log.Epochs)
+        {
+            if (offset < log.HighWatermark) starts.Clear();
+            if (offset < end) starts.Add(new() { Epoch = epoch, StartOffset = offset });
+        }
+
+        return starts is [.., var last] && last.StartOffset >= log.HighWatermark ? [.. starts.TakeLast(ReportedEpochsMax)] : [];
     }
 
     private Partition? Find(Uuid topicId, int index)
