@@ -4,7 +4,7 @@
   benchmarks/compare --kafka KAFKA_HOME --rows durable --output DIR  adds rows to earlier results
   benchmarks/compare --against OTHER_BROKER_HOME --quick --rows ROW  two builds of ours, for tuning
 
-benchmarks/README.md describes the method.
+benchmarks/method.md describes the method.
 """
 import argparse
 import datetime
@@ -53,7 +53,7 @@ def _parser() -> argparse.ArgumentParser:
     add("--output", type=pathlib.Path, help="directory of the results; rows that it holds are kept unless they are run again")
     add("--resume", action="store_true", help="skip the rows that are complete in --output")
     add("--redraw", type=pathlib.Path, metavar="DIR", help="measure nothing; write the table, page and chart of a directory again")
-    add("--update-readme", action="store_true", help="with --redraw: put the table and the chart into benchmarks/README.md")
+    add("--update-readme", action="store_true", help="with --redraw: replace the results in benchmarks/README.md and results.md")
     add("--results", type=pathlib.Path, metavar="FILE", help="also append every sample to this file, as a line of JSON")
     add("--warmup", type=_not_negative, help=f"least seconds of Kafka's warm-up ({PUBLISHED.warmup})")
     add("--seconds", type=_positive, help=f"length of a slice ({PUBLISHED.seconds})")
@@ -111,7 +111,7 @@ def _redraw(options: argparse.Namespace) -> int:
     write_reports(directory, stored)
     if options.update_readme:
         manual.update(programs.REPOSITORY / "benchmarks" / "README.md", stored)
-        progress(f"benchmarks/README.md now has {len(manual.publishable(stored))} of these {len(stored)} rows")
+        progress(f"benchmarks/results.md now has {len(manual.publishable(stored))} of these {len(stored)} rows")
     print(text.markdown(stored))
     return 0
 

@@ -84,7 +84,11 @@ def ratios(numerators: Sequence[float], denominators: Sequence[float]) -> list[f
 
 
 def ratio(numerators: Sequence[float], denominators: Sequence[float]) -> Spread | None:
-    return spread(ratios(numerators, denominators))
+    """The ratio of the two medians, so that it follows from the published figures, with the lowest and the highest pair."""
+    pairs = ratios(numerators, denominators)
+    if not pairs or statistics.median(denominators) <= 0:
+        return None
+    return Spread(statistics.median(numerators) / statistics.median(denominators), min(pairs), max(pairs))
 
 
 def median_interval(values: Sequence[float]) -> Spread | None:

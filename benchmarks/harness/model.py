@@ -18,6 +18,8 @@ class Metric:
     field: str
     unit: str
     better: Literal["less", "more"] = "less"
+    # Events are added up over the slices and get no ratio, because a median would hide a rare one.
+    counts_events: bool = False
 
 
 @dataclass(frozen=True)

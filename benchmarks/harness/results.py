@@ -48,16 +48,18 @@ class RowResult:
         return spread(self.values(side, name))
 
     def ratio(self, metric: Metric) -> Spread | None:
-        return ratio(self.values("ours", metric.field), self.values("kafka", metric.field))
+        return None if metric.counts_events else ratio(self.values("ours", metric.field), self.values("kafka", metric.field))
 
     def limit(self, metric: Metric) -> Spread | None:
         """The bare loop's CPU in the unit of a CPU metric."""
-        if not metric.field.startswith("brokerCpu"):
-            return None
-        return spread([value * limit / ours for value, limit, ours in zip(self.values("ours", metric.field), self.limits, self._our_cpu())])
+        return spread(self._limits(metric))
 
     def ratio_to_limit(self, metric: Metric) -> Spread | None:
-        return ratio(self._our_cpu(), self.limits) if metric.field.startswith("brokerCpu") else None
+        return ratio(self.values("ours", metric.field), self._limits(metric))
+
+    def _limits(self, metric: Metric) -> list[float]:
+        values = self.values("ours", metric.field) if metric.field.startswith("brokerCpu") else []
+        return [value * limit / ours for value, limit, ours in zip(values, self.limits, self._our_cpu())]
 
     def _our_cpu(self) -> list[float]:
         return [cpu_ms / seconds for cpu_ms, seconds in zip(self.values("ours", "brokerCpuMs"), self.values("ours", "seconds")) if seconds]

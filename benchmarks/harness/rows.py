@@ -1,4 +1,5 @@
 """Every row, and the groups in which they are usually run."""
+import functools
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -172,19 +173,21 @@ SCALE = [
         THREE_UNTOUCHED),
 ]
 STRAIN = [
-    Row("crash-start", "a start after kill -9, with 10 GB in the active segments of 200 partitions", logs.CrashStart(),
+    Row("crash-start", "a start after kill -9 with a cold cache; 10 GB in 200 active segments", logs.CrashStart(),
         (Metric("acknowledgedMs", "until a record is acknowledged, ms"), Metric("readMegabytes", "read from the disk, MB")),
         Setup(1, (*SINGLE_REPLICA_INTERNAL_TOPICS, "log.retention.ms=-1"))),
     Row("shared-disk", "three nodes on one disk, at full speed for three minutes", stability.SharedDisk(),
-        (THROUGHPUT, LONGEST_GAP, Metric("elections", "elections of the quorum"), Metric("isrShrinks", "shrunk ISRs")), THREE_RETAINING),
+        (THROUGHPUT, LONGEST_GAP, Metric("elections", "elections of the quorum, in all", counts_events=True),
+         Metric("isrShrinks", "shrunk ISRs, in all", counts_events=True)), THREE_RETAINING),
     Row("aged-1", "catch-up on cached records older than a minute, one consumer", AgedFetch(1), (CPU_GB,)),
-    Row("aged-4", "catch-up on cached records older than a minute, four consumers", AgedFetch(4), (CPU_GB,)),
-    Row("replicated-20ms", "two replicas, 20 ms apart", Produce(f"{LARGE_BATCHES} --acks -1"), (THROUGHPUT,),
+    Row("aged-4", "catch-up on cached records older than a minute, four consumers together", AgedFetch(4), (CPU_GB,)),
+    Row("replicated-20ms", "two replicas, 20 ms apart, with default socket buffers", Produce(f"{LARGE_BATCHES} --acks -1"), (THROUGHPUT,),
         Setup(2, RETAINING, is_distant=True)),
     Row("compaction", "compaction of records of 100 B", logs.Compaction(), (THROUGHPUT, CPU_GB),
         Setup(1, (*COMMON, "log.cleaner.backoff.ms=20"))),
-    Row("scraped", "1,000 records/s beside scrapes and metadata of many partitions (--partitions)", FromStart(stability.scraped, 240),
-        (P99, Metric("longestMs", "longest wait, ms")), ONE_UNTOUCHED),
+    *(Row(f"scraped-{count // 1000}k", f"1,000 records/s beside Metadata for {count:,} partitions; ours is also scraped",
+          FromStart(functools.partial(stability.scraped, count), 200), (Metric("longestMs", "longest wait, ms"), P99), ONE_UNTOUCHED)
+      for count in (10_000, 100_000)),
 ]
 
 ROWS = {row.name: row for rows in (REAL, HEADLINE, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
@@ -195,7 +198,8 @@ GROUPS = {
     "real": [*REAL, *(ROWS[name] for name in (
         "produce-1k-depth1", "tls-one", "produce-1m", "tls-produce", "fetch-1m", "tls-fetch", "cluster-start"))],
     "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],
-    "strain": STRAIN,
+    # Kafka needs more open files, mappings and heap for 100,000 partitions than it gets by default.
+    "strain": [row for row in STRAIN if row.name != "scraped-100k"],
     "durable": DURABLE_ROWS,
     "secured": SECURED_ROWS,
     "queues": QUEUES,

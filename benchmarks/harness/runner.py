@@ -93,7 +93,8 @@ class Runner:
         for repeats_left in reversed(range(PAIR_RUNS_MAX)):
             self._measure_pairs(workload, result)
             costs = [cpu_per_unit(sample) for sample in result.samples.get("kafka", [])]
-            if not (self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs)):
+            # The cost of a long slice includes write-back and retention, which the slices of the warm-up do not reach.
+            if workload.slice_factor > 1 or not (self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs)):
                 return
             if repeats_left:
                 progress("  Kafka was still warming up, so these pairs count as warm-up")

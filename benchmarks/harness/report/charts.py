@@ -14,7 +14,7 @@ PERCENTILES = {"p10Us": 10, "p25Us": 25, "p50Us": 50, "p75Us": 75, "p90Us": 90, 
 
 
 def headline(rows: Sequence[RowResult]) -> str:
-    """The chart for the manual shows only real clients, unless no row has one."""
+    """The chart of a run shows only real clients, unless no row has one."""
     return ratios([row for row in rows if row.client != GENERATOR] or rows)
 
 
@@ -39,7 +39,7 @@ def ratios(rows: Sequence[RowResult]) -> str:
         y = top + LINE_HEIGHT * (place + 0.5)
         if place == 0 or bars[place - 1][0] is not row:
             elements += [svg.line([(12, y - LINE_HEIGHT / 2), (right, y - LINE_HEIGHT / 2)], svg.GRID),
-                         svg.label(12, y, f"{row.title} ({row.client})")]
+                         svg.label(12, y, f"{row.name} ({row.client})")]
         elements += [svg.label(left - 8, y, metric.unit.split(", ")[0], "end"),
                      *_bar(x(0), x(ratio.median), x(ratio.low), x(ratio.high), y, svg.OURS),
                      svg.label(x(ratio.high) + 6, y, text.ratio_text(ratio.median), is_bold=True)]
@@ -107,6 +107,6 @@ def _bar(start: float, median: float, low: float, high: float, y: float, colour:
 
 
 def _ratio_legend(y: float) -> list[str]:
-    return [svg.rectangle(12, y - 5, 18, 10, svg.OURS), svg.label(36, y, "median of the pairs"),
+    return [svg.rectangle(12, y - 5, 18, 10, svg.OURS), svg.label(36, y, "ratio of the medians"),
             svg.whisker(176, 194, y), svg.label(200, y, "lowest and highest pair"),
             svg.rectangle(366, y - 8, 3, 16, svg.LIMIT), svg.label(376, y, "the limit: a bare loop's CPU")]

@@ -21,7 +21,7 @@ tbody { border-top: 1px solid #dfe3e8; }
 li { overflow-wrap: anywhere; }
 """
 EXPLANATION = (
-    "A figure is the median of its slices. The ratio is ours divided by the other side's, as the median of the pairs; its spread is the "
+    "A figure is the median of its slices. The ratio is our figure divided by the other side's; its spread is the "
     "lowest and the highest pair. The limit is the CPU of a bare loop that moves the same bytes at the same rate.")
 
 

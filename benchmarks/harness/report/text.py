@@ -2,6 +2,7 @@
 from collections.abc import Iterable, Sequence
 
 from ..method import Spread
+from ..model import Metric, Side
 from ..results import RowResult
 
 NOT_PUBLISHED = "NOT BY THE PUBLISHED METHOD"
@@ -34,7 +35,7 @@ def cells(row: RowResult) -> list[list[str]]:
         ratio = row.ratio(metric)
         names = ["", ""] if lines else [row.name, f"{row.title}; {row.client}"]
         lines.append([
-            *names, metric.unit, _median(row.figure("kafka", metric.field)), _median(row.figure("ours", metric.field)),
+            *names, metric.unit, _figure(row, "kafka", metric), _figure(row, "ours", metric),
             ratio_text(ratio.median) if ratio else "", f"{ratio_text(ratio.low)} to {ratio_text(ratio.high)}" if ratio else "",
             _median(row.limit(metric)), _median(row.ratio_to_limit(metric))])
     return lines
@@ -52,13 +53,22 @@ def notes(rows: Sequence[RowResult]) -> list[str]:
     return [*_distinct(row.conditions.description for row in rows), *(f"{row.name}: {note}" for row in rows for note in row.notes)]
 
 
+def table(titles: Sequence[str], lines: Iterable[Sequence[str]]) -> str:
+    """The first cell of a line is the name of a row, or empty."""
+    alignments = ["---" if column < TEXT_COLUMNS else "--:" for column in range(len(titles))]
+    named = ([f"`{line[0]}`" if line[0] else "", *line[1:]] for line in lines)
+    return "\n".join("| " + " | ".join(cell.replace("|", "\\|") for cell in line) + " |" for line in (titles, alignments, *named))
+
+
 def markdown(rows: Sequence[RowResult]) -> str:
-    titles = header(rows)
-    lines = [titles, ["---" if column < TEXT_COLUMNS else "--:" for column in range(len(titles))]]
-    lines += [[f"`{line[0]}`" if line[0] else "", *line[1:]] for row in rows for line in cells(row)]
-    table = "\n".join("| " + " | ".join(cell.replace("|", "\\|") for cell in line) + " |" for line in lines)
     listed = "\n".join(f"- {' '.join(note.split())}" for note in notes(rows))
-    return "\n\n".join([*(f"**{warning}**" for warning in warnings(rows)), table, listed]) + "\n"
+    figures = table(header(rows), (line for row in rows for line in cells(row)))
+    return "\n\n".join([*(f"**{warning}**" for warning in warnings(rows)), figures, listed]) + "\n"
+
+
+def _figure(row: RowResult, side: Side, metric: Metric) -> str:
+    values = row.values(side, metric.field)
+    return f"{sum(values):,.0f}" if metric.counts_events and values else _median(row.figure(side, metric.field))
 
 
 def _median(figure: Spread | None) -> str:

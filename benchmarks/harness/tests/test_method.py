@@ -37,11 +37,12 @@ class WarmUpTests(unittest.TestCase):
 
 
 class RatioTests(unittest.TestCase):
-    def test_it_is_the_median_of_the_pairs_not_the_ratio_of_the_medians(self) -> None:
-        self.assertEqual(Spread(median=0.25, low=0.1, high=0.5), ratio([1, 2, 10], [2, 20, 40]))
+    def test_it_is_the_ratio_of_the_medians_and_its_spread_is_that_of_the_pairs(self) -> None:
+        self.assertEqual(Spread(median=0.1, low=0.1, high=0.5), ratio([1, 2, 10], [2, 20, 40]))
 
     def test_a_slice_without_a_positive_partner_is_left_out(self) -> None:
-        self.assertEqual(Spread(0.5, 0.5, 0.5), ratio([1, 1, 1, 7], [0, -3, 2]))
+        self.assertEqual(Spread(0.5, 0.5, 0.5), ratio([1, 1, 1, 7], [2, -3, 2]))
+        self.assertIsNone(ratio([1, 1, 1], [0, 0, 2]))
         self.assertIsNone(ratio([1], []))
 
     def test_the_sides_take_turns_at_going_first(self) -> None:

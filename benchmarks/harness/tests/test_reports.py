@@ -8,6 +8,7 @@ from ..method import PUBLISHED
 from ..model import BenchmarkError, Metric, Sample
 from ..report import charts, manual, page, text
 from ..results import Conditions, RowResult
+from ..rows import ROWS
 
 CPU = Metric("brokerCpuMsPerGb", "CPU, ms/GB")
 MARKUP = '<script>alert("&")</script>'
@@ -27,6 +28,12 @@ def row(words: str = "produce", deviations: tuple[str, ...] = ()) -> RowResult:
 class TableTests(unittest.TestCase):
     def test_figures_ratio_spread_and_limit_have_columns_of_their_own(self) -> None:
         self.assertEqual(["1,000", "400", "0.40", "0.30 to 0.50", "200", "2.00"], text.cells(row())[0][3:])
+
+    def test_a_rare_event_is_not_hidden_by_the_median(self) -> None:
+        counted = row()
+        counted.metrics = [Metric("elections", "elections", counts_events=True)]
+        counted.samples = {"kafka": [{"elections": 1}] * 3, "ours": [{"elections": count} for count in (0, 0, 2)]}
+        self.assertEqual(["3", "2", ""], text.cells(counted)[0][3:6])
 
     def test_only_cpu_has_a_limit(self) -> None:
         self.assertIsNone(row().ratio_to_limit(Metric("p99Us", "p99, us")))
@@ -59,20 +66,30 @@ class PageTests(unittest.TestCase):
 
 
 class ManualTests(unittest.TestCase):
-    PAGE = f"before\n{manual.OTHERS.begin}\nold\n{manual.OTHERS.end}\nafter"
+    def setUp(self) -> None:
+        self.readme = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "README.md")
+        self.results = self.readme.with_name("results.md")
+        for path in self.readme, self.results:
+            path.write_text(f"before\n{manual.BEGIN}\nold\n{manual.END}\nafter")
 
     def test_only_rows_of_the_published_method_replace_the_old_results(self) -> None:
-        updated = manual.with_results(self.PAGE, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
-        self.assertRegex(updated, r"(?s)^before\n.*`kept`.*\nafter$")
-        self.assertNotRegex(updated, "old|hurried")
+        manual.update(self.readme, [row("kept"), row("hurried", deviations=("slices of 1 s",))])
+        self.assertRegex(self.results.read_text(), r"(?s)^before\n.*`kept`.*\nafter$")
+        self.assertNotRegex(self.results.read_text(), "old|hurried")
 
-    def test_rows_of_the_group_real_replace_only_their_own_table(self) -> None:
-        updated = manual.with_results(f"{manual.REAL.begin}\nstale\n{manual.REAL.end}\n{self.PAGE}", [row("production")])
-        self.assertRegex(updated, r"(?s)`production`.*before.*old")
-        self.assertNotIn("stale", updated)
+    def test_the_first_page_has_only_the_summary(self) -> None:
+        manual.update(self.readme, [row("aged-1"), row("fetch-1m")])
+        self.assertIn("| 1,000 | 400 | 0.40 |\n", self.readme.read_text())
+        self.assertNotIn("`fetch-1m`", self.readme.read_text())
 
-    def test_the_old_results_stay_when_no_row_qualifies(self) -> None:
-        self.assertRaises(BenchmarkError, manual.with_results, self.PAGE, [row(deviations=("one side only",))])
+    def test_the_summary_names_metrics_of_its_rows(self) -> None:
+        for name, field in manual.SUMMARY.items():
+            self.assertIn(field, [metric.field for metric in ROWS[name].metrics])
+
+    def test_the_old_results_stay_when_no_row_qualifies_or_the_builds_differ(self) -> None:
+        for rows in [row(deviations=("one side only",))], [row("Ours: Broker 0.3.0+a. "), row("Ours: Broker 0.3.0+b. ")]:
+            self.assertRaises(BenchmarkError, manual.update, self.readme, rows)
+            self.assertIn("old", self.results.read_text())
 
 
 class StorageTests(unittest.TestCase):

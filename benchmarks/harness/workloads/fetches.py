@@ -81,12 +81,13 @@ class AgedFetch(Steady):
             _fill(cluster, topic)
 
     def run(self, turn: Slice) -> Sample:
-        # A slice takes less than a second, so reads of another topic keep Kafka warm.
-        load_into_cache(_segments(turn.cluster))
-        turn.load("fetch", "--topic", TOPIC, "--connections", self._consumers)
         used_at, topic = min((_segments(turn.cluster, topic)[0].stat().st_mtime, topic) for topic in self.TOPICS)
         if is_our_folder(turn.cluster.first.home):
             time.sleep(max(0.0, used_at + self.AGE_SECONDS - time.time()))
+        else:
+            # A slice takes about a second, so reads of another topic keep Kafka warm.
+            load_into_cache(_segments(turn.cluster))
+            turn.load("fetch", "--topic", TOPIC, "--connections", self._consumers)
         load_into_cache(_segments(turn.cluster, topic))
         _segments(turn.cluster, topic)[0].touch()
         return turn.cluster.load("fetch", "--topic", topic, "--connections", self._consumers, "--warmup", 0, "--seconds", 60,

@@ -1,10 +1,12 @@
 """What a heavy load does to everything else: to the quorum, to the ISR, and to a producer of small records."""
 import concurrent.futures
+import os
 import re
 import time
 import urllib.request
 
-from ..model import Sample
+from ..method import PUBLISHED
+from ..model import BenchmarkError, Sample
 from ..nodes import Cluster
 from ..programs import is_our_folder
 from ..wire import Client
@@ -12,7 +14,9 @@ from .base import Slice, Steady
 from .fetches import Sustained
 from .scale import TOPIC_PARTITIONS
 
-EVENTS = {"elections": "Completed transition to Leader", "isrShrinks": "Shrinking ISR"}
+EVENTS = {
+    "elections": "Completed transition to Leader",
+    "isrShrinks": r"Shrinking ISR|has left leadership and the ISR|Broker \d+ is fenced|Fencing broker \d+"}
 
 
 class SharedDisk(Steady):
@@ -23,8 +27,12 @@ class SharedDisk(Steady):
 
     def run(self, turn: Slice) -> Sample:
         before = self._count_events(turn.cluster)
+        if not before["elections"]:
+            raise BenchmarkError(f"{turn.cluster.first.home} has not logged its first election; let it log INFO to its standard output")
         with turn.cluster.fresh_topic(configs=[f"retention.bytes={Sustained.RETAINED_BYTES}"]) as topic:
             sample = turn.load("sustained", "--topic", topic, "--config", Sustained.QUEUE)
+            # Kafka can fail a log directory if a segment is deleted during its flush.
+            os.sync()
         return {**sample, **{name: count - before[name] for name, count in self._count_events(turn.cluster).items()}}
 
     @staticmethod
@@ -32,17 +40,18 @@ class SharedDisk(Steady):
         return {name: sum(len(re.findall(words, node.log(), re.IGNORECASE)) for node in cluster.nodes) for name, words in EVENTS.items()}
 
 
-def scraped(turn: Slice) -> Sample:
+def scraped(partitions: int, turn: Slice) -> Sample:
     """Every second a client asks for the metadata of all topics, and reads /metrics, which Kafka does not have."""
     cluster, http = turn.cluster, f"127.0.0.1:{turn.cluster.first.port + 2}"
     cluster.first.set(f"http.listener={http}")
     cluster.start()
-    cluster.load("topics", "--topic", "crowd", "--topics", turn.sizes.partitions // TOPIC_PARTITIONS, "--partitions", TOPIC_PARTITIONS,
+    cluster.load("topics", "--topic", "crowd", "--topics", partitions // TOPIC_PARTITIONS, "--partitions", TOPIC_PARTITIONS,
                  "--seconds", 600)
     cluster.create_topic("busy")
+    os.sync()
     with concurrent.futures.ThreadPoolExecutor() as pool, Client(cluster.first.port) as client:
-        producer = pool.submit(cluster.load, "paced", "--topic", "busy", "--rate", 1000,
-                               "--seconds", turn.sizes.idle_seconds, "--warmup", 5)
+        producer = pool.submit(cluster.load, "paced", "--topic", "busy", "--rate", 1000, "--seconds", turn.sizes.idle_seconds,
+                               "--warmup", 5 if is_our_folder(cluster.first.home) else PUBLISHED.warmup)
         while not producer.done():
             client.metadata_of_all_topics()
             if is_our_folder(cluster.first.home):
