@@ -109,12 +109,12 @@ public sealed class DeletedTopicTests : IDisposable
         _disk.IsFull = false;
 
         // The rename waits for a flush that is still running.
-        await Testing.Eventually.UntilAsync(() =>
-        {
-            _store.Tick(TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
-            return Directory.GetDirectories(_home.Path, "t-*") is [];
-        });
+        TaskCompletionSource renamed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _store.Directories[0].Environment.Lane.Post(renamed.SetResult);
+        await renamed.Task;
+        _store.Tick(TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
 
+        Assert.Empty(Directory.GetDirectories(_home.Path, "t-*"));
         Assert.False(_store.Directories[0].IsOffline);
     }
 
