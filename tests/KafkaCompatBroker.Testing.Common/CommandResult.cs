@@ -5,14 +5,12 @@ namespace KafkaCompatBroker.Testing;
 /// <summary>The exit code and output of a program that has ended.</summary>
 public sealed record CommandResult(string Command, int ExitCode, string Output, string Errors)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
-
     public IReadOnlyList<string> Lines => Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Runs a program; one that does not end within three minutes is killed and fails the test.</summary>
+    /// <summary>Runs a program; one that does not end in time is killed and fails the test.</summary>
     public static async Task<CommandResult> RunAsync(
         string program, IEnumerable<string> arguments, string? input = null, IReadOnlyDictionary<string, string>? environment = null,
-        string? workingDirectory = null)
+        string? workingDirectory = null, int minutesMax = 3)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -31,7 +29,7 @@ public sealed record CommandResult(string Command, int ExitCode, string Output, 
         var errors = process.StandardError.ReadToEndAsync();
         await WriteInput(process, input);
         var command = $"{program} {string.Join(' ', start.ArgumentList)}";
-        using var limit = new CancellationTokenSource(Limit);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(minutesMax));
         try
         {
             await process.WaitForExitAsync(limit.Token);
@@ -39,7 +37,7 @@ public sealed record CommandResult(string Command, int ExitCode, string Output, 
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
-            Assert.Fail($"{command} did not end within {Limit.TotalSeconds} s:\n{await output}\n{await errors}");
+            Assert.Fail($"{command} did not end within {minutesMax} minutes:\n{await output}\n{await errors}");
         }
 
         return new(command, process.ExitCode, await output, await errors);

@@ -22,9 +22,11 @@ function startProxy(port, target) {
     return passed;
 }
 
-const statusOf = (page, call) => page.evaluate(name => fetch(`api/${name}`).then(response => response.status), call);
-
-const reading = page => statusOf(page, 'records?topic=orders&from=oldest');
+const reading = page => page.evaluate(async () => {
+    const response = await fetch('api/records?topic=orders&from=oldest', { signal: AbortSignal.timeout(60_000) });
+    await response.body.cancel();
+    return response.status;
+});
 
 async function begin({ browser, url }) {
     await browser.page.context().clearCookies();

@@ -125,8 +125,11 @@ const describe = async page => `${page.url()} showed:\n${await page.locator('bod
 async function play(scenario) {
     await scenario(process.argv.slice(2).map(Number))
         .catch(async error => complaints.push(error.stack, ...await Promise.all(pages.map(describe))));
-    for (const cleanUp of cleanUps.reverse()) await cleanUp();
+    // Before the clean-up too, which may hang.
+    const early = complaints.length;
     complaints.forEach(complaint => console.error(complaint));
+    for (const cleanUp of cleanUps.reverse()) await cleanUp();
+    complaints.slice(early).forEach(complaint => console.error(complaint));
     process.exit(complaints.length === 0 ? 0 : 1);
 }
 

@@ -26,6 +26,7 @@ public sealed class BrowserTests
     [BrowserFact]
     public Task Every_service_decides_alike_about_groups() => PlayAsync("groups", ports: 17);
 
+    // Each step has its own timeout, which names it. The sum is long on a busy machine: one scenario waits a minute for tokens to age.
     private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
         "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
         environment: new Dictionary<string, string>
@@ -33,7 +34,7 @@ public sealed class BrowserTests
             ["BROKER_HOME"] = Path.GetFullPath(Requirements.BrokerHome),
             ["KAFKA_HOME"] = Requirements.NoKafkaTools is null ? Requirements.KafkaHome! : "",
         },
-        workingDirectory: Requirements.RepositoryRoot)).Succeeded();
+        workingDirectory: Requirements.RepositoryRoot, minutesMax: 6)).Succeeded();
 }
 
 internal sealed class BrowserFactAttribute : FactAttribute
