@@ -3,6 +3,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Damage;
+using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
@@ -35,6 +36,8 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     internal RunRecord Run { get; } = new(store);
 
     internal SpareBudget Spares => LazyInitializer.EnsureInitialized(ref _spares, () => new(Reserve));
+
+    internal SegmentRemover Remover { get; } = new(store);
 
     internal DamageReports Damaged { get; } = new();
 

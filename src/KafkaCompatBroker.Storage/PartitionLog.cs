@@ -414,7 +414,7 @@ public sealed class PartitionLog : IDisposable
 
         if (_trimmer.Deletions.AnyDue(nowMs))
         {
-            _log.Flusher.Exclusive(() => _trimmer.Deletions.Run(nowMs));
+            _log.Flusher.Exclusive(() => _trimmer.Deletions.Run(Environment.Remover, nowMs));
         }
 
         _recoveryStates.Tick(nowMs);

@@ -6,7 +6,9 @@ namespace KafkaCompatBroker.Storage.Tests;
 public sealed class LargeDeletionTests : IDisposable
 {
     private const int BatchBytes = 1_000_000;
-    private const int BatchesOfSegment = (DelayedDeletions.LargeSegmentBytes / BatchBytes) + 2;
+    private const int BatchesOfSegment = (SegmentRemover.LargeSegmentBytes / BatchBytes) + 2;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly TestDirectory _home = new();
     private readonly FaultyFileStore _files;
@@ -28,16 +30,16 @@ public sealed class LargeDeletionTests : IDisposable
     private int Pending => Directory.GetFiles(_test.LogPath, "*.log.deleted").Length;
 
     [Fact]
-    public void A_deletion_that_waits_for_the_device_does_not_hold_up_the_next()
+    public void A_device_that_frees_blocks_slowly_holds_up_neither_the_log_nor_the_next_deletion()
     {
         Assert.Equal(2, Pending);
-        int calls = 0;
-        _files.BeforeChange = () =>
-            Assert.True(Interlocked.Increment(ref calls) > 1 || SpinWait.SpinUntil(() => Pending == 1, TimeSpan.FromMinutes(1)));
+        Barrier allWaiting = new(3);
+        _files.HoldBlocks = path => File.Exists(path) ? new SlowClose(allWaiting) : null;
 
         Tick();
 
         Assert.Equal(0, Pending);
+        Assert.True(allWaiting.SignalAndWait(Patience));
     }
 
     [Fact]
@@ -52,6 +54,16 @@ public sealed class LargeDeletionTests : IDisposable
         Assert.Equal(0, Pending);
     }
 
+    [Fact]
+    public void A_file_that_somebody_else_has_deleted_is_no_failure()
+    {
+        File.Delete(Directory.GetFiles(_test.LogPath, "*.log.deleted")[0]);
+
+        Tick();
+
+        Assert.Equal(0, Pending);
+    }
+
     public void Dispose()
     {
         _test.Dispose();
@@ -59,4 +71,9 @@ public sealed class LargeDeletionTests : IDisposable
     }
 
     private void Tick() => _test.Log.Tick(TestLog.NowMs + _test.Log.Config.FileDeleteDelayMs, idleMs: long.MaxValue);
+
+    private sealed class SlowClose(Barrier allWaiting) : IDisposable
+    {
+        public void Dispose() => allWaiting.SignalAndWait(Patience);
+    }
 }

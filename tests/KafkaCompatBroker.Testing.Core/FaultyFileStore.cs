@@ -40,6 +40,9 @@ public sealed class FaultyFileStore(string root) : IFileStore
     /// <summary>Called after a file is renamed and before the call returns.</summary>
     public Action<string>? AfterRename { get; set; }
 
+    /// <summary>Takes the place of <see cref="TryHoldBlocks"/>.</summary>
+    public Func<string, IDisposable?>? HoldBlocks { get; set; }
+
     /// <summary>Reports the size and usage of the volume in place of the real values.</summary>
     public Func<DiskSpace>? MeasureSpace { get; init; }
 
@@ -161,6 +164,8 @@ public sealed class FaultyFileStore(string root) : IFileStore
         BeforeChange?.Invoke();
         return _inner.TryPreallocate(path, bytes);
     }
+
+    public IDisposable? TryHoldBlocks(string path) => (HoldBlocks ?? _inner.TryHoldBlocks)(path);
 
     public ISegmentFile OpenSegment(string path)
     {

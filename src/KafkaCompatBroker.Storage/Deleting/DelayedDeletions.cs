@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Segments;
@@ -10,11 +9,6 @@ namespace KafkaCompatBroker.Storage.Deleting;
 /// </summary>
 internal sealed class DelayedDeletions
 {
-    public const int LargeSegmentBytes = 16 * 1024 * 1024;
-
-    // As many as Kafka's background threads.
-    private const int ThreadsMax = 10;
-
     private readonly Lock _lock = new();
     private readonly List<(long DueMs, Segment Segment)> _waiting = [];
 
@@ -73,7 +67,7 @@ internal sealed class DelayedDeletions
     }
 
     /// <summary>Deletes the files that are due. Those that cannot be deleted for lack of space stay scheduled.</summary>
-    public void Run(long nowMs)
+    public void Run(SegmentRemover remover, long nowMs)
     {
         (long DueMs, Segment Segment)[] due;
         lock (_lock)
@@ -81,8 +75,14 @@ internal sealed class DelayedDeletions
             due = [.. _waiting.Where(waiting => waiting.DueMs <= nowMs)];
         }
 
-        if (due.Count(static deletion => deletion.Segment.SizeBytes >= LargeSegmentBytes) > 1) DeleteSideBySide(due);
-        else Array.ForEach(due, Delete);
+        foreach ((long DueMs, Segment Segment) deletion in due)
+        {
+            remover.Delete(deletion.Segment);
+            lock (_lock)
+            {
+                _waiting.Remove(deletion);
+            }
+        }
     }
 
     /// <summary>Closes the files that are still pending, so that their space is freed when they are deleted later.</summary>
@@ -92,29 +92,6 @@ internal sealed class DelayedDeletions
         {
             _waiting.ForEach(waiting => waiting.Segment.Dispose());
         }
-    }
-
-    // To free the blocks of a large file takes many requests, each of which waits behind the writes of a busy device. One deletion at a
-    // time would fall behind a quick log until the disk is full.
-    private void DeleteSideBySide((long DueMs, Segment Segment)[] due)
-    {
-        // Segments that compaction has replaced in turn share the names of their files.
-        Task[] deletions =
-        [
-            .. due.GroupBy(static deletion => deletion.Segment.BaseOffset).Select(same => new Task(() => Array.ForEach([.. same], Delete))),
-        ];
-        using (DiskThreads threads = new("delete segments", ThreadsMax))
-        {
-            foreach (Task deletion in deletions) threads.Start(() => deletion.RunSynchronously(TaskScheduler.Default));
-        }
-
-        Task.WhenAll(deletions).GetAwaiter().GetResult();
-    }
-
-    private void Delete((long DueMs, Segment Segment) deletion)
-    {
-        deletion.Segment.DeleteFiles();
-        lock (_lock) _waiting.Remove(deletion);
     }
 
     // A longer name may need a block that a full disk does not have, just when the deletion would free space.

@@ -81,6 +81,9 @@ public interface IFileStore
     /// <summary>Creates an empty file with the blocks for so many bytes. False, and there is no file, if that is not possible.</summary>
     bool TryPreallocate(string path, int bytes) => false;
 
+    /// <summary>Keeps the blocks of a file, also after its deletion, until the result is disposed. Null if that is not possible.</summary>
+    IDisposable? TryHoldBlocks(string path) => null;
+
     /// <summary>Opens a segment's data file, creating it empty when absent.</summary>
     ISegmentFile OpenSegment(string path);
 }

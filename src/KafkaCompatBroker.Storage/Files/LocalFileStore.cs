@@ -183,6 +183,23 @@ public sealed class LocalFileStore(string root) : IFileStore
         return false;
     });
 
+    public IDisposable? TryHoldBlocks(string path)
+    {
+        try
+        {
+            // A network file system gives an open file another name instead of deleting it.
+            SafeFileHandle file = SharedFile.OpenRead(path);
+            if (NativeMapping.IsOnLocalFileSystem(file)) return file;
+            file.Dispose();
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            // The deletion needs no descriptor, and reports a failed disk itself.
+        }
+
+        return null;
+    }
+
     public ISegmentFile OpenSegment(string path) =>
         Run($"open {path}", () => new SegmentFile(path, OpenSegments, Mappings) { IsDiskFull = IsDiskFull });
 

@@ -26,7 +26,9 @@ internal static unsafe partial class NativeMapping
         OperatingSystem.IsLinux() && Environment.Is64BitProcess && CanPopulate(Read) && !CanPopulate(NoAccess);
 
     /// <summary>Whether the file is on a file system whose mappings are safe to use.</summary>
-    public static bool IsSafeFor(SafeFileHandle file) => IsSupported && LocalFileSystems.Contains(FileSystemTypeOf(file));
+    public static bool IsSafeFor(SafeFileHandle file) => IsSupported && IsOnLocalFileSystem(file);
+
+    public static bool IsOnLocalFileSystem(SafeFileHandle file) => LocalFileSystems.Contains(FileSystemTypeOf(file));
 
     /// <summary>0 where it is not known.</summary>
     public static uint FileSystemTypeOf(SafeFileHandle file)
