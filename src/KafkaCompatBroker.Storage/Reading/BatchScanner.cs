@@ -107,10 +107,8 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     /// <param name="isKnown">Gets the position and the size of the batch.</param>
     public bool TrySkip(Func<int, int, bool> isKnown)
     {
-        if (!_bytes.TryPeek(Position, out BatchHeader header, out int epoch) || !isKnown(Position, header.SizeInBytes)) return false;
-
-        int end = Position + header.SizeInBytes;
-        if (!AreOffsetsPossible(header, NextOffset) || !IsEpochInOrder(header, epoch, end) || OverlapsNextBatch(header, end)) return false;
+        if (!TryPeekInOrder(Position, out BatchHeader header, out int epoch) || !isKnown(Position, header.SizeInBytes)) return false;
+        if (OverlapsNextBatch(header, Position + header.SizeInBytes)) return false;
 
         Pass(header.BaseOffset, header.LastOffset + 1, epoch, header.SizeInBytes);
         return true;
@@ -191,12 +189,15 @@ internal sealed class BatchScanner(SegmentBytesReader read, int length, long nex
     private bool TryReadIntact(int position, out RecordBatchView batch)
     {
         batch = default;
-        return _bytes.TryPeek(position, out BatchHeader header, out int epoch)
-            && AreOffsetsPossible(header, NextOffset)
-            && IsEpochInOrder(header, epoch, position + header.SizeInBytes)
+        return TryPeekInOrder(position, out BatchHeader header, out _)
             && _bytes.TryReadIntact(position, header.SizeInBytes, out batch)
             && !OverlapsNextBatch(header, position + header.SizeInBytes);
     }
+
+    private bool TryPeekInOrder(int position, out BatchHeader header, out int epoch)
+        => _bytes.TryPeek(position, out header, out epoch)
+            && AreOffsetsPossible(header, NextOffset)
+            && IsEpochInOrder(header, epoch, position + header.SizeInBytes);
 
     // A batch that follows its predecessor without a gap is right even where the next segment begins too early.
     private bool AreOffsetsPossible(in BatchHeader header, long lowest)
