@@ -16,7 +16,8 @@ function startProxy(port, target) {
         const address = target + request.url.replace('/ops/kafka/', '/console/');
         request.pipe(http.request(address, { method: request.method, headers }, answer => {
             passed.push(request.url, ...answer.rawHeaders);
-            answer.on('data', bytes => passed.push(String(bytes))).pipe(response.writeHead(answer.statusCode, answer.headers));
+            answer.on('data', bytes => passed.push(String(bytes))).on('error', () => response.destroy());
+            answer.pipe(response.writeHead(answer.statusCode, answer.headers));
         }).on('error', () => response.destroy()));
     }).listen(port, '127.0.0.1');
     return passed;

@@ -56,7 +56,7 @@ async function startBroker([port, controllerPort, httpPort], properties = {}) {
         pid: broker.pid,
         log: () => log,
         client: options => new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING, ...patience, ...options }),
-        tool: (...words) => execFileSync(executable, [...words, '--bootstrap-server', `127.0.0.1:${port}`]),
+        tool: (...words) => execFileSync(executable, [...words, '--bootstrap-server', `127.0.0.1:${port}`], { timeout: deadlineMs }),
     };
 }
 
