@@ -1,45 +1,98 @@
 using KafkaCompatBroker.Storage.Deleting;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Segments;
+using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
 public sealed class LargeDeletionTests : IDisposable
 {
+    private const long VolumeBytes = 50_000_000;
     private const int BatchBytes = 1_000_000;
     private const int BatchesOfSegment = (SegmentRemover.LargeSegmentBytes / BatchBytes) + 2;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly TestDirectory _home = new();
     private readonly FaultyFileStore _files;
     private readonly TestLog _test;
+    private readonly ManualResetEventSlim _deviceResponds = new();
+    private readonly Segment _first;
+    private long _freeBytes = VolumeBytes;
+    private int _closesAfterDeletion;
 
     public LargeDeletionTests()
     {
-        _files = new(_home.Path);
+        _files = new(_home.Path)
+        {
+            MeasureSpace = () => new(VolumeBytes, _freeBytes),
+            HoldBlocks = path => new SlowClose(this, path),
+        };
         LogConfig config = TestLog.Config() with { SegmentBytes = BatchesOfSegment * BatchBytes, RetentionBytes = 1 };
         _test = TestLog.Open(_home.Path, config, _ => _files);
         for (int count = 0; count <= 2 * BatchesOfSegment; count++) _test.Append(Batches.Sized(BatchBytes - 100));
         _test.Log.UpdateHighWatermark(_test.Log.LogEndOffset);
         _test.WaitForLane();
+        _first = _test.Log.Segments.First;
         _test.Log.MoveStartByRetention(TestLog.NowMs);
         _test.Log.DeleteSegments(_test.Log.LogStartOffset, TestLog.NowMs);
         _test.WaitForLane();
     }
 
+    private SegmentRemover Remover => _test.Log.Environment.Remover;
+
     private int Pending => Directory.GetFiles(_test.LogPath, "*.log.deleted").Length;
 
     [Fact]
-    public void A_device_that_frees_blocks_slowly_holds_up_neither_the_log_nor_the_next_deletion()
+    public async Task A_device_that_frees_blocks_slowly_holds_up_neither_the_log_nor_the_next_deletion()
     {
         Assert.Equal(2, Pending);
-        Barrier allWaiting = new(3);
-        _files.HoldBlocks = path => File.Exists(path) ? new SlowClose(allWaiting) : null;
 
         Tick();
 
         Assert.Equal(0, Pending);
-        Assert.True(allWaiting.SignalAndWait(Patience));
+        Assert.True(Remover.HeldBytes > _first.SizeBytes);
+        await UntilAsync(() => _closesAfterDeletion == 2);
+    }
+
+    [Fact]
+    public async Task The_held_files_are_limited_and_each_is_given_back()
+    {
+        for (int round = 1; round <= 2; round++)
+        {
+            _deviceResponds.Reset();
+            for (int count = 0; count <= SegmentRemover.HeldFilesMax; count++) Remover.Delete(_first);
+
+            _deviceResponds.Set();
+            await UntilAsync(() => Remover.HeldBytes == 0);
+            Assert.Equal(round * SegmentRemover.HeldFilesMax, _closesAfterDeletion);
+        }
+    }
+
+    [Fact]
+    public async Task Kept_records_do_not_go_for_space_that_is_being_freed()
+    {
+        _test.Log.TruncateTo(_test.Log.LogEndOffset - 1, TestLog.NowMs);
+        KeptLogs kept = _test.Log.Environment.Kept!;
+        _freeBytes = 0;
+
+        Tick();
+        kept.Tick(TestLog.NowMs);
+        Assert.Single(kept.Strays);
+
+        _deviceResponds.Set();
+        await UntilAsync(() => Remover.HeldBytes == 0);
+        kept.Tick(TestLog.NowMs);
+        Assert.Empty(kept.Strays);
+    }
+
+    [MappingFact]
+    public void A_local_file_system_keeps_a_deleted_file_for_its_holder()
+    {
+        using IDisposable? held = new LocalFileStore(_home.Path).TryHoldBlocks(_first.PathOf(SegmentName.LogSuffix));
+
+        Tick();
+
+        Assert.Equal(_first.SizeBytes, RandomAccess.GetLength(Assert.IsType<SafeFileHandle>(held)));
     }
 
     [Fact]
@@ -47,6 +100,7 @@ public sealed class LargeDeletionTests : IDisposable
     {
         _files.BeforeChange = () => throw new DiskFullException(_home.Path);
         Assert.Throws<DiskFullException>(Tick);
+        Assert.Equal(_first.SizeBytes, Remover.HeldBytes);
 
         _files.BeforeChange = null;
         Tick();
@@ -57,6 +111,7 @@ public sealed class LargeDeletionTests : IDisposable
     [Fact]
     public void A_file_that_somebody_else_has_deleted_is_no_failure()
     {
+        _files.HoldBlocks = null;
         File.Delete(Directory.GetFiles(_test.LogPath, "*.log.deleted")[0]);
 
         Tick();
@@ -66,14 +121,19 @@ public sealed class LargeDeletionTests : IDisposable
 
     public void Dispose()
     {
+        _deviceResponds.Set();
         _test.Dispose();
         _home.Dispose();
     }
 
     private void Tick() => _test.Log.Tick(TestLog.NowMs + _test.Log.Config.FileDeleteDelayMs, idleMs: long.MaxValue);
 
-    private sealed class SlowClose(Barrier allWaiting) : IDisposable
+    private sealed class SlowClose(LargeDeletionTests test, string path) : IDisposable
     {
-        public void Dispose() => allWaiting.SignalAndWait(Patience);
+        public void Dispose()
+        {
+            if (!File.Exists(path)) Interlocked.Increment(ref test._closesAfterDeletion);
+            test._deviceResponds.Wait(TimeSpan.FromMinutes(1));
+        }
     }
 }

@@ -13,12 +13,16 @@ internal sealed class SegmentRemover(IFileStore store)
 {
     public const int LargeSegmentBytes = 16 * 1024 * 1024;
 
-    // The limit on descriptors. Beyond it the caller waits for the device.
-    private const int HeldFilesMax = 64;
+    /// <summary>The limit on descriptors. Beyond it the caller waits for the device.</summary>
+    public const int HeldFilesMax = 32;
 
     // As many as Kafka's background threads. They end with their work, so nothing has to stop them.
     private readonly DiskThreads _threads = new("delete segments", threadsMax: 10, idleMsMax: 0);
     private int _heldFiles;
+    private long _heldBytes;
+
+    /// <summary>The size of the deleted files whose blocks may not be free yet.</summary>
+    public long HeldBytes => Volatile.Read(ref _heldBytes);
 
     public void Delete(Segment segment)
     {
@@ -30,17 +34,19 @@ internal sealed class SegmentRemover(IFileStore store)
         }
         finally
         {
-            if (file is not null) CloseSoon(file);
+            if (file is not null) CloseSoon(file, segment.SizeBytes);
         }
     }
 
-    private void CloseSoon(IDisposable file)
+    private void CloseSoon(IDisposable file, int bytes)
     {
         Interlocked.Increment(ref _heldFiles);
+        Interlocked.Add(ref _heldBytes, bytes);
         _threads.Start(() =>
         {
             file.Dispose();
             Interlocked.Decrement(ref _heldFiles);
+            Interlocked.Add(ref _heldBytes, -bytes);
         });
     }
 }

@@ -192,7 +192,8 @@ public sealed class KeptLogs
         lock (_lock) entries = [.. _oldestFirst];
         if (entries.Length == 0) return;
 
-        Free(_environment.Reserve.MissingBytes(0));
+        // Nothing goes for space that deleted segments are about to free.
+        Free(_environment.Reserve.MissingBytes(-_environment.Remover.HeldBytes));
         if (Math.Abs(nowMs - _checkedMs) < CheckMs) return;
 
         _checkedMs = nowMs;
