@@ -102,16 +102,14 @@ public sealed class DeletedTopicTests : IDisposable
     }
 
     [Fact]
-    public async Task A_full_disk_does_not_stop_the_deletion()
+    public void A_full_disk_does_not_stop_the_deletion()
     {
         _disk.IsFull = true;
         _store.Delete(Name, Describe());
         _disk.IsFull = false;
 
         // The rename waits for a flush that is still running.
-        TaskCompletionSource renamed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _store.Directories[0].Environment.Lane.Post(renamed.SetResult);
-        await renamed.Task;
+        TestLog.WaitForLane(_store);
         _store.Tick(TestLog.NowMs + Config.FileDeleteDelayMs + 1_000);
 
         Assert.Empty(Directory.GetDirectories(_home.Path, "t-*"));

@@ -93,11 +93,13 @@ internal sealed class TestLog : IDisposable
         return rename.Wait(TimeSpan.FromSeconds(10)) && !rename.Result;
     }
 
+    public void WaitForLane() => WaitForLane(Store);
+
     /// <summary>Waits for the background work that was posted so far.</summary>
-    public void WaitForLane()
+    public static void WaitForLane(LogStore store)
     {
         using var done = new ManualResetEventSlim();
-        Store.Directories[0].Environment.Lane.Post(done.Set);
+        store.Directories[0].Environment.Lane.Post(done.Set);
         done.Wait();
     }
 
