@@ -192,7 +192,7 @@ public sealed class KeptLogs
         lock (_lock) entries = [.. _oldestFirst];
         if (entries.Length == 0) return;
 
-        // Nothing goes for space that deleted segments are about to free.
+        // The space of deleted segments counts as free already, so that no kept records are deleted to gain it.
         Free(_environment.Reserve.MissingBytes(-_environment.Remover.HeldBytes));
         if (Math.Abs(nowMs - _checkedMs) < CheckMs) return;
 

@@ -26,7 +26,7 @@ public sealed class BrowserTests
     [BrowserFact]
     public Task Every_service_decides_alike_about_groups() => PlayAsync("groups", ports: 17);
 
-    // A busy machine stretches a scenario twice over: the console also slows down requests before the log-in by the time they took.
+    // The timeout is long because the sign-on waits a minute for tokens to expire, and a busy machine slows every other step.
     private static async Task PlayAsync(string scenario, int ports) => (await CommandResult.RunAsync(
         "bash", ["tests/console/run", scenario, .. Enumerable.Range(0, ports).Select(static _ => $"{Ports.Next()}")],
         environment: new Dictionary<string, string>
