@@ -31,8 +31,8 @@ internal static class RolledBackMetadata
         bool isDeclared = evidence == RollbackEvidence.Declared;
         if (isDeclared)
         {
-            CopiedLogNote note = new(image.Offset, (long)context.NewTopicId().High | 1);
-            yield return OwnNotes.Record(CopiedLogNote.Name, note.ToString());
+            RestoredMetadataNote note = new(image.Offset, (long)context.NewTopicId().High | 1);
+            yield return OwnNotes.Record(RestoredMetadataNote.Name, note.ToString());
         }
 
         foreach (TopicImage topic in image.TopicsByName.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal))
@@ -67,10 +67,10 @@ internal static class RolledBackMetadata
     }
 
     /// <summary>Whether an operator has declared a rollback whose elections are not all over.</summary>
-    public static bool IsDeclared(MetadataImage image) => CopiedLogNote.Of(image) is not null;
+    public static bool IsDeclared(MetadataImage image) => RestoredMetadataNote.Of(image) is not null;
 
     /// <summary>Removes the note of a declared rollback once every partition has had its election.</summary>
     public static IReadOnlyList<IMessage> EndDeclaration(MetadataImage image) =>
         IsDeclared(image) && !image.TopicsById.Values.Any(static topic => topic.Partitions.Any(static each => each.IsLastLeaderUnknown))
-            ? [OwnNotes.Record(CopiedLogNote.Name, null)] : [];
+            ? [OwnNotes.Record(RestoredMetadataNote.Name, null)] : [];
 }

@@ -14,10 +14,10 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
     private static readonly BeanType Fetchers = new("kafka.server", "ReplicaFetcherManager");
     private static readonly (string, string) OfReplicas = ("clientId", "Replica");
 
-    private static readonly MetricRow<WatchedCopy>[] OfCopies =
+    private static readonly MetricRow<WatchedFollower>[] OfFollowers =
     [
         new(new BeanType("kafka.server", "FetcherLagMetrics").Gauge("ConsumerLag", "Committed records that a follower lacks, if any."),
-            static replica => replica.Copy.Lag),
+            static replica => replica.Follower.Lag),
     ];
 
     private readonly RecentRates _rates = new(time);
@@ -35,30 +35,30 @@ internal sealed class FetchMetrics(FetchSessions sessions, TimerQueue timers, Re
         writer.Add(waiting, timers.CountOf<WaitingProduce>(), ("delayedOperation", "Produce"));
         writer.Add(waiting, timers.CountOf<WaitingDeletion>(), ("delayedOperation", "DeleteRecords"));
 
-        List<WatchedCopy> behind = [];
+        List<WatchedFollower> behind = [];
         Dictionary<ReplicaFetcher, double> rates = [];
-        foreach ((FollowerCopy copy, ReplicaFetcher lane) in fetchers.Followed())
+        foreach ((LocalFollower follower, ReplicaFetcher lane) in fetchers.Followed())
         {
-            if (copy.Lag > 0) behind.Add(new(copy));
-            if (!rates.ContainsKey(lane)) rates[lane] = _rates.PerSecond($"{copy.LeaderId} {lane.GetHashCode()}", lane.FetchCount);
+            if (follower.Lag > 0) behind.Add(new(follower));
+            if (!rates.ContainsKey(lane)) rates[lane] = _rates.PerSecond($"{follower.LeaderId} {lane.GetHashCode()}", lane.FetchCount);
         }
 
         writer.Add(
             Fetchers.Gauge("MaxLag", "Most committed records that a follower here lacks."),
-            behind.Count > 0 ? behind.Max(static replica => replica.Copy.Lag) : 0, OfReplicas);
+            behind.Count > 0 ? behind.Max(static replica => replica.Follower.Lag) : 0, OfReplicas);
         writer.Add(
             Fetchers.Gauge("MinFetchRate", "Fetches a second of the slowest fetcher."), rates.Values.DefaultIfEmpty().Min(), OfReplicas);
         writer.Add(
-            OfCopies,
-            [.. behind.Where(replica => writer.Config.Topics.Admits(replica.Copy.Topic))
-                .OrderBy(static replica => replica.Copy.Topic, StringComparer.Ordinal)]);
+            OfFollowers,
+            [.. behind.Where(replica => writer.Config.Topics.Admits(replica.Follower.Topic))
+                .OrderBy(static replica => replica.Follower.Topic, StringComparer.Ordinal)]);
         return ValueTask.CompletedTask;
     }
 
-    private sealed record WatchedCopy(FollowerCopy Copy) : IMetricSubject<WatchedCopy>
+    private sealed record WatchedFollower(LocalFollower Follower) : IMetricSubject<WatchedFollower>
     {
-        public void Label(MetricsWriter writer, bool isFolded) => writer.LabelPartition(Copy.Topic, Copy.Id.Partition, isFolded);
+        public void Label(MetricsWriter writer, bool isFolded) => writer.LabelPartition(Follower.Topic, Follower.Id.Partition, isFolded);
 
-        public bool FoldsWith(WatchedCopy other) => other.Copy.Topic == Copy.Topic;
+        public bool FoldsWith(WatchedFollower other) => other.Follower.Topic == Follower.Topic;
     }
 }

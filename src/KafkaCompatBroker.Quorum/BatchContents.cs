@@ -34,7 +34,7 @@ internal sealed record BatchContents(
     public static BatchContents Decode(RecordBatchView batch)
     {
         var records = new List<IMessage>(batch.IsControl ? 0 : Math.Clamp(batch.RecordCount, 0, batch.SizeInBytes));
-        var values = new ValueCopies(batch.SizeInBytes);
+        var values = new ValueArrays(batch.SizeInBytes);
         short? kraftVersion = null;
         (long, VoterSet)? voters = null;
         SnapshotHeaderRecord? header = null;
@@ -76,7 +76,7 @@ internal sealed record BatchContents(
     }
 
     /// <summary>Copies the values of a batch into a few shared arrays, to avoid an allocation for each record.</summary>
-    private struct ValueCopies(int expectedBytes)
+    private struct ValueArrays(int expectedBytes)
     {
         private byte[] _room = [];
         private int _used;

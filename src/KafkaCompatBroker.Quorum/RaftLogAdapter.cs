@@ -112,7 +112,7 @@ internal sealed class RaftLogAdapter(
     /// <summary>Copies the log before a truncation below <see cref="CommittedOffset"/>; returns where to.</summary>
     public string KeepCopy(long endOffset)
     {
-        string path = MetadataLogCopy.Keep(log, NowMs);
+        string path = ReplacedMetadataLog.Keep(log, NowMs);
         lastRun.Set(endOffset);
         return path;
     }

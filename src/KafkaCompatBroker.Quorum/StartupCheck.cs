@@ -82,7 +82,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     // be gone by now, and its log may be needed to elect another.
     private void StartOver(long nowMs)
     {
-        QuorumLog.CommittedReplaced(logger, MetadataLogCopy.MoveAll(directory.Store, _logPath, nowMs));
+        QuorumLog.CommittedReplaced(logger, ReplacedMetadataLog.MoveAll(directory.Store, _logPath, nowMs));
         Synced.Set(default, isOnlyVoter: false);
     }
 

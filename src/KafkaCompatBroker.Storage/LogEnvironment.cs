@@ -39,7 +39,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
 
     internal DamageReports Damaged { get; } = new();
 
-    internal CopyBudget Copies { get; set; } = CopyBudget.OfProcess;
+    internal HeapReadBudget HeapReads { get; set; } = HeapReadBudget.OfProcess;
 
     /// <summary>Null outside a log store.</summary>
     internal KeptLogs? Kept { get; set; }

@@ -39,7 +39,7 @@ public sealed class PartitionLog : IDisposable
         _log = new LogState(environment, topicPartition, directory, config, loaded, () => _trimmer!.DeleteUnsyncedBelowStart());
         var missing = new MissingBatches(_log);
         foreach ((long baseOffset, long offset) in Verdict.Missing) missing.NoteMissingFrom(baseOffset, offset);
-        _reader = new LogReader(_log.Segments, missing, _log.Environment.Copies);
+        _reader = new LogReader(_log.Segments, missing, _log.Environment.HeapReads);
         Producers = new LogProducers(_log);
         _appender = new LogAppender(_log);
         _trimmer = new LogTrimmer(_log, _appender);

@@ -86,7 +86,7 @@ public sealed class RolledBackElectionTests
         _cluster.ReportLog(3, lastEpoch: 0, end: 100);
         ExpireSession(nowMs: 0);
         Assert.Equal(3, _cluster.Partition.Leader);
-        Assert.Null(CopiedLogNote.Of(_cluster.Fixture.Image));
+        Assert.Null(RestoredMetadataNote.Of(_cluster.Fixture.Image));
     }
 
     [Fact]

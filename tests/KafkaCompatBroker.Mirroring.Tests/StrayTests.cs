@@ -15,7 +15,7 @@ public sealed class StrayTests
     [Fact]
     public void A_higher_epoch_wins_over_a_longer_log_which_is_named_and_never_read()
     {
-        StrayCopy longer = Copy(1, 0, 5, epoch: 3);
+        StrayReplica longer = Copy(1, 0, 5, epoch: 3);
         StrayPartition log = new([longer, Copy(2, 0, 3, epoch: 4), Copy(3, 0, 2, epoch: 4)], []);
 
         Assert.Equal("2:0 2:1 2:2", ReadAll(log));
@@ -25,8 +25,8 @@ public sealed class StrayTests
     [Fact]
     public void Older_records_come_from_copies_of_the_same_epoch_that_reach_the_log()
     {
-        StrayCopy otherEpoch = Copy(4, 0, 6, epoch: 1);
-        StrayCopy apart = Copy(5, 0, 1);
+        StrayReplica otherEpoch = Copy(4, 0, 6, epoch: 1);
+        StrayReplica apart = Copy(5, 0, 1);
         StrayPartition log = new([Copy(1, 5, 7), Copy(2, 2, 4), Copy(3, 4, 6), otherEpoch, apart], []);
 
         Assert.Equal("2:2 2:3 3:4 3:5 1:6", ReadAll(log));
@@ -54,7 +54,7 @@ public sealed class StrayTests
         StrayPartition log = new([Copy(1, 0, 4), Copy(2, 0, 4)], []);
 
         StrayRead read =
-            log.Read(0, static (copy, _) => copy.Broker == 1 ? new() { DamageEnd = 1 } : new() { Failure = "down" }, _ => true);
+            log.Read(0, static (stray, _) => stray.Broker == 1 ? new() { DamageEnd = 1 } : new() { Failure = "down" }, _ => true);
 
         Assert.Equal("down", read.Failure);
     }
@@ -75,7 +75,7 @@ public sealed class StrayTests
     [Fact]
     public void Topic_ids_and_truncated_ends_are_kept_apart()
     {
-        StrayCopy end = Copy(1, 3, 9) with { Id = "end", IsTruncatedEnd = true };
+        StrayReplica end = Copy(1, 3, 9) with { Id = "end", IsTruncatedEnd = true };
         StrayTopic[] one = StrayTopic.Group([end, Copy(1, 0, 4), Copy(2, 0, 4)]);
         StrayTopic[] two = StrayTopic.Group([Copy(1, 0, 4), Copy(2, 0, 4) with { TopicId = new(2, 2) }]);
 
@@ -83,14 +83,14 @@ public sealed class StrayTests
         Assert.Equal(2, StrayTopic.ChooseWithoutId(one)!.ReplicationFactor);
         Assert.Null(StrayTopic.ChooseWithoutId(two));
         Assert.Null(StrayTopic.ChooseWithoutId(one[1..]));
-        Assert.Equal([end], Assert.Single(StrayTopic.WithId(one, "end")).Copies);
-        Assert.Equal(2, Assert.Single(Assert.Single(StrayTopic.WithId(one, "of-2")).Copies).Broker);
+        Assert.Equal([end], Assert.Single(StrayTopic.WithId(one, "end")).Strays);
+        Assert.Equal(2, Assert.Single(Assert.Single(StrayTopic.WithId(one, "of-2")).Strays).Broker);
     }
 
     [Fact]
     public void A_partition_without_a_readable_copy_is_a_problem_unless_one_directory_was_chosen()
     {
-        StrayCopy third = Copy(3, 0, 4) with { Name = new("orders", 2) };
+        StrayReplica third = Copy(3, 0, 4) with { Name = new("orders", 2) };
         StrayTopic whole = new([Copy(1, 0, 4) with { Failure = "unreadable" }, third], IsOneDirectory: false);
         StrayTopic single = new([third], IsOneDirectory: true);
 
@@ -148,12 +148,12 @@ public sealed class StrayTests
         static byte[] From(byte[][] batches, long offset) => Array.Find(batches, bytes => View(bytes).LastOffset >= offset) ?? [];
     }
 
-    private static StrayCopy Copy(int broker, long start, long end, int epoch = 2) =>
+    private static StrayReplica Copy(int broker, long start, long end, int epoch = 2) =>
         new(broker, $"of-{broker}", new("orders", 0), TopicId, new(start, end), epoch) { Bytes = end - start };
 
     /// <summary>Each batch has one record, whose value is BROKER:OFFSET. The damaged ones are given in that form.</summary>
-    private static StrayFetch Fetch(string damaged) => (copy, offset) => damaged.Split(' ').Contains($"{copy.Broker}:{offset}")
-        ? new() { DamageEnd = offset + 1 } : new(Batch(offset, offset, $"{copy.Broker}:"));
+    private static StrayFetch Fetch(string damaged) => (stray, offset) => damaged.Split(' ').Contains($"{stray.Broker}:{offset}")
+        ? new() { DamageEnd = offset + 1 } : new(Batch(offset, offset, $"{stray.Broker}:"));
 
     private static string ReadAll(StrayPartition log, string damaged = "", List<LogRange>? skipped = null)
     {

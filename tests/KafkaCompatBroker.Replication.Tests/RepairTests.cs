@@ -11,7 +11,7 @@ public sealed class RepairTests
     [Fact]
     public void Two_replicas_with_other_damage_together_deliver_the_range()
     {
-        RangeCopy copy = Copy();
+        RangeRepair copy = Copy();
         byte[] damaged = Batch(12);
         damaged[^1] ^= 1;
 
@@ -25,11 +25,11 @@ public sealed class RepairTests
     [Fact]
     public void A_gap_counts_as_a_copy_only_in_a_compacted_log()
     {
-        RangeCopy compacted = Copy(isCompacted: true);
+        RangeRepair compacted = Copy(isCompacted: true);
         Assert.Equal([12], Take(compacted, Batch(12), Batch(30)));
         Assert.True(compacted.IsDone);
 
-        RangeCopy plain = Copy();
+        RangeRepair plain = Copy();
         Assert.Empty(Take(plain, Batch(12), Batch(14)));
         plain.Take(new() { ErrorCode = ErrorCode.CorruptMessage, LogStartOffset = 20 });
         Assert.Equal((null, 0), (plain.Source, plain.Unavailable.Count));
@@ -45,7 +45,7 @@ public sealed class RepairTests
     [InlineData(ErrorCode.OffsetOutOfRange, long.MaxValue, 16)]
     public void Only_offsets_that_every_replica_is_known_to_lack_are_given_up(ErrorCode error, long toldOffset, long expectedEnd)
     {
-        RangeCopy copy = Copy();
+        RangeRepair copy = Copy();
         copy.Take(new() { ErrorCode = ErrorCode.CorruptMessage, LogStartOffset = 30 });
         copy.Take(new() { ErrorCode = error, LogStartOffset = toldOffset });
         Assert.Equal((10, expectedEnd), copy.GiveUp());
@@ -56,7 +56,7 @@ public sealed class RepairTests
     [InlineData(true)]
     public void Batches_behind_one_that_a_replica_serves_damaged_are_not_given_up(bool isCompacted)
     {
-        RangeCopy copy = Copy(isCompacted);
+        RangeRepair copy = Copy(isCompacted);
         byte[] damaged = Batch(10);
         damaged[^1] ^= 1;
         Assert.Empty(Take(copy, damaged, Batch(12)));
@@ -67,10 +67,10 @@ public sealed class RepairTests
     [Fact]
     public void A_replica_that_has_compacted_further_is_the_last_choice_and_no_proof()
     {
-        CompactedCopies copies = new(2 * Batch(10).Length);
+        CompactedSources copies = new(2 * Batch(10).Length);
         void Note(int brokerId, params long[] baseOffsets)
         {
-            RangeCopy trial = Copy(isCompacted: true);
+            RangeRepair trial = Copy(isCompacted: true);
             Take(trial, [.. baseOffsets.Select(offset => Batch(offset)), Batch(30)]);
             copies.Note(brokerId, trial);
         }
@@ -101,7 +101,7 @@ public sealed class RepairTests
     [InlineData(true)]
     public void Offsets_that_one_replica_has_lost_are_fetched_from_the_next(bool isCompacted)
     {
-        RangeCopy copy = Copy(isCompacted);
+        RangeRepair copy = Copy(isCompacted);
         Assert.Empty(Take(copy, LostBatch.Build(10, 15, Epoch), Batch(16)));
         Assert.Equal([10, 12, 14], Take(copy, Batch(10), Batch(12), Batch(14)));
     }
@@ -109,7 +109,7 @@ public sealed class RepairTests
     [Fact]
     public void Offsets_that_both_replicas_have_lost_do_not_stop_a_copy()
     {
-        RangeCopy copy = new(10, 16, new(0, 100, IsCompacted: true, static _ => Epoch) { HasLost = static (_, next) => next <= 14 }, [2]);
+        RangeRepair copy = new(10, 16, new(0, 100, IsCompacted: true, static _ => Epoch) { HasLost = static (_, next) => next <= 14 }, [2]);
 
         Assert.Equal([10, 12], Take(copy, LostBatch.Build(10, 11, Epoch), Batch(12), LostBatch.Build(14, 15, Epoch)));
     }
@@ -117,7 +117,7 @@ public sealed class RepairTests
     [Fact]
     public void Uncommitted_batches_of_another_leader_epoch_are_no_copy()
     {
-        RangeCopy copy = Copy();
+        RangeRepair copy = Copy();
         Assert.Empty(copy.Take(new() { HighWatermark = 10, Records = Batch(10, new() { PartitionLeaderEpoch = Epoch - 1 }) }));
         Assert.Single(copy.Take(new() { HighWatermark = 10, Records = Batch(10) }));
     }
@@ -140,7 +140,7 @@ public sealed class RepairTests
     [Fact]
     public void A_replica_that_does_not_respond_may_have_a_copy_and_one_that_is_behind_has_none()
     {
-        RangeCopy copy = Copy();
+        RangeRepair copy = Copy();
         copy.Take(new() { ErrorCode = ErrorCode.NetworkException });
         copy.Take(new() { HighWatermark = 10 });
         Assert.Null(copy.Source);
@@ -189,10 +189,10 @@ public sealed class RepairTests
         Assert.Equal(RepairAction.Repair, schedule.Decide(ledEpoch: 1, 2, 2, 20_000));
     }
 
-    private static RangeCopy Copy(bool isCompacted = false)
+    private static RangeRepair Copy(bool isCompacted = false)
         => new(10, 16, new(LogStartOffset: 0, HighWatermark: 100, isCompacted, _ => Epoch), sources: [2, 3]);
 
-    private static long[] Take(RangeCopy copy, params byte[][] batches)
+    private static long[] Take(RangeRepair copy, params byte[][] batches)
         => [.. copy.Take(new() { HighWatermark = 100, Records = batches.SelectMany(batch => batch).ToArray() }).Select(BaseOffset)];
 
     private static long BaseOffset(ReadOnlyMemory<byte> batch) => System.Buffers.Binary.BinaryPrimitives.ReadInt64BigEndian(batch.Span);

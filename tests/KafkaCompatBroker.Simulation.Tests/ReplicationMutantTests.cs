@@ -140,9 +140,9 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
         [
             new("gives_up_while_a_replica_is_away", "RepairSchedule.cs", "timeoutMs >= 0 && nowMs - startedMs >= timeoutMs",
                 "nowMs - startedMs >= timeoutMs"),
-            new("takes_a_damaged_replica_for_a_compacted_one", "RangeCopy.cs", "if (Offset > before)",
+            new("takes_a_damaged_replica_for_a_compacted_one", "RangeRepair.cs", "if (Offset > before)",
                 "if (response.ErrorCode == ErrorCode.CorruptMessage) _copiedTo = nextOffset; if (Offset > before)"),
-            new("gives_up_the_rest_of_a_range", "RangeCopy.cs", "Math.Min(_resumesAt, nextOffset)", "nextOffset"),
+            new("gives_up_the_rest_of_a_range", "RangeRepair.cs", "Math.Min(_resumesAt, nextOffset)", "nextOffset"),
         ]),
         .. Mutant.In("Storage",
         [

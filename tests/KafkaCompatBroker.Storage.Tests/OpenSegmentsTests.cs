@@ -62,7 +62,7 @@ public class OpenSegmentsTests
     {
         using var home = new TestDirectory();
         using LogStore store = Open(home, new OpenSegments(Most));
-        store.Directories[0].Environment.Copies = new CopyBudget(Most * valueBytes);
+        store.Directories[0].Environment.HeapReads = new HeapReadBudget(Most * valueBytes);
         PartitionLog[] logs = [.. Enumerable.Range(0, 20).Select(index => Log(store, index))];
         foreach (PartitionLog log in logs) Append(log, new string('a', valueBytes));
 

@@ -136,7 +136,7 @@ public sealed class DecisionTests
     [InlineData(60, 200, true)]
     [InlineData(60, 201, false)]
     public void Either_lag_makes_a_segment_due(long lagMs, long lagBytes, bool isDue) =>
-        Assert.Equal(isDue, new CopyPlan(lagMs, lagBytes).IsDue(maxTimestampMs: 50, newerBytes: 200, nowMs: 100));
+        Assert.Equal(isDue, new UploadPlan(lagMs, lagBytes).IsDue(maxTimestampMs: 50, newerBytes: 200, nowMs: 100));
 
     [Fact]
     public void A_checkpoint_is_used_only_if_it_is_whole_and_of_the_same_topic()

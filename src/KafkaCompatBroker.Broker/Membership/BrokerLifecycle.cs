@@ -147,7 +147,7 @@ public sealed class BrokerLifecycle(
     {
         if (after.Epoch != before.Epoch || after.Brokers.Values.Any(static other => other.IsInControlledShutdown && !other.IsFenced)
             || (changes.ChangedConfigs.Contains(OwnNotes.Resource) && after.Brokers.Keys.Any(id => !after.ConditionOf(id).IsWriting()))
-            || CopiedLogNote.Of(after) != CopiedLogNote.Of(before)
+            || RestoredMetadataNote.Of(after) != RestoredMetadataNote.Of(before)
             || changes.HasFeatureChanges || changes.ChangedConfigs.Contains(ConfigResource.Broker(cluster.NodeId)))
         {
             publisher.AppliedAsync(after.Offset).Then(() => Volatile.Read(ref _early).TrySetResult());
@@ -272,7 +272,7 @@ public sealed class BrokerLifecycle(
                     WantShutDown = wantsShutDown,
                     OfflineLogDirs = [.. failed],
                     CordonedLogDirs = NewCordons(),
-                    CopiedLogId = CopiedLogNote.Of(cluster.Image)?.Id ?? 0,
+                    CopiedLogId = RestoredMetadataNote.Of(cluster.Image)?.Id ?? 0,
                 },
                 token).WithoutHostPool();
             isReported = response.ErrorCode == ErrorCode.None;

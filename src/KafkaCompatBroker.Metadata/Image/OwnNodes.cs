@@ -14,7 +14,7 @@ public static class OwnNodes
     /// <summary>
     /// The highest level of the feature. From 2 on, brokers send ReportReplicas and controllers decide by it. From 3 on, nodes obey
     /// <see cref="MirrorNotes"/> and serve DescribeFindings. From 4 on, controllers move past <see cref="UsedNumbers"/>, brokers
-    /// confirm a <see cref="CopiedLogNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
+    /// confirm a <see cref="RestoredMetadataNote"/>, and ACLs may name groups. From 5 on, cleaners hold tombstones for absent replicas.
     /// Each release raises it, so that mixed releases are recognized.
     /// </summary>
     public const short Level = 5;

@@ -12,12 +12,12 @@ public sealed class StrayComparison(Func<long, ReadOnlyMemory<byte>> readRestore
     /// <summary>The first offset, from the given one on, at which the copy has what the partition lacks; null if none.</summary>
     /// <exception cref="IOException">The copy cannot be read.</exception>
     /// <exception cref="RecordFormatException">Records are malformed.</exception>
-    public long? FindMissing(StrayCopy copy, long offset, StrayFetch fetch)
+    public long? FindMissing(StrayReplica stray, long offset, StrayFetch fetch)
     {
         _restored = default;
-        for (offset = Math.Max(offset, copy.Range.Start); offset < copy.Range.End;)
+        for (offset = Math.Max(offset, stray.Range.Start); offset < stray.Range.End;)
         {
-            StrayRead read = fetch(copy, offset);
+            StrayRead read = fetch(stray, offset);
             if (read.Failure is { } failure) throw new IOException(failure);
             if (read.DamageEnd is { } damageEnd)
             {

@@ -14,36 +14,38 @@ public sealed record DecidedCommit(long ProducerId, short ProducerEpoch, long Ti
 /// </summary>
 public sealed class StrayPartition
 {
-    private readonly StrayCopy[] _used;
+    private readonly StrayReplica[] _used;
     private readonly IReadOnlyList<DecidedCommit> _commits;
     private readonly long _logEnd;
 
     /// <param name="copies">At least one, all readable.</param>
     /// <param name="commits">Their markers follow the log, as the coordinator would have sent them again after its restart.</param>
-    public StrayPartition(IReadOnlyList<StrayCopy> copies, IReadOnlyList<DecidedCommit> commits)
+    public StrayPartition(IReadOnlyList<StrayReplica> strays, IReadOnlyList<DecidedCommit> commits)
     {
-        StrayCopy newest = Newest = copies.MaxBy(static copy => (copy.LastEpoch, copy.Range.End, copy.Bytes))!;
-        StrayCopy[] agreeing = [.. copies.Where(copy => copy == newest || (copy.LastEpoch == newest.LastEpoch && copy.LastEpoch >= 0))];
+        StrayReplica newest = Newest = strays.MaxBy(static stray => (stray.LastEpoch, stray.Range.End, stray.Bytes))!;
+        StrayReplica[] agreeing =
+            [.. strays.Where(stray => stray == newest || (stray.LastEpoch == newest.LastEpoch && stray.LastEpoch >= 0))];
         long start = newest.Range.Start;
-        foreach (StrayCopy copy in agreeing.OrderByDescending(static copy => copy.Range.End))
+        foreach (StrayReplica stray in agreeing.OrderByDescending(static stray => stray.Range.End))
         {
-            if (copy.Range.End >= start) start = Math.Min(start, copy.Range.Start);
+            if (stray.Range.End >= start) start = Math.Min(start, stray.Range.Start);
         }
 
         // One copy is read as far as it goes, because two may differ in the tombstones and markers that compaction has left them.
-        _used = [.. agreeing.Where(copy => copy.Range.Start >= start).OrderBy(static copy => (copy.Range.Start, -copy.Bytes, copy.Broker))];
+        _used = [.. agreeing.Where(stray => stray.Range.Start >= start)
+            .OrderBy(static stray => (stray.Range.Start, -stray.Bytes, stray.Broker))];
 
         // Retention may have emptied the replica that came furthest, and its offsets must not be given to new records.
-        _logEnd = Math.Max(newest.Range.End, copies.Max(static copy => copy.Range.Start));
+        _logEnd = Math.Max(newest.Range.End, strays.Max(static stray => stray.Range.Start));
         _commits = commits;
         Range = new(start, _logEnd + commits.Count);
-        Bytes = _used.Max(static copy => copy.Bytes);
-        StrayCopy[] others = [.. copies.Except(_used).Where(static copy => !copy.Range.IsEmpty)];
-        WithOlderRecords = Array.FindAll(others, copy => copy.Range.Start < start);
-        WithReplacedRecords = Array.FindAll(others, copy => copy.Range.Start >= start && copy.Range.End > newest.Range.End);
+        Bytes = _used.Max(static stray => stray.Bytes);
+        StrayReplica[] others = [.. strays.Except(_used).Where(static stray => !stray.Range.IsEmpty)];
+        WithOlderRecords = Array.FindAll(others, stray => stray.Range.Start < start);
+        WithReplacedRecords = Array.FindAll(others, stray => stray.Range.Start >= start && stray.Range.End > newest.Range.End);
     }
 
-    public StrayCopy Newest { get; }
+    public StrayReplica Newest { get; }
 
     public LogRange Range { get; }
 
@@ -51,10 +53,10 @@ public sealed class StrayPartition
     public long Bytes { get; }
 
     /// <summary>The copies that begin before the log, and cannot be shown to belong to it.</summary>
-    public IReadOnlyList<StrayCopy> WithOlderRecords { get; }
+    public IReadOnlyList<StrayReplica> WithOlderRecords { get; }
 
     /// <summary>The copies that go beyond the log in an earlier epoch. A later leader did not have those records.</summary>
-    public IReadOnlyList<StrayCopy> WithReplacedRecords { get; }
+    public IReadOnlyList<StrayReplica> WithReplacedRecords { get; }
 
     /// <summary>The next batches from an offset on. Damage and failures count only if no copy has those batches.</summary>
     /// <param name="offset">Within <see cref="Range"/>.</param>
@@ -66,13 +68,13 @@ public sealed class StrayPartition
         {
             List<StrayRead> reads = [];
             long next = Newest.Range.End;
-            foreach (StrayCopy copy in _used.Where(copy => copy.Range.End > offset))
+            foreach (StrayReplica stray in _used.Where(stray => stray.Range.End > offset))
             {
-                bool hasOffset = copy.Range.Start <= offset;
-                StrayRead read = hasOffset ? fetch(copy, offset) : default;
+                bool hasOffset = stray.Range.Start <= offset;
+                StrayRead read = hasOffset ? fetch(stray, offset) : default;
                 if (!read.Batches.IsEmpty) return read;
                 reads.Add(read);
-                next = Math.Min(next, hasOffset ? Math.Max(offset + 1, read.DamageEnd ?? copy.Range.End) : copy.Range.Start);
+                next = Math.Min(next, hasOffset ? Math.Max(offset + 1, read.DamageEnd ?? stray.Range.End) : stray.Range.Start);
             }
 
             if (reads.Find(static read => read.Failure is not null) is { Failure: not null } failed) return failed;

@@ -7,25 +7,25 @@ namespace KafkaCompatBroker.Mirroring.Strays;
 /// <summary>What can be restored as one topic: all whole stray logs of one topic id, or the one directory that has an id.</summary>
 /// <param name="Copies">At least one.</param>
 /// <param name="IsOneDirectory">Whether it is a truncated end, or a log that the user has chosen by its id.</param>
-public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirectory)
+public sealed record StrayTopic(IReadOnlyList<StrayReplica> Strays, bool IsOneDirectory)
 {
     /// <summary>Bounds the memory for a directory with an absurd number. No controller creates a topic as large as this at once.</summary>
     public const int PartitionsMax = 100_000;
 
     /// <summary>The name of a directory may have cut the topic's name, and cuts less of it before a shorter partition number.</summary>
-    public string Name { get; } = Copies.MaxBy(static copy => copy.Name.Topic.Length)!.Name.Topic;
+    public string Name { get; } = Strays.MaxBy(static stray => stray.Name.Topic.Length)!.Name.Topic;
 
-    public Uuid TopicId => Copies[0].TopicId;
+    public Uuid TopicId => Strays[0].TopicId;
 
     /// <summary>What chooses it among those of its name.</summary>
-    public string Id => IsOneDirectory ? Copies[0].Id : TopicId.ToString();
+    public string Id => IsOneDirectory ? Strays[0].Id : TopicId.ToString();
 
     /// <summary>The topic may have had more.</summary>
-    public long PartitionCount => Copies.Max(static copy => copy.Name.Partition) + 1L;
+    public long PartitionCount => Strays.Max(static stray => stray.Name.Partition) + 1L;
 
     /// <summary>The most brokers that have a copy of one partition.</summary>
     public int ReplicationFactor =>
-        Copies.GroupBy(static copy => copy.Name.Partition).Max(static copies => copies.DistinctBy(static copy => copy.Broker).Count());
+        Strays.GroupBy(static stray => stray.Name.Partition).Max(static strays => strays.DistinctBy(static stray => stray.Broker).Count());
 
     /// <summary>
     /// No stray log tells the topic's properties, and no default may delete or compact what was restored. Only a registry's topic is
@@ -36,10 +36,11 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
         : new() { ["cleanup.policy"] = "delete", [TopicProperties.RetentionMs] = "-1", ["retention.bytes"] = "-1" };
 
     /// <summary>Sorts stray logs into topics, by name. Logs of different topic ids, and truncated ends, are never put together.</summary>
-    public static StrayTopic[] Group(IEnumerable<StrayCopy> copies) =>
+    public static StrayTopic[] Group(IEnumerable<StrayReplica> strays) =>
     [
-        .. copies
-            .GroupBy(static copy => (copy.TopicId, copy.TopicId == Uuid.Zero ? copy.Name.Topic : "", copy.IsTruncatedEnd ? copy.Id : ""))
+        .. strays
+            .GroupBy(static stray =>
+                (stray.TopicId, stray.TopicId == Uuid.Zero ? stray.Name.Topic : "", stray.IsTruncatedEnd ? stray.Id : ""))
             .Select(static same => new StrayTopic([.. same], same.First().IsTruncatedEnd))
             .OrderBy(static topic => topic.Name, StringComparer.Ordinal).ThenBy(static topic => topic.IsOneDirectory)
             .ThenBy(static topic => topic.Id, StringComparer.Ordinal),
@@ -49,9 +50,9 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
     public static StrayTopic[] WithId(IEnumerable<StrayTopic> topics, string id) =>
     [
         .. from topic in topics
-           let copies = topic.Copies.Where(copy => copy.Id == id).ToArray()
-           where topic.Id == id || copies.Length > 0
-           select topic.Id == id ? topic : new StrayTopic(copies, IsOneDirectory: true),
+           let strays = topic.Strays.Where(stray => stray.Id == id).ToArray()
+           where topic.Id == id || strays.Length > 0
+           select topic.Id == id ? topic : new StrayTopic(strays, IsOneDirectory: true),
     ];
 
     /// <summary>Among those of one name: what is meant without an id. Null unless just one topic has whole logs.</summary>
@@ -61,7 +62,7 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
     /// <summary>The brokers that have each partition, with the leaders spread. Null unless every partition has that many.</summary>
     public int[][]? FindPlacement(int replicationFactor)
     {
-        ILookup<int, int> brokers = Copies.ToLookup(static copy => copy.Name.Partition, static copy => copy.Broker);
+        ILookup<int, int> brokers = Strays.ToLookup(static stray => stray.Name.Partition, static stray => stray.Broker);
         if (brokers.Count != PartitionCount || brokers.Any(each => each.Distinct().Count() != replicationFactor)) return null;
         return Enumerable.Range(0, brokers.Count).ToArray(index =>
         {
@@ -74,7 +75,8 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
     /// <param name="commits">The decided commits of each partition. A single directory gets none: it may be of any time.</param>
     public StrayPartition?[] Partitions(ILookup<TopicPartition, DecidedCommit> commits)
     {
-        ILookup<int, StrayCopy> readable = Copies.Where(static copy => copy.Failure is null).ToLookup(static copy => copy.Name.Partition);
+        ILookup<int, StrayReplica> readable =
+            Strays.Where(static stray => stray.Failure is null).ToLookup(static stray => stray.Name.Partition);
         return Enumerable.Range(0, (int)Math.Min(PartitionCount, PartitionsMax)).ToArray(index => !readable.Contains(index) ? null
             : new StrayPartition([.. readable[index]], IsOneDirectory ? [] : [.. commits[new(Name, index)]]));
     }
@@ -82,7 +84,7 @@ public sealed record StrayTopic(IReadOnlyList<StrayCopy> Copies, bool IsOneDirec
     /// <summary>The topic as the point of a backup would have it. Beside a single directory, the other partitions are empty.</summary>
     public PointTopic ToPointTopic(IReadOnlyList<StrayPartition?> partitions) => new(Name, TopicId, partitions.ToArray((log, index) =>
         log is not null ? new PointPartition(log.Range.Start, log.Range.End)
-        : IsOneDirectory && index != Copies[0].Name.Partition ? new PointPartition(0, 0)
+        : IsOneDirectory && index != Strays[0].Name.Partition ? new PointPartition(0, 0)
         : new PointPartition(0, 0) { Problem = $"No broker that runs has a readable stray log of {Name}-{index}." }))
     {
         Properties = Properties,

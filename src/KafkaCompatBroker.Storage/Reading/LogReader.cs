@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Reading;
 
 /// <summary>Reads of one log. Takes no lock: it sees the published segments and what each of them has published.</summary>
-internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null, CopyBudget? copies = null)
+internal sealed class LogReader(SegmentList segments, MissingBatches? missing = null, HeapReadBudget? heapReads = null)
 {
     // Fewer bytes cost less when they are read together with the headers that lead to them.
     private const int SentFromFileMin = 16 * 1024;
@@ -35,7 +35,7 @@ internal sealed class LogReader(SegmentList segments, MissingBatches? missing = 
                 }
 
                 SegmentEnd end = all[at].End;
-                using var walk = new BatchWalk(all[at], end.SizeBytes) { OnlyCached = onlyCached, Copies = isToSend ? copies : null };
+                using var walk = new BatchWalk(all[at], end.SizeBytes) { OnlyCached = onlyCached, HeapReads = isToSend ? heapReads : null };
                 isFound = TryRead(walk, end, offset, bytesMax, endOffset, atLeastOneBatch, isToSend, out slice);
                 if (walk.IsCold)
                 {
@@ -169,7 +169,7 @@ internal sealed class LogReader(SegmentList segments, MissingBatches? missing = 
             return new LogSlice(ReadStatus.Ok, default, held, segment.BaseOffset, start) { File = file, Length = length };
         }
 
-        return length > 0 && !walk.IsCold && (isNeeded || walk.Copies?.IsSpent != true)
+        return length > 0 && !walk.IsCold && (isNeeded || walk.HeapReads?.IsSpent != true)
             && walk.TryTake(start, length, out ReadOnlyMemory<byte> bytes, out SegmentLease lease)
             ? new LogSlice(ReadStatus.Ok, bytes, lease, segment.BaseOffset, start) : LogSlice.Empty;
     }

@@ -122,7 +122,7 @@ public readonly struct LogTier
     /// <summary>Flushes a full segment and checks its batches, because the copy will be the only one. It waits for the disk.</summary>
     /// <param name="onChecked">Gets the size of each small part that was checked, outside of any lock.</param>
     /// <exception cref="IOException">The segment is damaged or gone, or the disk has failed.</exception>
-    public CopyableSegment PrepareCopy(LocalSegment full, long nowMs, Action<int> onChecked)
+    public UploadableSegment PrepareUpload(LocalSegment full, long nowMs, Action<int> onChecked)
     {
         _log.Flusher.Flush(full.NextOffset);
         Segment segment = Find(full);
@@ -133,7 +133,7 @@ public readonly struct LogTier
             throw new IOException($"The local segment at offset {full.BaseOffset} is copied when the damage in its log is repaired.");
         }
 
-        return new CopyableSegment(segment)
+        return new UploadableSegment(segment)
         {
             ProducerSnapshot = SnapshotAt(full.NextOffset, nowMs),
             LeaderEpochs = EpochCheckpoint.ToBytes(EpochsBefore(full.NextOffset)),

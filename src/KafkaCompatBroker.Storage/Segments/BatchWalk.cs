@@ -28,7 +28,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     public bool OnlyCached { get; init; }
 
     /// <summary>Counts the copy that <see cref="TryTake"/> hands over.</summary>
-    public CopyBudget? Copies { get; init; }
+    public HeapReadBudget? HeapReads { get; init; }
 
     /// <summary>A walk with <see cref="OnlyCached"/> has come to bytes that are not cached; what it found means nothing.</summary>
     public bool IsCold { get; private set; }
@@ -127,7 +127,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
 
         byte[] buffer = _buffer;
         bytes = isWhole ? buffer.AsMemory(position - _from, length) : default;
-        lease = isWhole ? Lease(buffer, Copies) : SegmentLease.None;
+        lease = isWhole ? Lease(buffer, HeapReads) : SegmentLease.None;
         _buffer = isWhole ? [] : buffer;
         _filled = 0;
         return isWhole;
@@ -155,12 +155,12 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         _filled = 0;
     }
 
-    private static SegmentLease Lease(byte[] buffer, CopyBudget? copies)
+    private static SegmentLease Lease(byte[] buffer, HeapReadBudget? heapReads)
     {
-        copies?.Take(buffer.Length);
+        heapReads?.Take(buffer.Length);
         return new SegmentLease(() =>
         {
-            copies?.Give(buffer.Length);
+            heapReads?.Give(buffer.Length);
             ArrayPool<byte>.Shared.Return(buffer);
         });
     }

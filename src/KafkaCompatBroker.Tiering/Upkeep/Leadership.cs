@@ -6,7 +6,7 @@ using KafkaCompatBroker.Tiering.Catalog;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>A copy that has begun and will be retried.</summary>
-internal sealed record UnfinishedCopy(LocalSegment Local, CopyableSegment Files, RemoteSegment Segment);
+internal sealed record UnfinishedUpload(LocalSegment Local, UploadableSegment Files, RemoteSegment Segment);
 
 /// <summary>A replica while it leads in one epoch with one log.</summary>
 internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int epoch)
@@ -17,7 +17,7 @@ internal sealed class Leadership(IHostedReplica replica, PartitionLog log, int e
 
     public int Epoch => epoch;
 
-    public UnfinishedCopy? Unfinished { get; set; }
+    public UnfinishedUpload? Unfinished { get; set; }
 
     /// <summary>Whether an attempt to copy a segment is running.</summary>
     public bool IsCopying { get; set; }

@@ -131,7 +131,7 @@ internal sealed class TieredPartition
 
         while (leader is not null && await FindDueAsync(log, cancellation).WithoutHostPool() is { } due)
         {
-            await _services.Copier.CopyAsync(leader, feed, due, cancellation).WithoutHostPool();
+            await _services.Uploader.CopyAsync(leader, feed, due, cancellation).WithoutHostPool();
             await _services.Sync.PublishCopiedEndAsync(log, feed, cancellation).WithoutHostPool();
             if (log.Tier.CopiedEndOffset < due.NextOffset) return;
         }
@@ -158,11 +158,12 @@ internal sealed class TieredPartition
         if (log.Config.Tiering is not { IsCopyDisabled: false } config) return null;
         List<LocalSegment> uncopied = log.Tier.SegmentsFrom(NextToCopy(log));
         LocalSegment oldest = uncopied[0];
-        if (oldest.IsActive || !CopyPlan.IsStable(oldest.NextOffset, log.LastStableOffset)) return null;
+        if (oldest.IsActive || !UploadPlan.IsStable(oldest.NextOffset, log.LastStableOffset)) return null;
         long timestampMs = config.CopyLagMs > 0
             ? await log.OnDiskAsync(() => log.Tier.TimestampOf(oldest), cancellation).WithoutHostPool() : 0;
         long newerBytes = uncopied.Skip(1).Sum(static segment => (long)segment.SizeBytes);
-        return new CopyPlan(config.CopyLagMs, config.CopyLagBytes).IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
+        UploadPlan plan = new(config.CopyLagMs, config.CopyLagBytes);
+        return plan.IsDue(timestampMs, newerBytes, _services.Context.NowMs) ? oldest : null;
     }
 
     private async Task ExpireAsync(CancellationToken cancellation)

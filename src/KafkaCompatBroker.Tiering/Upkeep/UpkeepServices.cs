@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Tiering.Upkeep;
 /// <summary>What the background work of all partitions shares.</summary>
 internal sealed record UpkeepServices(TieringContext Context, RemoteMetadata Metadata, StoreMarker Marker, LogRestore Restore)
 {
-    public SegmentCopier Copier { get; } = new(Context, Marker);
+    public SegmentUploader Uploader { get; } = new(Context, Marker);
 
     public SegmentDeleter Deleter { get; } = new(Context, Marker);
 

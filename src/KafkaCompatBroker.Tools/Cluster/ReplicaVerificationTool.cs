@@ -42,17 +42,17 @@ internal static class ReplicaVerificationTool
         Say(context, "verification process is started");
         for (long reportedMs = context.NowMs; !signals.HaveCome && !context.IsOutClosed;)
         {
-            ILookup<TopicPartition, Copy> copies = Fetch(client, replicas, offsets, given.Int("fetch-size") ?? 1024 * 1024);
+            ILookup<TopicPartition, Fetched> fetched = Fetch(client, replicas, offsets, given.Int("fetch-size") ?? 1024 * 1024);
             long before = offsets.Values.Sum();
             foreach (TopicPartition partition in replicas.Keys)
             {
-                if (Compare(context, partition, [.. copies[partition]], offsets[partition]) is not { } next) return 1;
+                if (Compare(context, partition, [.. fetched[partition]], offsets[partition]) is not { } next) return 1;
                 offsets[partition] = next;
             }
 
             if (context.NowMs - reportedMs >= everyMs)
             {
-                (TopicPartition last, long lag) = copies
+                (TopicPartition last, long lag) = fetched
                     .Select(static all => (all.Key, Lag: all.Max(copy => copy.HighWatermark) - all.Min(copy => copy.HighWatermark)))
                     .MaxBy(static partitionLag => partitionLag.Lag);
                 Say(context, $"max lag is {lag} for partition {last} at offset {offsets[last]} among {offsets.Count} partitions");
@@ -68,13 +68,13 @@ internal static class ReplicaVerificationTool
     private static void Say(ToolContext context, string text) => context.Say($"{context.LocalTime(context.NowMs)}: {text}");
 
     /// <summary>A replica that does not respond counts as empty.</summary>
-    private static ILookup<TopicPartition, Copy> Fetch(
+    private static ILookup<TopicPartition, Fetched> Fetch(
         ClusterClient client, Dictionary<TopicPartition, int[]> replicas, Dictionary<TopicPartition, long> offsets, int bytes)
     {
-        Dictionary<ReplicaPlace, Copy> copies =
+        Dictionary<ReplicaPlace, Fetched> fetched =
             replicas.SelectMany(static assignment => assignment.Value.Select(id => new ReplicaPlace(assignment.Key, id)))
-            .ToDictionary(static place => place, static place => new Copy(place.Broker, 0, default));
-        foreach (IGrouping<int, TopicPartition> broker in copies.Keys.ToLookup(replica => replica.Broker, replica => replica.Partition))
+            .ToDictionary(static place => place, static place => new Fetched(place.Broker, 0, default));
+        foreach (IGrouping<int, TopicPartition> broker in fetched.Keys.ToLookup(replica => replica.Broker, replica => replica.Partition))
         {
             FetchRequest request =
                 new() { ReplicaId = AnyReplica, Topics = RecordFetcher.Wanted(broker, partition => offsets[partition], bytes) };
@@ -85,24 +85,24 @@ internal static class ReplicaVerificationTool
                 foreach (FetchResponse.PartitionData data in topic.Partitions)
                 {
                     if (data.ErrorCode == ErrorCode.TopicAuthorizationFailed) throw new ServerErrorException(data.ErrorCode);
-                    copies[new(new(topic.Topic, data.PartitionIndex), broker.Key)] =
-                        new Copy(broker.Key, Math.Max(0, data.HighWatermark), data.Records.GetValueOrDefault());
+                    fetched[new(new(topic.Topic, data.PartitionIndex), broker.Key)] =
+                        new Fetched(broker.Key, Math.Max(0, data.HighWatermark), data.Records.GetValueOrDefault());
                 }
             }
         }
 
-        return copies.ToLookup(static copy => copy.Key.Partition, static copy => copy.Value);
+        return fetched.ToLookup(static each => each.Key.Partition, static each => each.Value);
     }
 
-    /// <summary>The offset up to which all copies are compared; null when they do not even have the same offsets.</summary>
-    private static long? Compare(ToolContext context, TopicPartition partition, Copy[] copies, long next)
+    /// <summary>The offset up to which all replicas are compared; null when they do not even have the same offsets.</summary>
+    private static long? Compare(ToolContext context, TopicPartition partition, Fetched[] fetched, long next)
     {
-        List<(long Last, long Checksum)>[] batches = copies.ToArray(static copy => copy.Batches());
+        List<(long Last, long Checksum)>[] batches = fetched.ToArray(static each => each.Batches());
         int count = batches.Min(static replicaBatches => replicaBatches.Count);
         for (int at = 0; at < count; at++)
         {
             (long last, long checksum) = batches[0][at];
-            for (int i = 1; i < copies.Length; i++)
+            for (int i = 1; i < fetched.Length; i++)
             {
                 (long otherLast, long otherChecksum) = batches[i][at];
                 if (otherLast != last)
@@ -121,10 +121,10 @@ internal static class ReplicaVerificationTool
 
         return next;
 
-        string Whose(int i) => $"replica {copies[i].Broker}'s";
+        string Whose(int i) => $"replica {fetched[i].Broker}'s";
     }
 
-    private sealed record Copy(int Broker, long HighWatermark, ReadOnlyMemory<byte> Bytes)
+    private sealed record Fetched(int Broker, long HighWatermark, ReadOnlyMemory<byte> Bytes)
     {
         public List<(long Last, long Checksum)> Batches()
         {

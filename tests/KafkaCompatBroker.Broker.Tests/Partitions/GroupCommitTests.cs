@@ -93,7 +93,7 @@ public sealed class GroupCommitTests : IDisposable
     public async Task A_follower_does_not_fetch_or_commit_as_a_new_leader_before_its_sync()
     {
         Partition partition = Open("t", Other, [Local, Other]);
-        FollowerCopy copy = new(partition, Other, 0, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
+        LocalFollower copy = new(partition, Other, 0, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
         Assert.Equal(ErrorCode.None, copy.Append(new() { Records = Batches.Of("a") }, Batches.TimestampMs, out _));
         Assert.True(copy.IsThrottled);
         partition.Assign(new(Local, 1, 1, [Local, Other], [Local]), 1, 0);

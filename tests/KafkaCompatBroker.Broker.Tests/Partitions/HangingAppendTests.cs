@@ -79,7 +79,7 @@ public sealed class HangingAppendTests : IDisposable
         Task<AppendOutcome> append = await StartAppendAsync();
 
         await Task.Run(() => Assign(Other, epoch: 1)).WaitAsync(HangLimit);
-        FollowerCopy copy = new(_partition, Other, 1, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
+        LocalFollower copy = new(_partition, Other, 1, new(new ByteRate(windows: 1, windowMs: 1_000), TimeProvider.System));
         Assert.True(copy.IsThrottled);
 
         _diskIsBack.Set();

@@ -160,10 +160,10 @@ internal sealed class ScriptedReplica
         return _partition.IsReadyToFetch;
     }
 
-    private FollowerCopy Follower()
+    private LocalFollower Follower()
     {
         Assign(OtherId, FollowerEpoch);
-        return new FollowerCopy(_partition, OtherId, FollowerEpoch, new ReplicationThrottle(new ByteRate(2, 1_000), _time));
+        return new LocalFollower(_partition, OtherId, FollowerEpoch, new ReplicationThrottle(new ByteRate(2, 1_000), _time));
     }
 
     private void Assign(int leader, int epoch) =>

@@ -30,14 +30,14 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     /// <summary>The number of fetches that got a response.</summary>
     public long FetchCount { get; private set; }
 
-    public void Follow(FollowerCopy copy)
+    public void Follow(LocalFollower follower)
     {
         lock (_lock)
         {
             if (_isStopped) return;
-            _fetches.Follow(copy);
+            _fetches.Follow(follower);
             FetchAgain();
-            if (!copy.Partition.IsReadyToFetch) _ = FetchWhenReadyAsync(copy.Partition);
+            if (!follower.Partition.IsReadyToFetch) _ = FetchWhenReadyAsync(follower.Partition);
             if (_isRunning) return;
             _isRunning = true;
             Task before = _running;
@@ -162,7 +162,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             foreach (FollowerStep step in steps) await ApplyStepAsync(step).WithoutHostPool();
 
             // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
-            foreach (FollowerStep step in steps) await ((FollowerCopy)step.Replica).Partition.Synced.WithoutHostPool();
+            foreach (FollowerStep step in steps) await ((LocalFollower)step.Replica).Partition.Synced.WithoutHostPool();
             _frame = frame;
             return !mustPause;
         }
@@ -191,12 +191,12 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
     private async Task ApplyStepAsync(FollowerStep step)
     {
-        FollowerCopy copy = (FollowerCopy)step.Replica;
-        if (copy.MustRestore(step.Kind))
+        LocalFollower follower = (LocalFollower)step.Replica;
+        if (follower.MustRestore(step.Kind))
         {
             // The store may be slow, and the other partitions of this fetcher must not wait for it.
-            lock (_lock) _fetches.BackOff(copy, context.NowMs);
-            _ = RestoreAsync(copy);
+            lock (_lock) _fetches.BackOff(follower, context.NowMs);
+            _ = RestoreAsync(follower);
             return;
         }
 
@@ -206,9 +206,9 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             error = step.Kind switch
             {
-                FollowerStepKind.Append => copy.Append(step.Response, context.NowMs, out reason),
-                FollowerStepKind.Truncate => Truncate(copy, step.Response.DivergingEpoch),
-                FollowerStepKind.FindOffsets => await FindOffsetsAsync(copy).WithoutHostPool(),
+                FollowerStepKind.Append => follower.Append(step.Response, context.NowMs, out reason),
+                FollowerStepKind.Truncate => Truncate(follower, step.Response.DivergingEpoch),
+                FollowerStepKind.FindOffsets => await FindOffsetsAsync(follower).WithoutHostPool(),
                 _ => step.Response.ErrorCode,
             };
         }
@@ -221,80 +221,78 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         // The response was for an older epoch, and the fetch for the new epoch is already set up.
         if (error is ErrorCode.None || (step.Kind != FollowerStepKind.Rest && error == ErrorCode.FencedLeaderEpoch)) return;
         // Do not log a leader whose metadata is only briefly behind.
-        if (step.Kind == FollowerStepKind.Rest && copy.MetadataLagBackoffMs > 0 && copy.MetadataLagBackoffMs < context.Limits.BackoffMs)
-        {
-            return;
-        }
+        long lagBackoffMs = follower.MetadataLagBackoffMs;
+        if (step.Kind == FollowerStepKind.Rest && lagBackoffMs > 0 && lagBackoffMs < context.Limits.BackoffMs) return;
 
         if (step.Kind == FollowerStepKind.Append)
         {
-            BrokerLog.CopyFailed(context.Logger, copy.Partition.Name, leaderId, copy.Position.LogEndOffset, error, reason);
+            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, follower.Position.LogEndOffset, error, reason);
         }
         else
         {
-            BrokerLog.FollowRefused(context.Logger, copy.Partition.Name, leaderId, error);
+            BrokerLog.FollowRefused(context.Logger, follower.Partition.Name, leaderId, error);
         }
 
         lock (_lock)
         {
             // A failed directory stays offline until a restart.
-            if (copy.Partition.Log.IsOffline)
+            if (follower.Partition.Log.IsOffline)
             {
-                _fetches.Unfollow(copy.Id);
+                _fetches.Unfollow(follower.Id);
             }
             else if (step.Kind != FollowerStepKind.Rest)
             {
-                _fetches.BackOff(copy, context.NowMs);
+                _fetches.BackOff(follower, context.NowMs);
             }
         }
     }
 
-    private async Task RestoreAsync(FollowerCopy copy)
+    private async Task RestoreAsync(LocalFollower follower)
     {
-        Task<bool> restoring = copy.RestoreAsync(() => context.NowMs);
+        Task<bool> restoring = follower.RestoreAsync(() => context.NowMs);
         await restoring.SuppressThrowing();
-        long end = copy.Position.LogEndOffset;
+        long end = follower.Position.LogEndOffset;
         if (restoring.Exception?.InnerException is { } cause)
         {
-            BrokerLog.CopyFailed(context.Logger, copy.Partition.Name, leaderId, end, ErrorCode.KafkaStorageError, cause.Message);
+            BrokerLog.CopyFailed(context.Logger, follower.Partition.Name, leaderId, end, ErrorCode.KafkaStorageError, cause.Message);
         }
         else if (restoring.Result)
         {
-            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, end, leaderId);
+            BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, end, leaderId);
         }
     }
 
-    private ErrorCode Truncate(FollowerCopy copy, FetchResponse.EpochEndOffset diverging)
+    private ErrorCode Truncate(LocalFollower follower, FetchResponse.EpochEndOffset diverging)
     {
-        ErrorCode error = copy.TruncateTo(diverging.Epoch, diverging.EndOffset, context.NowMs);
+        ErrorCode error = follower.TruncateTo(diverging.Epoch, diverging.EndOffset, context.NowMs);
         if (error == ErrorCode.None)
         {
-            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, copy.Position.LogEndOffset, leaderId);
+            BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, follower.Position.LogEndOffset, leaderId);
         }
 
         return error;
     }
 
-    private async Task<ErrorCode> FindOffsetsAsync(FollowerCopy copy)
+    private async Task<ErrorCode> FindOffsetsAsync(LocalFollower follower)
     {
-        ListedOffset latest = await ListAsync(copy, OffsetListing.Latest).WithoutHostPool();
+        ListedOffset latest = await ListAsync(follower, OffsetListing.Latest).WithoutHostPool();
         if (latest.Error != ErrorCode.None) return latest.Error;
-        ListedOffset earliest = await ListAsync(copy, OffsetListing.Earliest).WithoutHostPool();
+        ListedOffset earliest = await ListAsync(follower, OffsetListing.Earliest).WithoutHostPool();
         if (earliest.Error != ErrorCode.None) return earliest.Error;
 
-        ErrorCode error = copy.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.NowMs);
+        ErrorCode error = follower.TruncateToLeaderRange(earliest.Offset, latest.Offset, context.NowMs);
         if (error == ErrorCode.None)
         {
-            BrokerLog.ReplicaTruncated(context.Logger, copy.Partition.Name, copy.Position.LogEndOffset, leaderId);
+            BrokerLog.ReplicaTruncated(context.Logger, follower.Partition.Name, follower.Position.LogEndOffset, leaderId);
         }
 
         return error;
     }
 
-    private async Task<ListedOffset> ListAsync(FollowerCopy copy, long timestamp)
+    private async Task<ListedOffset> ListAsync(LocalFollower follower, long timestamp)
     {
-        ListOffsetsRequest request = new OffsetListing { ReplicaId = context.Limits.BrokerId, LeaderEpoch = copy.LeaderEpoch }
-            .Request([new TopicPartition(copy.Topic, copy.Id.Partition)], timestamp);
+        ListOffsetsRequest request = new OffsetListing { ReplicaId = context.Limits.BrokerId, LeaderEpoch = follower.LeaderEpoch }
+            .Request([new TopicPartition(follower.Topic, follower.Id.Partition)], timestamp);
         ListOffsetsResponse response = await peers.CallAsync(leaderId, request, context.Timeout).WithoutHostPool();
         return OffsetListing.Results(response).ToList() is [var partition]
             ? partition : throw new WireFormatException("The ListOffsets response does not have exactly one partition.");

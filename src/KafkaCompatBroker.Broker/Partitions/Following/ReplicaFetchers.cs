@@ -23,7 +23,7 @@ public sealed class ReplicaFetchers
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Directory, int Index), PeerConnections> _connections = [];
     private readonly Dictionary<(int LeaderId, string Directory, int Index), ReplicaFetcher> _fetchers = [];
-    private readonly Dictionary<TopicIdPartition, (FollowerCopy Copy, ReplicaFetcher Lane)> _followed = [];
+    private readonly Dictionary<TopicIdPartition, (LocalFollower Follower, ReplicaFetcher Lane)> _followed = [];
     private readonly int _receiveBufferBytes;
     private int _fetchersPerLeader;
     private bool _isStopped;
@@ -61,16 +61,16 @@ public sealed class ReplicaFetchers
         lock (_lock)
         {
             TopicIdPartition id = new(partition.TopicId, partition.Name.Partition);
-            if (_isStopped || (_followed.TryGetValue(id, out var known) && known.Copy.Partition == partition
-                && known.Copy.LeaderId == leaderId && known.Copy.LeaderEpoch == leaderEpoch))
+            if (_isStopped || (_followed.TryGetValue(id, out var known) && known.Follower.Partition == partition
+                && known.Follower.LeaderId == leaderId && known.Follower.LeaderEpoch == leaderEpoch))
             {
                 return;
             }
 
             Unfollow(partition);
-            FollowerCopy copy = new(partition, leaderId, leaderEpoch, throttle);
-            BrokerLog.Following(_context.Logger, partition.Name, leaderId, leaderEpoch, copy.Position.LogEndOffset);
-            Start(id, copy);
+            LocalFollower follower = new(partition, leaderId, leaderEpoch, throttle);
+            BrokerLog.Following(_context.Logger, partition.Name, leaderId, leaderEpoch, follower.Position.LogEndOffset);
+            Start(id, follower);
         }
     }
 
@@ -82,7 +82,7 @@ public sealed class ReplicaFetchers
             if (_isStopped || fetchersPerLeader == _fetchersPerLeader) return;
 
             _fetchersPerLeader = fetchersPerLeader;
-            foreach ((FollowerCopy copy, _) in _followed.Values.ToArray()) Relocate(copy.Partition);
+            foreach ((LocalFollower follower, _) in _followed.Values.ToArray()) Relocate(follower.Partition);
         }
     }
 
@@ -91,9 +91,9 @@ public sealed class ReplicaFetchers
     {
         lock (_lock)
         {
-            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Copy) == known.Lane) return;
+            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Follower) == known.Lane) return;
             Unfollow(partition);
-            Start(partition.Id, known.Copy.CloneForNewFetcher());
+            Start(partition.Id, known.Follower.CloneForNewFetcher());
         }
     }
 
@@ -104,13 +104,13 @@ public sealed class ReplicaFetchers
         {
             TopicIdPartition id = new(partition.TopicId, partition.Name.Partition);
             if (!_followed.Remove(id, out var known)) return;
-            known.Copy.Retire();
+            known.Follower.Retire();
             known.Lane.Unfollow(id);
         }
     }
 
     /// <summary>The replicas that are being fetched, each with its fetcher.</summary>
-    internal (FollowerCopy Copy, ReplicaFetcher Lane)[] Followed()
+    internal (LocalFollower Follower, ReplicaFetcher Lane)[] Followed()
     {
         lock (_lock) return [.. _followed.Values];
     }
@@ -129,20 +129,20 @@ public sealed class ReplicaFetchers
         await Task.WhenAll(stopping).WithoutHostPool();
     }
 
-    private void Start(TopicIdPartition id, FollowerCopy copy)
+    private void Start(TopicIdPartition id, LocalFollower follower)
     {
-        ReplicaFetcher fetcher = FetcherOf(copy);
-        _followed[id] = (copy, fetcher);
-        fetcher.Follow(copy);
+        ReplicaFetcher fetcher = FetcherOf(follower);
+        _followed[id] = (follower, fetcher);
+        fetcher.Follow(follower);
     }
 
     private int IndexOf(TopicPartition name) => (int)((uint)((31 * JavaHash.Of(name.Topic)) + name.Partition) % (uint)_fetchersPerLeader);
 
-    private ReplicaFetcher FetcherOf(FollowerCopy copy)
+    private ReplicaFetcher FetcherOf(LocalFollower follower)
     {
-        string directory = copy.Partition.Log.LogDirectory;
-        int index = IndexOf(copy.Partition.Name);
-        if (_fetchers.TryGetValue((copy.LeaderId, directory, index), out ReplicaFetcher? fetcher)) return fetcher;
+        string directory = follower.Partition.Log.LogDirectory;
+        int index = IndexOf(follower.Partition.Name);
+        if (_fetchers.TryGetValue((follower.LeaderId, directory, index), out ReplicaFetcher? fetcher)) return fetcher;
 
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
         {
@@ -153,6 +153,6 @@ public sealed class ReplicaFetchers
                 };
         }
 
-        return _fetchers[(copy.LeaderId, directory, index)] = new ReplicaFetcher(copy.LeaderId, connections, _context);
+        return _fetchers[(follower.LeaderId, directory, index)] = new ReplicaFetcher(follower.LeaderId, connections, _context);
     }
 }

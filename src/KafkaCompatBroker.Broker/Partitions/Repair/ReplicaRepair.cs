@@ -124,15 +124,15 @@ internal sealed class ReplicaRepair(
 
         // Records below the log start offset are deleted, and nothing older depends on the range then.
         bool comparesSizes = local.IsCompacted && range.SizeBytes > 0 && range.FirstOffset >= local.LogStartOffset;
-        CompactedCopies copies = new(range.SizeBytes);
-        foreach (RepairFetch fetch in comparesSizes ? Compare(range, local, sources, copies) : []) yield return fetch;
-        if (comparesSizes && !copies.HasEqual && TryRestoreHeader(segment, range, filled)) yield break;
+        CompactedSources compared = new(range.SizeBytes);
+        foreach (RepairFetch fetch in comparesSizes ? Compare(range, local, sources, compared) : []) yield return fetch;
+        if (comparesSizes && !compared.HasEqual && TryRestoreHeader(segment, range, filled)) yield break;
 
         // No replica has compacted what is not stable.
-        if (local.IsCompacted && !copies.HasEqual && sources.Length > 0 && range.NextOffset > local.LogStartOffset
+        if (local.IsCompacted && !compared.HasEqual && sources.Length > 0 && range.NextOffset > local.LogStartOffset
             && range.NextOffset <= log.LastStableOffset)
         {
-            CompactedLogCopy anew = new(log, local, WallClockMs);
+            CompactedLogRepair anew = new(log, local, WallClockMs);
             foreach (RepairFetch fetch in anew.Run(range, sources)) yield return fetch;
             if (anew.Source is { } from)
             {
@@ -146,26 +146,26 @@ internal sealed class ReplicaRepair(
             }
         }
 
-        if (copies.AreAllSmaller && !MayGiveUp(segment, range.FirstOffset, copies.Unavailable, sources.Length)) yield break;
-        if (copies.AreAllSmaller) segment.ExpectIncomplete(range);
+        if (compared.AreAllSmaller && !MayGiveUp(segment, range.FirstOffset, compared.Unavailable, sources.Length)) yield break;
+        if (compared.AreAllSmaller) segment.ExpectIncomplete(range);
 
-        bool readsCommitted = local.IsCompacted && !copies.HasEqual && range.NextOffset <= log.LastStableOffset;
-        RangeCopy copy = new(range.FirstOffset, range.NextOffset, local, copies.Order(sources));
+        bool readsCommitted = local.IsCompacted && !compared.HasEqual && range.NextOffset <= log.LastStableOffset;
+        RangeRepair repair = new(range.FirstOffset, range.NextOffset, local, compared.Order(sources));
         int lastSource = -1;
-        while (!copy.IsDone)
+        while (!repair.IsDone)
         {
-            if (copy.Source is { } source)
+            if (repair.Source is { } source)
             {
-                RepairFetch fetch = new(source, partition.Log, copy.Offset, readsCommitted);
+                RepairFetch fetch = new(source, partition.Log, repair.Offset, readsCommitted);
                 yield return fetch;
-                copy.Take(fetch.Result).ForEach(batch => segment.Add(batch.Span));
+                repair.Take(fetch.Result).ForEach(batch => segment.Add(batch.Span));
                 lastSource = source;
             }
             else
             {
-                if (copy.Offset == range.FirstOffset && TryRestoreHeader(segment, range, filled)) yield break;
-                if (!MayGiveUp(segment, copy.Offset, copy.Unavailable, sources.Length)) yield break;
-                (long firstOffset, long nextOffset) = copy.GiveUp();
+                if (repair.Offset == range.FirstOffset && TryRestoreHeader(segment, range, filled)) yield break;
+                if (!MayGiveUp(segment, repair.Offset, repair.Unavailable, sources.Length)) yield break;
+                (long firstOffset, long nextOffset) = repair.GiveUp();
                 if (range.SizeBytes > 0 || firstOffset > log.LogStartOffset) segment.GiveUp(firstOffset, nextOffset);
                 else if (TryStartAt(log, nextOffset)) lastSource = -1;
                 else yield break;
@@ -173,12 +173,12 @@ internal sealed class ReplicaRepair(
         }
 
         // A source may have compacted since the comparison, or several may have delivered a part each.
-        bool isDifferent = comparesSizes && copy.SizeBytes != range.SizeBytes;
+        bool isDifferent = comparesSizes && repair.SizeBytes != range.SizeBytes;
         bool isReported = segment.Lost is [.., var last] && last.LastOffset >= range.FirstOffset;
-        if (isDifferent && copies.HasEqual) yield break;
-        if (isDifferent && copy.SizeBytes < range.SizeBytes && !isReported)
+        if (isDifferent && compared.HasEqual) yield break;
+        if (isDifferent && repair.SizeBytes < range.SizeBytes && !isReported)
         {
-            if (!MayGiveUp(segment, range.FirstOffset, copies.Unavailable, sources.Length)) yield break;
+            if (!MayGiveUp(segment, range.FirstOffset, compared.Unavailable, sources.Length)) yield break;
             segment.ExpectIncomplete(range);
         }
 
@@ -194,11 +194,11 @@ internal sealed class ReplicaRepair(
         return true;
     }
 
-    private IEnumerable<RepairFetch> Compare(DamagedRange range, DamagedReplica local, int[] sources, CompactedCopies copies)
+    private IEnumerable<RepairFetch> Compare(DamagedRange range, DamagedReplica local, int[] sources, CompactedSources compared)
     {
-        foreach (int source in sources.TakeWhile(_ => !copies.HasEqual))
+        foreach (int source in sources.TakeWhile(_ => !compared.HasEqual))
         {
-            RangeCopy trial = new(range.FirstOffset, range.NextOffset, local, [source]);
+            RangeRepair trial = new(range.FirstOffset, range.NextOffset, local, [source]);
             while (!trial.IsDone && trial.Source is not null)
             {
                 RepairFetch fetch = new(source, partition.Log, trial.Offset, readsCommitted: false);
@@ -206,7 +206,7 @@ internal sealed class ReplicaRepair(
                 _ = trial.Take(fetch.Result);
             }
 
-            copies.Note(source, trial);
+            compared.Note(source, trial);
         }
     }
 

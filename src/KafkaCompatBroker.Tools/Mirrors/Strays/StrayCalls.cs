@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Tools.Mirrors.Strays;
 /// <param name="Denied">The names of the others.</param>
 /// <param name="Directories">The log directories of each broker.</param>
 internal sealed record StraySurvey(
-    IReadOnlyList<StrayCopy> Copies, IReadOnlySet<string> Denied, IReadOnlyDictionary<int, DirectoryData[]> Directories);
+    IReadOnlyList<StrayReplica> Strays, IReadOnlySet<string> Denied, IReadOnlyDictionary<int, DirectoryData[]> Directories);
 
 /// <summary>Lists, reads and discards stray logs. Only <see cref="Fetch"/> is thread-safe.</summary>
 internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
@@ -24,7 +24,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
     /// <exception cref="ToolFailure">A broker is too old, or refuses.</exception>
     public StraySurvey Survey(string[]? topics = null)
     {
-        List<StrayCopy> copies = [];
+        List<StrayReplica> strays = [];
         HashSet<string> denied = [];
         Dictionary<int, DirectoryData[]> directories = [];
         foreach (int broker in cluster.Admin.Metadata("listNodes", []).Brokers.Select(static broker => broker.NodeId).Order())
@@ -34,20 +34,20 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
             foreach (LogData log in response.Logs)
             {
                 if (ClusterAccess.IsDenied(log.ErrorCode)) denied.Add(log.Topic);
-                else copies.Add(ToCopy(broker, log));
+                else strays.Add(ToStray(broker, log));
             }
         }
 
-        return new(copies, denied, directories);
+        return new(strays, denied, directories);
     }
 
     /// <summary>Removes stray logs for good, and reports those for which that fails.</summary>
-    public void Discard(IEnumerable<StrayCopy> copies)
+    public void Discard(IEnumerable<StrayReplica> strays)
     {
         int discarded = 0;
-        foreach (IGrouping<int, StrayCopy> ofBroker in copies.GroupBy(static copy => copy.Broker))
+        foreach (IGrouping<int, StrayReplica> ofBroker in strays.GroupBy(static stray => stray.Broker))
         {
-            DescribeStraysRequest request = new() { DiscardedPaths = ofBroker.ToArray(static copy => copy.Path) };
+            DescribeStraysRequest request = new() { DiscardedPaths = ofBroker.ToArray(static stray => stray.Path) };
             foreach (LogData log in Call(ofBroker.Key, request).SelectMany(static response => response.Logs))
             {
                 if (log.ErrorCode == ErrorCode.None) discarded++;
@@ -58,14 +58,14 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
         report.Say($"Discarded {CopyReport.Count(discarded, "stray log")}.");
     }
 
-    public StrayRead Fetch(StrayCopy copy, long offset, int bytesMax)
+    public StrayRead Fetch(StrayReplica stray, long offset, int bytesMax)
     {
         FetchDeletedRequest.PartitionData wanted =
-            new() { PartitionIndex = copy.Name.Partition, StrayPath = copy.Path, FetchOffset = offset, MaxBytes = bytesMax };
-        FetchDeletedRequest request = new() { MaxBytes = bytesMax, Topics = [new() { TopicId = copy.TopicId, Partitions = [wanted] }] };
+            new() { PartitionIndex = stray.Name.Partition, StrayPath = stray.Path, FetchOffset = offset, MaxBytes = bytesMax };
+        FetchDeletedRequest request = new() { MaxBytes = bytesMax, Topics = [new() { TopicId = stray.TopicId, Partitions = [wanted] }] };
         try
         {
-            var response = cluster.Partitions.CallAsync(copy.Broker, request).GetAwaiter().GetResult();
+            var response = cluster.Partitions.CallAsync(stray.Broker, request).GetAwaiter().GetResult();
             if (response.ThrottleTimeMs > 0) Thread.Sleep(response.ThrottleTimeMs);
             FetchDeletedResponse.PartitionResult result = response.Topics[0].Partitions[0];
             return result.ErrorCode switch
@@ -73,7 +73,7 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
                 ErrorCode.None => new(MemoryMarshal.AsMemory(result.Records.GetValueOrDefault())),
                 ErrorCode.CorruptMessage => new() { DamageEnd = result.DamageEndOffset },
                 ErrorCode.UnknownTopicId => Failed("It has expired, or has been discarded."),
-                _ => Failed(cluster.Explain(result.ErrorCode, result.ErrorMessage, $"READ on the topic {copy.Name.Topic}")),
+                _ => Failed(cluster.Explain(result.ErrorCode, result.ErrorMessage, $"READ on the topic {stray.Name.Topic}")),
             };
         }
         catch (Exception cause) when (ToolFailure.Covers(cause))
@@ -81,10 +81,10 @@ internal sealed class StrayCalls(ClusterAccess cluster, CopyReport report)
             return Failed(cause.Message);
         }
 
-        StrayRead Failed(string cause) => new() { Failure = $"{copy.Location} cannot be read. {cause}" };
+        StrayRead Failed(string cause) => new() { Failure = $"{stray.Location} cannot be read. {cause}" };
     }
 
-    private static StrayCopy ToCopy(int broker, LogData log) => new(
+    private static StrayReplica ToStray(int broker, LogData log) => new(
         broker, log.Id, new(log.Topic, log.PartitionIndex), log.TopicId, new(log.LogStartOffset, log.EndOffset), log.LastEpoch)
     {
         Path = log.Path,

@@ -17,10 +17,10 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
     /// <summary>It keeps no state, so a repeated command goes on with the stray logs that are left.</summary>
     public void DiscardRestored(StrayPlan plan, MirrorData note) => report.Try($"{plan.Topic.Name}: stray logs are not discarded.", () =>
     {
-        StrayCopy[] restored = Compare(plan.Topic.Copies, note, static copy => copy.Range.Start);
+        StrayReplica[] restored = Compare(plan.Topic.Strays, note, static stray => stray.Range.Start);
         if (restored.Length == 0) return;
         AwaitFlush(note.Name, note.TopicId);
-        string size = CopyReport.Size(restored.Sum(static copy => copy.Bytes));
+        string size = CopyReport.Size(restored.Sum(static stray => stray.Bytes));
         report.Change(
             $"{CopyReport.Count(restored.Length, "stray log")} of {plan.Topic.Name} with {size}, now compared and synced.", "discard",
             () => calls.Discard(restored));
@@ -36,25 +36,25 @@ internal sealed class StrayDiscard(ClusterAccess cluster, CopyReport report, Str
 
     /// <summary>An earlier restore may have done without a broker that is back now, so the last batches are compared.</summary>
     public void CheckEnds(StrayPlan plan, MirrorData note) => report.Try($"{note.Name} was not compared with its stray logs.", () =>
-        Compare(plan.Partitions.OfType<StrayPartition>().Select(static log => log.Newest), note, static copy => copy.Range.End - 1));
+        Compare(plan.Partitions.OfType<StrayPartition>().Select(static log => log.Newest), note, static stray => stray.Range.End - 1));
 
     /// <summary>Returns the copies of which the topic has everything from an offset on, and names the others.</summary>
-    private StrayCopy[] Compare(IEnumerable<StrayCopy> copies, MirrorData note, Func<StrayCopy, long> from)
+    private StrayReplica[] Compare(IEnumerable<StrayReplica> strays, MirrorData note, Func<StrayReplica, long> from)
     {
-        List<StrayCopy> restored = [];
-        foreach (StrayCopy copy in copies.Where(static copy => copy.Failure is null))
+        List<StrayReplica> restored = [];
+        foreach (StrayReplica stray in strays.Where(static stray => stray.Failure is null))
         {
             LedPartition? leader = null;
-            StrayComparison comparison = new(offset => copy.Name.Partition >= note.PartitionCount ? default
-                : cluster.Admin.Retry("fetch", () => ReadRestored(ref leader, note, copy.Name.Partition, offset)));
-            if (comparison.FindMissing(copy, from(copy), (log, offset) => calls.Fetch(log, offset, StrayCalls.FetchBytes)) is { } missing)
+            StrayComparison comparison = new(offset => stray.Name.Partition >= note.PartitionCount ? default
+                : cluster.Admin.Retry("fetch", () => ReadRestored(ref leader, note, stray.Name.Partition, offset)));
+            if (comparison.FindMissing(stray, from(stray), (log, offset) => calls.Fetch(log, offset, StrayCalls.FetchBytes)) is { } missing)
             {
                 report.Problem(
-                    $"{copy.Location} stays, because {note.Name} lacks what it has at offset {missing}. {StrayRestore.WayOut(copy)}");
+                    $"{stray.Location} stays, because {note.Name} lacks what it has at offset {missing}. {StrayRestore.WayOut(stray)}");
             }
             else
             {
-                restored.Add(copy);
+                restored.Add(stray);
             }
         }
 

@@ -14,26 +14,26 @@ internal static class StrayList
             new("BROKERS", 7, Grows: true), new("OFFSETS", 9, Grows: true), new("EPOCH", 5), new("SIZE", 9), new("KEPT UNTIL", 0));
         foreach (StrayTopic topic in topics)
         {
-            string kind = topic.Copies[0].IsTruncatedEnd ? "truncated-end" : liveIds.Contains(topic.TopicId) ? "old-replica" : "lost-topic";
-            var rows = topic.Copies.OrderBy(static copy => (copy.Name.Partition, -copy.LastEpoch, -copy.Range.End))
-                .GroupBy(static copy =>
-                    (copy.Range.IsEmpty ? -1 : copy.Name.Partition, Offsets(copy), copy.LastEpoch, copy.DeadlineMs is null));
-            foreach (IGrouping<(int, string, int, bool), StrayCopy> alike in rows)
+            string kind = topic.Strays[0].IsTruncatedEnd ? "truncated-end" : liveIds.Contains(topic.TopicId) ? "old-replica" : "lost-topic";
+            var rows = topic.Strays.OrderBy(static stray => (stray.Name.Partition, -stray.LastEpoch, -stray.Range.End))
+                .GroupBy(static stray =>
+                    (stray.Range.IsEmpty ? -1 : stray.Name.Partition, Offsets(stray), stray.LastEpoch, stray.DeadlineMs is null));
+            foreach (IGrouping<(int, string, int, bool), StrayReplica> alike in rows)
             {
-                StrayCopy first = alike.First();
+                StrayReplica first = alike.First();
                 table.Add(
-                    topic.Name, topic.Id, kind, Runs(alike.Select(static copy => copy.Name.Partition)),
-                    string.Join(',', alike.Select(static copy => copy.Broker).Distinct().Order()), Offsets(first),
-                    TextTable.CellUnlessNegative(first.LastEpoch), CopyReport.Size(alike.Max(static copy => copy.Bytes)),
-                    alike.Min(static copy => copy.DeadlineMs) is { } deadlineMs ? Time(deadlineMs) : "you decide");
+                    topic.Name, topic.Id, kind, Runs(alike.Select(static stray => stray.Name.Partition)),
+                    string.Join(',', alike.Select(static stray => stray.Broker).Distinct().Order()), Offsets(first),
+                    TextTable.CellUnlessNegative(first.LastEpoch), CopyReport.Size(alike.Max(static stray => stray.Bytes)),
+                    alike.Min(static stray => stray.DeadlineMs) is { } deadlineMs ? Time(deadlineMs) : "you decide");
             }
         }
 
         table.Write(context);
     }
 
-    public static string Offsets(StrayCopy copy) =>
-        copy.Failure is not null ? "unreadable" : copy.Range.IsEmpty ? "none" : $"{copy.Range.Start}-{copy.Range.End - 1}";
+    public static string Offsets(StrayReplica stray) =>
+        stray.Failure is not null ? "unreadable" : stray.Range.IsEmpty ? "none" : $"{stray.Range.Start}-{stray.Range.End - 1}";
 
     // log.kept.retention.ms may reach beyond the calendar.
     private static string Time(long ms) => CopyReport.Time(Math.Min(ms, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));

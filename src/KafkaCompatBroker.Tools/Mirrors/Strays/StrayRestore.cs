@@ -35,8 +35,8 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
 
     private HashSet<Uuid> LiveIds => [.. _live.Select(static topic => topic.TopicId)];
 
-    public static string WayOut(StrayCopy copy) =>
-        $"--topics {copy.Name.Topic} --id {copy.Id} chooses it alone, to restore it --as another topic or to --discard it.";
+    public static string WayOut(StrayReplica stray) =>
+        $"--topics {stray.Name.Topic} --id {stray.Id} chooses it alone, to restore it --as another topic or to --discard it.";
 
     public void Run()
     {
@@ -45,11 +45,11 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
         string[] names = given.Items(CopyOptions.Topics.Name);
         Func<string, bool> isWanted = given.Has(Discard.Name) ? names.Contains : Terms.Pattern is null ? static _ => true : Terms.IsWanted;
         foreach (string name in survey.Denied.Where(isWanted)) report.Problem($"{name}: {LacksRead(name)}");
-        StrayTopic[] all = StrayTopic.Group(survey.Copies);
+        StrayTopic[] all = StrayTopic.Group(survey.Strays);
         StrayTopic[] wanted = Array.FindAll(all, topic => isWanted(topic.Name));
-        foreach (StrayCopy copy in wanted.SelectMany(static topic => topic.Copies).Where(static copy => copy.Failure is not null))
+        foreach (StrayReplica stray in wanted.SelectMany(static topic => topic.Strays).Where(static stray => stray.Failure is not null))
         {
-            if (!given.Has(Discard.Name)) report.Problem($"{copy.Location} cannot be read. {copy.Failure}");
+            if (!given.Has(Discard.Name)) report.Problem($"{stray.Location} cannot be read. {stray.Failure}");
         }
 
         if (_id is not null && (wanted = StrayTopic.WithId(wanted, _id)).Length == 0)
@@ -107,10 +107,10 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             }
 
             if (!given.Has(Force.Name) && !AreCopiesSafe(topic)) continue;
-            string size = CopyReport.Size(topic.Copies.Sum(static copy => copy.Bytes));
+            string size = CopyReport.Size(topic.Strays.Sum(static stray => stray.Bytes));
             report.Change(
-                $"{topic.Name} ({topic.Id}): {CopyReport.Count(topic.Copies.Count, "stray log")} with {size}", "discard",
-                () => _calls.Discard(topic.Copies));
+                $"{topic.Name} ({topic.Id}): {CopyReport.Count(topic.Strays.Count, "stray log")} with {size}", "discard",
+                () => _calls.Discard(topic.Strays));
         }
     }
 
@@ -168,7 +168,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             else
             {
                 chosen.Add(topic);
-                foreach (StrayCopy end in same.Where(other => other != topic).Select(static other => other.Copies[0]))
+                foreach (StrayReplica end in same.Where(other => other != topic).Select(static other => other.Strays[0]))
                 {
                     report.Warn($"{end.Location} is not restored: a truncation took these offsets {StrayList.Offsets(end)}. {WayOut(end)}");
                 }
@@ -274,16 +274,16 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
 
         foreach (StrayPartition log in plan.Partitions.OfType<StrayPartition>())
         {
-            foreach (StrayCopy copy in log.WithOlderRecords)
+            foreach (StrayReplica stray in log.WithOlderRecords)
             {
-                report.Problem($"{copy.Name} is restored from offset {log.Range.Start} on. {copy.Location} has older records, with the "
-                    + $"offsets {StrayList.Offsets(copy)}, but may have diverged. {WayOut(copy)}");
+                report.Problem($"{stray.Name} is restored from offset {log.Range.Start} on. {stray.Location} has older records, with the "
+                    + $"offsets {StrayList.Offsets(stray)}, but may have diverged. {WayOut(stray)}");
             }
 
-            foreach (StrayCopy copy in log.WithReplacedRecords)
+            foreach (StrayReplica stray in log.WithReplacedRecords)
             {
-                report.Warn($"{copy.Location} goes up to offset {copy.Range.End - 1}, but a later leader did not have those records, so "
-                    + $"they are not restored. {WayOut(copy)}");
+                report.Warn($"{stray.Location} goes up to offset {stray.Range.End - 1}, but a later leader did not have those records, so "
+                    + $"they are not restored. {WayOut(stray)}");
             }
         }
     }

@@ -25,30 +25,30 @@ internal sealed class StraySource(StrayCalls calls, CopyReport report, bool skip
     }
 
     /// <summary>The partitions beside a single directory have no log, and are empty.</summary>
-    public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> copies) => copies.ToDictionary(
-        static copy => copy,
-        copy => _logs.TryGetValue(copy.Key, out StrayPartition? log) ? new SourceLog(log.Newest.Broker, log.Range) : new(-1, default));
+    public Dictionary<PartitionCopy, SourceLog> Locate(IReadOnlyList<PartitionCopy> strays) => strays.ToDictionary(
+        static stray => stray,
+        stray => _logs.TryGetValue(stray.Key, out StrayPartition? log) ? new SourceLog(log.Newest.Broker, log.Range) : new(-1, default));
 
-    public LaneReader OpenLane(int lane, int bytesMax) => (copies, _) =>
+    public LaneReader OpenLane(int lane, int bytesMax) => (strays, _) =>
     {
         const int PartitionsPerAppend = 100;
         Dictionary<PartitionCopy, Fetched> fetched = [];
         int bytes = 0;
-        foreach (PartitionCopy copy in copies.Take(PartitionsPerAppend).TakeWhile(_ => bytes < bytesMax / 2))
+        foreach (PartitionCopy stray in strays.Take(PartitionsPerAppend).TakeWhile(_ => bytes < bytesMax / 2))
         {
             try
             {
-                Memory<byte> batches = Read(_logs[copy.Key], copy.Cursor.FetchOffset, bytesMax - bytes);
-                fetched[copy] = new(batches, copy.Source.Range, IsGapToEnd: batches.IsEmpty);
+                Memory<byte> batches = Read(_logs[stray.Key], stray.Cursor.FetchOffset, bytesMax - bytes);
+                fetched[stray] = new(batches, stray.Source.Range, IsGapToEnd: batches.IsEmpty);
                 bytes += batches.Length;
             }
             catch (CopyException damage)
             {
-                copy.Fail(damage);
+                stray.Fail(damage);
             }
             catch (IOException cause)
             {
-                copy.Interrupt(cause.Message);
+                stray.Interrupt(cause.Message);
             }
         }
 
@@ -61,9 +61,9 @@ internal sealed class StraySource(StrayCalls calls, CopyReport report, bool skip
     public Memory<byte> Read(StrayPartition log, long offset, int bytesMax)
     {
         string damage = "";
-        StrayRead read = log.Read(offset, (copy, from) => calls.Fetch(copy, from, bytesMax), range =>
+        StrayRead read = log.Read(offset, (stray, from) => calls.Fetch(stray, from, bytesMax), range =>
         {
-            damage = $"The offsets {range.Start} to {range.End - 1} are damaged in {log.Newest.Location}, and no other copy has them.";
+            damage = $"The offsets {range.Start} to {range.End - 1} are damaged in {log.Newest.Location}, and no other stray has them.";
             if (skipsDamage)
             {
                 report.Problem($"{damage} They are skipped. A transaction that ended there now ends as its producer's next one does.");

@@ -24,5 +24,5 @@ internal sealed class StraySpace(ClusterAccess cluster, MirrorTopics mirrors, sh
     public int[][]? PlacementOf(StrayPlan plan) => replicationFactor is null ? plan.Topic.FindPlacement(FactorOf(plan)) : null;
 
     private int FactorOf(StrayPlan plan) =>
-        replicationFactor ?? (plan.Topic.ReplicationFactor is > 1 and var copies ? copies : mirrors.DefaultReplicationFactor());
+        replicationFactor ?? (plan.Topic.ReplicationFactor is > 1 and var strays ? strays : mirrors.DefaultReplicationFactor());
 }

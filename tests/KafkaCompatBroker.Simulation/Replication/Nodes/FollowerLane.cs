@@ -19,7 +19,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
     private readonly OutgoingFetches _fetches = new(
         new FollowerLimits(broker.Id, BytesMin: 1, broker.History.Swarm.FetchBytes, BytesMax: 8_000, WaitMsMax: 250, BackoffMs));
 
-    private readonly Dictionary<TopicPartition, FollowerCopy> _copies = [];
+    private readonly Dictionary<TopicPartition, LocalFollower> _copies = [];
     private (BrokerProcess? Peer, long Id, CancellationTokenSource Closing)? _connection;
     private bool _isRunning;
 
@@ -30,7 +30,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         {
             PartitionImage? placement = broker.Host.Placement(name.Topic, name.Partition);
             Partition? partition = placement?.Leader == leader ? broker.Find(name) : null;
-            if (_copies.TryGetValue(name, out FollowerCopy? known))
+            if (_copies.TryGetValue(name, out LocalFollower? known))
             {
                 if (known.Partition == partition && known.LeaderEpoch == placement!.LeaderEpoch) continue;
                 known.Retire();
@@ -79,7 +79,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         IReadOnlyList<FollowerStep> steps = _fetches.HandleResponse(response, broker.WallMs, out bool mustPause);
         foreach (FollowerStep step in steps)
         {
-            if (await TakeAsync(step, (FollowerCopy)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
+            if (await TakeAsync(step, (LocalFollower)step.Replica) != ErrorCode.None && step.Kind != FollowerStepKind.Rest)
             {
                 _fetches.BackOff(step.Replica, broker.WallMs);
             }
@@ -88,7 +88,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         return !mustPause;
     }
 
-    private async ValueTask<ErrorCode> TakeAsync(FollowerStep step, FollowerCopy copy)
+    private async ValueTask<ErrorCode> TakeAsync(FollowerStep step, LocalFollower copy)
     {
         if (copy.MustRestore(step.Kind))
         {
@@ -112,7 +112,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         }
     }
 
-    private async Task RestoreAsync(FollowerCopy copy)
+    private async Task RestoreAsync(LocalFollower copy)
     {
         try
         {
@@ -124,7 +124,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         }
     }
 
-    private ErrorCode Append(FollowerCopy copy, FetchResponse.PartitionData response)
+    private ErrorCode Append(LocalFollower copy, FetchResponse.PartitionData response)
     {
         // The leader cannot compare the epochs of a follower that ends where its own log starts.
         (long start, long end, int lastEpoch) = copy.Position;
@@ -139,7 +139,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         return copy.Append(response, broker.WallMs, out _);
     }
 
-    private ErrorCode Truncate(FollowerCopy copy, FetchResponse.EpochEndOffset diverging)
+    private ErrorCode Truncate(LocalFollower copy, FetchResponse.EpochEndOffset diverging)
     {
         broker.Tell($"cuts {copy.Partition.Name} at {copy.Position}: epoch {diverging.Epoch} ends at {diverging.EndOffset}");
         broker.History.Note(Situation.DivergingEpoch);
@@ -148,7 +148,7 @@ internal sealed class FollowerLane(BrokerProcess broker, int leader)
         return copy.TruncateTo(diverging.Epoch, diverging.EndOffset, broker.WallMs);
     }
 
-    private async Task<ErrorCode> MoveInsideAsync(FollowerCopy copy)
+    private async Task<ErrorCode> MoveInsideAsync(LocalFollower copy)
     {
         broker.History.Note(Situation.FollowerOutOfRange);
         return await ListAsync(BrokerRequests.Latest) is { ErrorCode: ErrorCode.None } latest

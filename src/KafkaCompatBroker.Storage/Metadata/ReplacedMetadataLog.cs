@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace KafkaCompatBroker.Storage.Metadata;
 
 /// <summary>Keeps a metadata log whose committed records are about to be replaced. It may be the only one that has them.</summary>
-public static class MetadataLogCopy
+public static class ReplacedMetadataLog
 {
     /// <summary>Copies the segments and snapshots durably to a subdirectory, which Apache Kafka ignores. Returns its path.</summary>
     /// <exception cref="IOException">The disk is full or has failed.</exception>

@@ -4,11 +4,11 @@ using KafkaCompatBroker.Storage.Segments;
 namespace KafkaCompatBroker.Storage.Remote;
 
 /// <summary>A full local segment whose batches are flushed and verified, with the files that accompany it to the remote store.</summary>
-public sealed class CopyableSegment
+public sealed class UploadableSegment
 {
     private readonly Segment _segment;
 
-    internal CopyableSegment(Segment segment)
+    internal UploadableSegment(Segment segment)
     {
         _segment = segment;
         SizeBytes = segment.SizeBytes;

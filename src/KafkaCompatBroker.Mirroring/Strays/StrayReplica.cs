@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Mirroring.Strays;
 /// <param name="TopicId">Zero if the directory has none.</param>
 /// <param name="Range">Its offsets.</param>
 /// <param name="LastEpoch">The leader epoch of its last batch; -1 without one.</param>
-public sealed record StrayCopy(int Broker, string Id, TopicPartition Name, Uuid TopicId, LogRange Range, int LastEpoch)
+public sealed record StrayReplica(int Broker, string Id, TopicPartition Name, Uuid TopicId, LogRange Range, int LastEpoch)
 {
     public string Path { get; init; } = "";
 
@@ -39,4 +39,4 @@ public readonly record struct StrayRead(Memory<byte> Batches)
 }
 
 /// <summary>Reads a stray log from the first batch that ends at or after an offset.</summary>
-public delegate StrayRead StrayFetch(StrayCopy copy, long offset);
+public delegate StrayRead StrayFetch(StrayReplica stray, long offset);

@@ -25,7 +25,7 @@ public sealed record DamagedReplica(long LogStartOffset, long HighWatermark, boo
 /// <param name="nextOffset">The offset after the last damaged one.</param>
 /// <param name="replica">The damaged replica.</param>
 /// <param name="sources">The other replicas, in the order in which they are tried.</param>
-public sealed class RangeCopy(long firstOffset, long nextOffset, DamagedReplica replica, IReadOnlyList<int> sources)
+public sealed class RangeRepair(long firstOffset, long nextOffset, DamagedReplica replica, IReadOnlyList<int> sources)
 {
     private long _copiedTo = firstOffset;
     private int _source;

@@ -3,7 +3,7 @@ namespace KafkaCompatBroker.Tiering.Catalog;
 /// <summary>Decides when a full local segment is copied.</summary>
 /// <param name="LagMs">remote.copy.lag.ms; negative if age never makes a segment due.</param>
 /// <param name="LagBytes">remote.copy.lag.bytes; negative if size never does.</param>
-public readonly record struct CopyPlan(long LagMs, long LagBytes)
+public readonly record struct UploadPlan(long LagMs, long LagBytes)
 {
     /// <summary>Records above the last stable offset may still be truncated or aborted, so they hold their segment back.</summary>
     public static bool IsStable(long nextOffset, long lastStableOffset) => nextOffset <= lastStableOffset;

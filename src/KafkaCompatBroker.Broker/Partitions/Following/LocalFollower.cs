@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Following;
 /// A local replica while it follows in one leader epoch. Appends the leader's batches unchanged, or truncates what the leader does not
 /// have. Every change is made under the partition's write lock, and none is made once the metadata has a newer epoch.
 /// </summary>
-internal sealed class FollowerCopy(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
+internal sealed class LocalFollower(Partition partition, int leaderId, int leaderEpoch, ReplicationThrottle throttle)
     : FollowingReplica(new(partition.TopicId, partition.Name.Partition), partition.Name.Topic, leaderEpoch)
 {
     private volatile bool _hasCaughtUp;
@@ -40,7 +40,7 @@ internal sealed class FollowerCopy(Partition partition, int leaderId, int leader
     public void Retire() => _isRetired = true;
 
     /// <summary>Creates a new object for the same replica and epoch, for another fetcher.</summary>
-    public FollowerCopy CloneForNewFetcher() => new(Partition, LeaderId, LeaderEpoch, throttle);
+    public LocalFollower CloneForNewFetcher() => new(Partition, LeaderId, LeaderEpoch, throttle);
 
     /// <summary>Appends the leader's batches and applies its high watermark and log start offset.</summary>
     /// <returns>

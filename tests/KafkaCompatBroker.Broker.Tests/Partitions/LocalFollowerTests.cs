@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
 
-public sealed class FollowerCopyTests : IDisposable
+public sealed class LocalFollowerTests : IDisposable
 {
     private const int Local = 1;
     private const int Leader = 2;
@@ -21,7 +21,7 @@ public sealed class FollowerCopyTests : IDisposable
     private readonly ReplicationThrottle _throttle = new(new ByteRate(windows: 1, windowMs: 3_600_000), TimeProvider.System);
     private int _partitionEpoch;
 
-    public FollowerCopyTests()
+    public LocalFollowerTests()
     {
         _logs = LogStore.Open(new LogStoreOptions { Directories = [_directory] }, TimeProvider.System, NullLogger.Instance);
         TopicPartition name = new("t", 0);
@@ -37,7 +37,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Leaders_batches_are_kept_as_they_are()
     {
-        FollowerCopy copy = Follow(epoch: 3);
+        LocalFollower copy = Follow(epoch: 3);
         byte[] batches = [.. Batch(0, 2, "a", "b"), .. Batch(2, 3, "c")];
 
         Assert.Equal(ErrorCode.None, Append(copy, batches, highWatermark: 2));
@@ -53,10 +53,10 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Retired_copy_leaves_the_replica_to_the_next_one()
     {
-        FollowerCopy old = Follow(epoch: 0);
+        LocalFollower old = Follow(epoch: 0);
         Append(old, Batch(0, 0, "a"), highWatermark: 1);
 
-        FollowerCopy next = old.CloneForNewFetcher();
+        LocalFollower next = old.CloneForNewFetcher();
         old.Retire();
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(old, Batch(1, 0, "b"), highWatermark: 2));
         Assert.Equal(1, next.Position.LogEndOffset);
@@ -66,7 +66,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Throttled_copy_is_held_back_while_it_lags()
     {
-        FollowerCopy copy = Follow(epoch: 0);
+        LocalFollower copy = Follow(epoch: 0);
         _partition.Assign(new(Leader, 0, ++_partitionEpoch, [Local, Leader], [Leader]), 1, 0);
         _throttle.BytesPerSecondMax = 0;
         Append(copy, Batch(0, 0, "a"), highWatermark: 2);
@@ -93,7 +93,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void High_watermark_is_capped_at_the_log_end_and_the_log_start_at_the_high_watermark()
     {
-        FollowerCopy copy = Follow(epoch: 0);
+        LocalFollower copy = Follow(epoch: 0);
 
         Append(copy, Batch(0, 0, "a", "b"), highWatermark: 90, logStartOffset: 1);
 
@@ -103,7 +103,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Corrupt_batches_are_not_kept()
     {
-        FollowerCopy copy = Follow(epoch: 0);
+        LocalFollower copy = Follow(epoch: 0);
         byte[] batch = Batch(0, 0, "a");
         batch[^1] ^= 1;
 
@@ -115,8 +115,8 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Appends_are_fenced_after_the_metadata_has_a_newer_leader_epoch()
     {
-        FollowerCopy old = Follow(epoch: 0);
-        FollowerCopy next = Follow(epoch: 1);
+        LocalFollower old = Follow(epoch: 0);
+        LocalFollower next = Follow(epoch: 1);
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(old, Batch(0, 0, "a")));
         Assert.Equal(ErrorCode.None, Append(next, Batch(0, 1, "a")));
 
@@ -124,7 +124,7 @@ public sealed class FollowerCopyTests : IDisposable
         Assert.Equal(ErrorCode.FencedLeaderEpoch, Append(next, Batch(1, 1, "b")));
         Assert.Equal(ErrorCode.FencedLeaderEpoch, next.TruncateTo(0, 0, NowMs));
 
-        FollowerCopy last = Follow(epoch: 3);
+        LocalFollower last = Follow(epoch: 3);
         _partition.Abandon(ErrorCode.UnknownTopicOrPartition);
         Assert.Equal(ErrorCode.FencedLeaderEpoch, last.TruncateToLeaderRange(0, 0, NowMs));
         Assert.Equal(1, _partition.Log.LogEndOffset);
@@ -133,7 +133,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Records_that_the_new_leader_lacks_are_truncated()
     {
-        FollowerCopy copy = Follow(epoch: 4);
+        LocalFollower copy = Follow(epoch: 4);
         Append(copy, [.. Batch(0, 1, "a"), .. Batch(1, 1, "b"), .. Batch(2, 4, "c")], highWatermark: 3);
 
         // The leader's largest epoch up to 4 is 3, which the copy does not know.
@@ -149,7 +149,7 @@ public sealed class FollowerCopyTests : IDisposable
     {
         Append(Follow(epoch: 1), Batch(0, 1, "a"));
         Assign(Local, epoch: 5);
-        FollowerCopy copy = Follow(epoch: 6);
+        LocalFollower copy = Follow(epoch: 6);
         Assert.Equal(new FollowerPosition(0, 1, 5), copy.Position);
 
         Assert.Equal(ErrorCode.None, copy.TruncateTo(1, 1, NowMs));
@@ -161,7 +161,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public async Task Follower_log_that_ends_before_the_leaders_start_offset_restarts_there()
     {
-        FollowerCopy copy = Follow(epoch: 0);
+        LocalFollower copy = Follow(epoch: 0);
         Append(copy, Batch(0, 0, "a"));
 
         Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 11, leaderEndOffset: 20, NowMs));
@@ -177,7 +177,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void A_batch_of_an_epoch_that_no_leader_has_had_is_fetched_again()
     {
-        FollowerCopy copy = Follow(epoch: 2);
+        LocalFollower copy = Follow(epoch: 2);
         _partition.Log.AppendFromLeader((byte[])[.. Batch(0, 0, "a"), .. Batch(1, 256, "b")], NowMs);
 
         Assert.Equal(ErrorCode.None, copy.TruncateToLeaderRange(leaderStartOffset: 0, leaderEndOffset: 5, NowMs));
@@ -188,7 +188,7 @@ public sealed class FollowerCopyTests : IDisposable
     [Fact]
     public void Follower_tracks_the_transactions_of_the_leader()
     {
-        FollowerCopy copy = Follow(epoch: 0);
+        LocalFollower copy = Follow(epoch: 0);
         byte[] records = Batches.Transactional("a", "b");
         Append(copy, At(records, 0, 0), highWatermark: 2);
         Assert.Equal((2, 0), (_partition.HighWatermark, _partition.Log.LastStableOffset));
@@ -209,13 +209,13 @@ public sealed class FollowerCopyTests : IDisposable
         return batch;
     }
 
-    private static ErrorCode Append(FollowerCopy copy, byte[] batches, long highWatermark = 0, long logStartOffset = 0) => copy.Append(
+    private static ErrorCode Append(LocalFollower copy, byte[] batches, long highWatermark = 0, long logStartOffset = 0) => copy.Append(
         new() { Records = batches, HighWatermark = highWatermark, LogStartOffset = logStartOffset }, NowMs, out _);
 
     private void Assign(int leader, int epoch) =>
         _partition.Assign(new(leader, epoch, ++_partitionEpoch, [Local, Leader], [Local, Leader]), 1, 0);
 
-    private FollowerCopy Follow(int epoch)
+    private LocalFollower Follow(int epoch)
     {
         Assign(Leader, epoch);
         return new(_partition, Leader, epoch, _throttle);

@@ -13,7 +13,7 @@ using KafkaCompatBroker.Tiering.Metadata;
 namespace KafkaCompatBroker.Tiering.Upkeep;
 
 /// <summary>Copies local segments to the store, within the broker's limits of concurrency and rate. Thread-safe.</summary>
-internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
+internal sealed class SegmentUploader(TieringContext context, StoreMarker marker)
 {
     private readonly AsyncGate _copies = new(() => context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerCopierThreadPoolSize));
     private readonly BytePace _pace = new();
@@ -65,12 +65,12 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         // A retry keeps its segment id, so an outage of the store adds no records and does not read the segment again and again.
         if (leader.Unfinished?.Local != local)
         {
-            CopyableSegment prepared = await log.OnDiskAsync(
-                () => log.Tier.PrepareCopy(local, context.NowMs, BulkWork.Advance), cancellation).WithoutHostPool();
-            leader.Unfinished = new UnfinishedCopy(local, prepared, Describe(log, local, prepared));
+            UploadableSegment prepared = await log.OnDiskAsync(
+                () => log.Tier.PrepareUpload(local, context.NowMs, BulkWork.Advance), cancellation).WithoutHostPool();
+            leader.Unfinished = new UnfinishedUpload(local, prepared, Describe(log, local, prepared));
         }
 
-        (_, CopyableSegment files, RemoteSegment segment) = leader.Unfinished;
+        (_, UploadableSegment files, RemoteSegment segment) = leader.Unfinished;
         RemoteLogSegmentMetadataRecord record = segment.ToRecord(log.TopicPartition.Topic, log.Id());
         leader.ThrowIfEnded();
         if (feed.Query(log.Id(), segments => segments.Find(segment.Id)) is null)
@@ -91,7 +91,7 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
             : throw new ObjectStoreException(ObjectStoreError.Corrupt, $"The store does not return all of the {log.KeyOf(segment)}.");
     }
 
-    private RemoteSegment Describe(PartitionLog log, LocalSegment local, CopyableSegment files) => new()
+    private RemoteSegment Describe(PartitionLog log, LocalSegment local, UploadableSegment files) => new()
     {
         Id = SegmentId.WithChecksum(context.Host.NewSegmentId(), Crc32C.Compute(files.TransactionIndex)),
         StartOffset = local.BaseOffset,
@@ -114,13 +114,13 @@ internal sealed class SegmentCopier(TieringContext context, StoreMarker marker)
         }
     }
 
-    private sealed class LocalContent(SegmentCopier copier, Leadership leader, CopyableSegment files) : IObjectContent
+    private sealed class LocalContent(SegmentUploader uploader, Leadership leader, UploadableSegment files) : IObjectContent
     {
         public long Length => files.SizeBytes;
 
         public async ValueTask ReadAsync(long position, Memory<byte> destination, CancellationToken cancellation)
         {
-            await copier.TakeQuotaAsync(destination.Length, cancellation).WithoutHostPool();
+            await uploader.TakeQuotaAsync(destination.Length, cancellation).WithoutHostPool();
             try
             {
                 // Not cancellable, because the store may reuse the destination as soon as this returns.

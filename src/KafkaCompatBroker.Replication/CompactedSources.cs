@@ -8,7 +8,7 @@ namespace KafkaCompatBroker.Replication;
 /// has records that this one had removed. Pure.
 /// </summary>
 /// <param name="sizeBytes">The size of the damaged batches.</param>
-public sealed class CompactedCopies(long sizeBytes)
+public sealed class CompactedSources(long sizeBytes)
 {
     private readonly Dictionary<int, long> _surplusBytes = [];
 
@@ -21,11 +21,11 @@ public sealed class CompactedCopies(long sizeBytes)
     /// <summary>Whether some replicas have the whole range, and all of those have compacted it further.</summary>
     public bool AreAllSmaller => _surplusBytes.Count > 0 && _surplusBytes.Values.Max() < 0;
 
-    /// <summary>Notes the outcome of a copy that had one source, when it is done or has no source left.</summary>
-    public void Note(int brokerId, RangeCopy copy)
+    /// <summary>Notes the outcome of a repair that had one source, when it is done or has no source left.</summary>
+    public void Note(int brokerId, RangeRepair repair)
     {
-        if (copy.IsDone) _surplusBytes[brokerId] = copy.SizeBytes - sizeBytes;
-        Unavailable.AddRange(copy.Unavailable);
+        if (repair.IsDone) _surplusBytes[brokerId] = repair.SizeBytes - sizeBytes;
+        Unavailable.AddRange(repair.Unavailable);
     }
 
     /// <summary>The sources, best first: equal, larger, smaller, each the nearest first; then those that lack a part.</summary>

@@ -4,12 +4,12 @@ namespace KafkaCompatBroker.Storage.Files;
 /// Counts the records that were copied to the heap for responses that are not sent yet. The limits of a fetch bound one response, but not
 /// those of all consumers together. Thread-safe.
 /// </summary>
-internal sealed class CopyBudget(long bytesMax)
+internal sealed class HeapReadBudget(long bytesMax)
 {
     private long _usedBytes;
 
     /// <summary>Twice the bound of unread responses, so that clients which stop reading cannot keep it spent.</summary>
-    public static CopyBudget OfProcess { get; } = new(2 * ProcessLimits.FitMemory(256 * 1024 * 1024));
+    public static HeapReadBudget OfProcess { get; } = new(2 * ProcessLimits.FitMemory(256 * 1024 * 1024));
 
     public bool IsSpent => Volatile.Read(ref _usedBytes) >= bytesMax;
 

@@ -8,11 +8,12 @@ namespace KafkaCompatBroker.Metadata.Image;
 /// </summary>
 /// <param name="LastOffset">Registrations up to this offset are from the copy.</param>
 /// <param name="Id">A random number other than 0.</param>
-public sealed record CopiedLogNote(long LastOffset, long Id)
+public sealed record RestoredMetadataNote(long LastOffset, long Id)
 {
     public const string Name = "copied.log";
 
-    public static CopiedLogNote? Of(MetadataImage image) => OwnNotes.Of(image).GetValueOrDefault(Name)?.Split(' ') is [var one, var two]
+    public static RestoredMetadataNote? Of(MetadataImage image) =>
+        OwnNotes.Of(image).GetValueOrDefault(Name)?.Split(' ') is [var one, var two]
         && long.TryParse(one, CultureInfo.InvariantCulture, out long last) && long.TryParse(two, CultureInfo.InvariantCulture, out long id)
             ? new(last, id) : null;
 

@@ -11,7 +11,7 @@ namespace KafkaCompatBroker.Broker.Partitions.Repair;
 /// only that range could bring back an erased key: its tombstone may have expired on one side, while the other still has an older value.
 /// The log is served meanwhile, except for the damage.
 /// </summary>
-internal sealed class CompactedLogCopy(PartitionLog log, DamagedReplica local, long nowMs)
+internal sealed class CompactedLogRepair(PartitionLog log, DamagedReplica local, long nowMs)
 {
     private bool _hasAll;
 
@@ -53,15 +53,15 @@ internal sealed class CompactedLogCopy(PartitionLog log, DamagedReplica local, l
 
     private IEnumerable<RepairFetch> Fetch(int source, long firstOffset, long nextOffset, SegmentRepair? into)
     {
-        RangeCopy copy = new(firstOffset, nextOffset, local, [source]) { IsProbe = into is null };
-        while (_hasAll && !copy.IsDone && copy.Source is not null)
+        RangeRepair repair = new(firstOffset, nextOffset, local, [source]) { IsProbe = into is null };
+        while (_hasAll && !repair.IsDone && repair.Source is not null)
         {
-            RepairFetch fetch = new(source, log, copy.Offset, readsCommitted: true);
+            RepairFetch fetch = new(source, log, repair.Offset, readsCommitted: true);
             yield return fetch;
-            copy.Take(fetch.Result).ForEach(batch => into?.Add(batch.Span));
+            repair.Take(fetch.Result).ForEach(batch => into?.Add(batch.Span));
         }
 
-        _hasAll &= copy.IsDone;
-        Unavailable.AddRange(copy.Unavailable);
+        _hasAll &= repair.IsDone;
+        Unavailable.AddRange(repair.Unavailable);
     }
 }
