@@ -59,4 +59,32 @@ public sealed class NodeConnectionTests
             Assert.True(connection.IsBroken);
         }
     }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("fetcher")]
+    public async Task On_an_open_connection_each_request_has_its_own_timeout_also_in_the_middle_of_its_response(string? threadName)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        DnsEndPoint address = new("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        using NodeConnection connection = new(address, "test", NodeSecurity.None) { ThreadName = threadName };
+        Task opening = connection.VersionOfAsync(ApiKey.Metadata, TimeSpan.FromMinutes(5));
+        using Socket accepted = await listener.AcceptSocketAsync();
+        await accepted.ReceiveAsync(new byte[1000]);
+        // ApiVersions v3 with the correlation id 1, which lists Metadata v0 to v12.
+        await accepted.SendAsync(Convert.FromHexString("00000013" + "00000001" + "0000" + "02" + "00030000000C00" + "00000000" + "00"));
+        await opening;
+
+        Task patient = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMinutes(5));
+        Task halfReceived = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMilliseconds(200));
+        Task silent = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMilliseconds(20));
+        await accepted.SendAsync(Convert.FromHexString("00000100" + "00000003"));
+
+        await Assert.ThrowsAsync<TimeoutException>(() => silent);
+        await Assert.ThrowsAsync<TimeoutException>(() => halfReceived);
+        Assert.False(patient.IsCompleted);
+        accepted.Close();
+        await Assert.ThrowsAsync<IOException>(() => patient);
+    }
 }

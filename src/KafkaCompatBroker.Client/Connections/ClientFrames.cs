@@ -30,6 +30,12 @@ internal static class ClientFrames
         return buffer;
     }
 
+    public static byte[] EncodeToArray(ApiKey api, IMessage request, short version, int correlationId, string clientId)
+    {
+        using WireBuffer buffer = Encode(api, request, version, correlationId, clientId);
+        return buffer.ToArray();
+    }
+
     /// <summary>Whether a response can have the size that its first four bytes announce.</summary>
     public static bool IsResponseSize(int size) => size is >= CorrelationIdBytes and <= ResponseBytesMax;
 

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Connections;
@@ -30,7 +29,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private readonly Completion _broken = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly ConcurrentDictionary<int, Waiter> _waiting = new();
+    private readonly PendingResponses _pending = new();
     private volatile VersionNegotiation? _versions;
     private Stream? _stream;
     private long _reauthenticateAtMs = long.MaxValue;
@@ -77,7 +76,11 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <param name="timeout">The timeout of the whole call, including connecting.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
     public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
-        where TResponse : IMessage<TResponse> => CallAsync<TResponse>(request.ApiKey, _ => request, timeout, frame);
+        where TResponse : IMessage<TResponse> =>
+        HasThread && Link is null && _versions?.Choose(request.ApiKey) is { } version && Environment.TickCount64 < _reauthenticateAtMs
+        && timeout > TimeSpan.Zero && _turn.Wait(0)
+            ? CallAtOnceAsync(request, version, timeout, frame)
+            : CallAsync<TResponse>(request.ApiKey, _ => request, timeout, frame);
 
     /// <summary>As above, for a request that depends on the version.</summary>
     public async Task<TResponse> CallAsync<TResponse>(
@@ -118,6 +121,46 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         // What fails from now on says nothing about the peer.
         Volatile.Write(ref _isReported, 1);
         Break(new IOException("The connection was closed."));
+    }
+
+    /// <summary>
+    /// A call on an open connection that has a thread, whose turn the caller has taken. It waits for nothing but the response, so it needs
+    /// no cancellation. Nearly all fetches of followers come here.
+    /// </summary>
+    private async Task<TResponse> CallAtOnceAsync<TResponse>(
+        IRequestFor<TResponse> request, short version, TimeSpan timeout, ReusedFrame? frame)
+        where TResponse : IMessage<TResponse>
+    {
+        int correlationId = Interlocked.Increment(ref _lastCorrelationId);
+        long deadlineMs = Workers.Time.MonotonicMs() + (long)timeout.TotalMilliseconds;
+        PendingResponse pending = new(frame, continuesInline: true) { DeadlineMs = deadlineMs };
+        try
+        {
+            try
+            {
+                _pending.Add(correlationId, pending);
+                if (IsClosed) throw Closed();
+                byte[] bytes = ClientFrames.EncodeToArray(request.ApiKey, request, version, correlationId, clientId);
+                await _stream!.WriteAsync(bytes).WithoutHostPool();
+                Traffic?.Sent(bytes.Length);
+            }
+            finally
+            {
+                _turn.Release();
+            }
+
+            ReadOnlyMemory<byte> response = await pending.Response.WithoutHostPool();
+            Report(null);
+            return ClientFrames.Decode<TResponse>(response, request.ApiKey, version);
+        }
+        catch (Exception cause) when (IsCallFailure(cause))
+        {
+            throw Fail(request.ApiKey, timeout, cause);
+        }
+        finally
+        {
+            _pending.Remove(correlationId);
+        }
     }
 
     private static bool IsCallFailure(Exception cause) =>
@@ -171,7 +214,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
     {
         // Callers that waited for a failed or timed-out attempt do not retry it.
-        if (IsClosed || _hasTried) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
+        if (IsClosed || _hasTried) throw Closed();
         _hasTried = true;
         Link?.Add(this);
         IPAddress[] addresses = await SocketCalls.ResolveAsync(Address.Host, token).WithoutHostPool();
@@ -244,19 +287,18 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         ApiKey api, IMessage request, short version, ReusedFrame? frame, bool isInTurn, CancellationToken token)
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
-        Waiter response = new(frame, HasThread);
-        _waiting[correlationId] = response;
+        PendingResponse response = new(frame, HasThread);
+        _pending.Add(correlationId, response);
         try
         {
             if (Link is not null) await Task.WhenAny(Link.PassAsync(), response.Response).WaitAsync(token).WithoutHostPool();
-            byte[] bytes;
-            using (WireBuffer buffer = ClientFrames.Encode(api, request, version, correlationId, clientId)) bytes = buffer.ToArray();
+            byte[] bytes = ClientFrames.EncodeToArray(api, request, version, correlationId, clientId);
             await (isInTurn ? WriteAsync(bytes, token) : SendAsync(bytes, token)).WithoutHostPool();
             return await response.Response.WaitAsync(token).WithoutHostPool();
         }
         finally
         {
-            _waiting.TryRemove(correlationId, out _);
+            _pending.Remove(correlationId);
         }
     }
 
@@ -265,7 +307,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         await _turn.EnterAsync(token).WithoutHostPool();
         try
         {
-            if (IsClosed) throw new IOException($"The connection to {Address.Host}:{Address.Port} is closed.");
+            if (IsClosed) throw Closed();
             if (Environment.TickCount64 >= _reauthenticateAtMs) await AuthenticateAsync(token).WithoutHostPool();
             await WriteAsync(frame, token).WithoutHostPool();
             Traffic?.Sent(frame.Length);
@@ -315,19 +357,10 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
                 }
 
                 int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
-                _ = _waiting.TryRemove(correlationId, out Waiter? waiter);
+                PendingResponse? waiter = _pending.Find(correlationId);
                 Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
                 start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
-                try
-                {
-                    await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();
-                }
-                catch (Exception cause) when (cause is IOException or ObjectDisposedException)
-                {
-                    waiter?.Fail(Ended(cause));
-                    throw;
-                }
-
+                await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();
                 Traffic?.Received(ClientFrames.LengthBytes + size);
                 waiter?.TrySetResult(frame);
             }
@@ -359,28 +392,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _broken.TrySetResult();
         Link?.Remove(this);
         _socket.Dispose();
-        foreach ((int id, Waiter waiter) in _waiting)
-        {
-            if (_waiting.TryRemove(id, out _)) waiter.Fail(Ended(cause));
-        }
+        _pending.End(() => new IOException($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause));
     }
 
-    private IOException Ended(Exception cause) => new($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause);
-
-    private sealed class Waiter(ReusedFrame? frame, bool continuesInline) : TaskCompletionSource<ReadOnlyMemory<byte>>(
-        continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
-    {
-        private Task<ReadOnlyMemory<byte>>? _response;
-
-        public ReusedFrame? Frame { get; } = frame;
-
-        public Task<ReadOnlyMemory<byte>> Response => _response ??= continuesInline ? Task.Observed() : Task.OnWorker().Observed();
-
-        // The thread that breaks a connection may hold locks, so the caller never continues on it.
-        public void Fail(Exception cause)
-        {
-            if (continuesInline) Workers.Queue(failure => TrySetException(failure), cause);
-            else TrySetException(cause);
-        }
-    }
+    private IOException Closed() => new($"The connection to {Address.Host}:{Address.Port} is closed.");
 }
