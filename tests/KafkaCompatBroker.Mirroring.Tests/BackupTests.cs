@@ -192,6 +192,28 @@ public sealed class BackupTests
         Assert.Contains("no longer has", exact.NotContinued[Orders.Name]);
     }
 
+    [Fact]
+    public void An_exact_point_sets_groups_to_the_start_of_partitions_that_are_new_to_them()
+    {
+        PointPartition log = Stored(Batch(0, 4));
+        PointTopic returns = Orders with { Name = "returns", Partitions = [log, log] };
+        PointTopic prices = Orders with { Name = "prices", Partitions = [log, log] };
+        Point earlier = new("cluster", 1, [Orders with { Partitions = [log] }, prices]) { Groups = [Group("shop", (Orders.Name, 0, 3))] };
+        Point later = new("cluster", 2, [Orders with { Partitions = [log, log] }, prices, returns])
+        {
+            Groups = [Group("shop", (Orders.Name, 0, 5), ("returns", 0, 5)), Group("new", ("prices", 1, 5))],
+        };
+
+        Point exact = new ExactPoint(long.MaxValue, stored => _objects[stored.Key]).Between(earlier, later);
+
+        Assert.Equal(
+            [$"shop {Orders.Name}-0 3", $"shop {Orders.Name}-1 0", "shop returns-0 0", "shop returns-1 0", "new prices-1 0"],
+            exact.Groups.SelectMany(static group => group.Offsets.Select(offset => $"{group.Id} {offset.Key()} {offset.Offset}")));
+
+        static PointGroup Group(string id, params (string Topic, int Partition, long Offset)[] offsets) =>
+            new(id, IsShareGroup: false, [.. offsets.Select(static each => new GroupOffset(each.Topic, each.Partition, each.Offset, ""))]);
+    }
+
     [Theory]
     [InlineData(24, false)]
     [InlineData(25, true)]

@@ -13,7 +13,7 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
     /// <summary>The topics that stay at the earlier point, each with the reason.</summary>
     public Dictionary<string, string> NotContinued { get; } = [];
 
-    /// <summary>The groups, positions and settings are those of the earlier point.</summary>
+    /// <summary>The offsets of groups, the positions and the settings are those of the earlier point.</summary>
     public Point Between(Point earlier, Point later)
     {
         Dictionary<string, PointTopic> topics = earlier.Topics.ToDictionary(static topic => topic.Name);
@@ -36,8 +36,29 @@ public sealed class ExactPoint(long timeMs, Func<LogObject, byte[]> read)
         {
             TimeMs = timeMs,
             Topics = [.. topics.Values.OrderBy(static topic => topic.Name, StringComparer.Ordinal)],
+            Groups = WithNewPartitions(earlier, later, topics),
             Subjects = later.Subjects,
         };
+    }
+
+    // In a partition without an offset, a consumer would begin at the end. So a group gets the start of each partition that was added to
+    // one of its topics between the points, or that it began to read then.
+    private static PointGroup[] WithNewPartitions(Point earlier, Point later, Dictionary<string, PointTopic> topics)
+    {
+        Dictionary<string, int> counts = earlier.Topics.ToDictionary(static topic => topic.Name, static topic => topic.Partitions.Count);
+        var offsets = earlier.Groups.ToDictionary(static group => group.Id, static group => group.Offsets);
+        return [.. earlier.Groups.Concat(PointGroup.Within(later.Groups, topics.ContainsKey)).GroupBy(static group => group.Id, Joined)];
+
+        PointGroup Joined(string id, IEnumerable<PointGroup> both)
+        {
+            HashSet<TopicPartition> read = [.. both.SelectMany(static group => group.Offsets).Select(static offset => offset.Key())];
+            IEnumerable<GroupOffset> starts =
+                from name in read.Select(static key => key.Topic).Distinct().Where(topics.ContainsKey)
+                from each in topics[name].Partitions.Index()
+                where each.Index >= counts.GetValueOrDefault(name) || read.Contains(new(name, each.Index))
+                select new GroupOffset(name, each.Index, each.Item.Start, "");
+            return both.First() with { Offsets = [.. offsets.GetValueOrDefault(id, []).UnionBy(starts, static offset => offset.Key())] };
+        }
     }
 
     private PointPartition Extend(PointPartition earlier, PointPartition later, bool isCompacted)
