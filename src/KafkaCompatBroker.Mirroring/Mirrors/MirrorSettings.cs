@@ -62,9 +62,11 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
             + $"ALTER on this cluster: {CopyReport.Some(kept)}");
         return steps;
 
-        // A right is often granted before its topic is created.
-        bool IsOwn(Acl acl) => !isPromoted[false].Any(acl.Concerns) && (existing.Any(acl.Concerns)
-            || acl is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Literal, Permission: AclPermission.Allow });
+        bool IsOwn(Acl acl) => !isPromoted[false].Any(acl.Concerns) && (existing.Any(acl.Concerns) || IsForFutureTopicHere(acl));
+
+        // An ACL is often added before its topic is created. One of the source counts if that topic would be mirrored.
+        bool IsForFutureTopicHere(Acl acl) => acl is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Literal }
+            && (ours.Contains(acl) || (acl.Permission == AclPermission.Allow && !terms.Filter.HasTopic(acl.ResourceName)));
 
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
     }

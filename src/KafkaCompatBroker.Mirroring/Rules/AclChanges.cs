@@ -88,7 +88,7 @@ public static class AclChanges
     /// Takes out of a mirror's steps what would change who may use a promoted topic, take a group or a transactional id from a user of such
     /// a topic, or take any right from an administrator.
     /// </summary>
-    /// <param name="isOwn">Whether an ACL is only for topics that are not mirrored, from which no right is taken either.</param>
+    /// <param name="isOwn">Whether an ACL is only for topics that are not mirrored, whose rights do not change either.</param>
     public static (AclStep[] Steps, Acl[] Spared) Spare(
         AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted, Func<Identity?> readIdentity,
         Func<Acl, bool>? isOwn = null)
@@ -109,7 +109,11 @@ public static class AclChanges
 
         // Without its restriction, a change that grants could give a right that neither side has.
         Acl[] spared =
-            [.. restrictions, .. grants[true].Where(acl => promoted.Any(acl.Concerns) || restrictions.Any(kept => Overlap(kept, acl)))];
+        [
+            .. restrictions,
+            .. grants[true].Where(acl =>
+                promoted.Any(acl.Concerns) || isOwn?.Invoke(acl) == true || restrictions.Any(kept => Overlap(kept, acl))),
+        ];
         IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
         return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);
 
