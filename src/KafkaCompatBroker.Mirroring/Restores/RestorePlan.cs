@@ -46,6 +46,7 @@ internal sealed class RestorePlan(
         foreach (CopiedTopic topic in Finished) report.Say($"{topic.Note.Name} has already been restored, and stays as it is.");
         ReportPresent(present, point, existing);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom) RequireRoom(wanted, notes);
+        if (origin.Kind == MirrorSourceKind.Backup && !terms.SkipsGroups) RequireEmptyGroups(point, wanted.Values);
         MirrorData[] created = mirrors.Create(wanted.Select(each => Creation(point, each.Key, each.Value))).Notes;
 
         // Another command may have been first.
@@ -56,6 +57,18 @@ internal sealed class RestorePlan(
 
         return [.. created.Where(note => !note.IsStopped && origin.HasCreated(note))
             .Select(note => new CopiedTopic(wanted[note.Name], note, properties))];
+    }
+
+    /// <summary>A group with members takes no offsets, so its topics would be restored and could not be made writable.</summary>
+    private void RequireEmptyGroups(Point point, IEnumerable<PointTopic> wanted)
+    {
+        HashSet<string> topics = [.. wanted.Select(static topic => topic.Name)];
+        string[] ids = [.. PointGroup.Within(point.Groups, topics.Contains).Select(static group => group.Id).Where(terms.Filter.HasGroup)];
+        if (ids.Length == 0) return;
+        string[] busy = [.. cluster.Groups.List().Where(static group => group.HasMembers).Select(static group => group.Id).Intersect(ids)];
+        if (busy.Length == 0) return;
+        throw new CommandFailure($"Nothing is restored, because these groups have members and so take no offsets: {CopyReport.Some(busy)}. "
+            + "Stop them. Or restore with --skip-groups, and later with --add-groups.");
     }
 
     /// <summary>A tiered topic needs room only until its segments are uploaded, which <see cref="RestoreSteps"/> waits for.</summary>

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Protocol.Messages;
+
 namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 
 /// <summary>Restores into the cluster that was backed up, under another name.</summary>
@@ -53,6 +55,28 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Contains("moved keeps its offset 3", (await _cluster.RunAsync($"{Restore} --add-groups")).Errors);
 
         Assert.Equal((1, 3), (_cluster.Committed("shop", "copy"), _cluster.Committed("moved", "copy")));
+    }
+
+    [Fact]
+    public async Task A_group_with_members_stops_the_restore_before_it_creates_a_topic()
+    {
+        await _cluster.CommitAsync("shop", "orders", 1);
+        await _cluster.RunAsync(Backup);
+        using TestClient member = await _cluster.Node.ConnectAsync();
+        ConsumerGroupHeartbeatRequest joining = new()
+        {
+            GroupId = "shop",
+            MemberId = "member",
+            RebalanceTimeoutMs = 60_000,
+            SubscribedTopicNames = ["orders"],
+            TopicPartitions = [],
+        };
+        Assert.Equal(ErrorCode.None, (await member.CallAsync(joining, 1)).ErrorCode);
+
+        await _cluster.FailsAsync(Restore, "these groups have members");
+
+        Assert.DoesNotContain("copy", (await _cluster.RunAsync("topics --list")).Output);
+        await _cluster.RunAsync($"{Restore} --skip-groups");
     }
 
     [Fact]
