@@ -79,7 +79,9 @@ internal sealed class Machine(ToolContext context)
     {
         DataDirectories directories = new(node, node.Resolver.StaticConfigs);
         QuorumChoice quorum = !node.IsController || node.QuorumVoters.Count > 0 ? new() : new(false, voters is null, voters);
+        string[] unformatted = new NodeDisks(node).Unformatted;
         if (directories.Unformatted.Count > 0) directories.Format(clusterId, context.Time, quorum, users);
+        foreach (string directory in unformatted.Where(Directory.Exists)) CloseToOtherUsers(directory);
 
         // All of them, because an interrupted run may have formatted some. The slash leads through a link.
         foreach (string directory in new NodeDisks(node).Directories) GiveToNode($"{directory}/");
@@ -98,6 +100,13 @@ internal sealed class Machine(ToolContext context)
     public void GiveToNode(string path)
     {
         if (Unit.User is { } user) ExternalProgram.Require("chown", "-R", $"{user}:{Unit.Group}", path);
+    }
+
+    // The logs have all records, and the keys of SCRAM users.
+    private static void CloseToOtherUsers(string directory)
+    {
+        const UnixFileMode OfOthers = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(directory, File.GetUnixFileMode(directory) & ~OfOthers);
     }
 
     private static ServiceUnit FindUnit(ToolContext context)

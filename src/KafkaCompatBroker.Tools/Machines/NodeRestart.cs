@@ -30,6 +30,13 @@ internal static class NodeRestart
         ReleaseSwitch? change = given.Value("switch-to") is { } folder ? new(machine.Unit, folder) : null;
         BrokerConfig node = machine.Check(change?.Program);
         change?.Check(node);
+        if (Machine.IsActive && new NodeDisks(node).Unformatted.Contains(node.MetadataDirectory))
+        {
+            throw new ToolFailure(
+                $"The node runs, but its metadata directory {node.MetadataDirectory} is not formatted, so it would start again without its "
+                + "metadata and its vote. Check log.dirs and metadata.log.dir. If its disk is lost, use kafka-broker recover disk.");
+        }
+
         if (given.Has("dry-run"))
         {
             context.Say($"Node {node.NodeId} can start with these properties.");

@@ -39,20 +39,13 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
             static (context, hosts, given) => new ClusterSetupTool(context, given).Renew(Checked(hosts))),
         LocalCluster.Command);
 
-    private NodeFolder[] Folders => !Directory.Exists(_directory) ? [] :
-    [
-        .. Directory.GetDirectories(_directory).Order(StringComparer.Ordinal).Select(static path => new NodeFolder(path))
-            .Where(static folder => IsHost(folder.Host) && (folder.Has(NodeFolder.Key) || folder.Has(NodeFolder.Properties))),
-    ];
-
-    private static bool IsHost(string host) =>
-        Ascii.IsValid(host) && Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4;
+    private NodeFolder[] Folders => NodeFolder.AllIn(_directory);
 
     // The unit has ProtectHome and ProtectSystem.
     private static bool IsClosedToUnit(string path) =>
         path.Split('/') is not ["", not ("home" or "root" or "usr" or "etc" or "boot"), ..];
 
-    private static string[] Checked(string[] hosts) => Array.Find(hosts, static host => !IsHost(host)) is { } wrong
+    private static string[] Checked(string[] hosts) => Array.Find(hosts, static host => !NodeFolder.IsHost(host)) is { } wrong
         ? throw new ToolFailure($"'{wrong}' is no host name or IPv4 address. Separate hosts by blanks, and give no ports.")
         : hosts.Distinct(StringComparer.OrdinalIgnoreCase).Count() < hosts.Length ? throw new ToolFailure("A host is named twice.") : hosts;
 
@@ -185,8 +178,10 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         foreach (string host in hosts)
         {
             NodeFolder folder = new(Path.Combine(_directory, host));
-            if (Directory.Exists(folder.Root)) Certify(_directory, folder, host);
-            else PrivateFiles.CreateDirectory(folder.Root, unfinished => Certify(_directory, new(unfinished), host));
+            bool isNew = !Directory.Exists(folder.Root);
+            if (isNew) PrivateFiles.CreateDirectory(folder.Root, unfinished => Certify(_directory, new(unfinished), host));
+            else Certify(_directory, folder, host);
+            if (isNew) context.Say($"{host} had no folder. If the name is mistyped, delete {folder.Root}: its key has a node's rights.");
             X509Certificate2 renewed = CertificateCheck.Require(folder[NodeFolder.Key], folder[NodeFolder.Authority], host);
             bool keepsCompany = folder.Has(NodeFolder.CompanyKey) && !given.Has(Company.Name);
             context.Say($"{host} has a certificate until {renewed.NotAfter:yyyy-MM-dd}."

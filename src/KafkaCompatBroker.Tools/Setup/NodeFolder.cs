@@ -35,6 +35,16 @@ internal sealed record NodeFolder(string Root)
 
     public string this[string name] => Path.Combine(Root, name);
 
+    /// <summary>The folders in a directory from cluster init.</summary>
+    public static NodeFolder[] AllIn(string directory) => !Directory.Exists(directory) ? [] :
+    [
+        .. Directory.GetDirectories(directory).Order(StringComparer.Ordinal).Select(static path => new NodeFolder(path))
+            .Where(static folder => IsHost(folder.Host) && (folder.Has(Key) || folder.Has(Properties))),
+    ];
+
+    public static bool IsHost(string host) =>
+        Ascii.IsValid(host) && Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4;
+
     public bool Has(string name) => File.Exists(this[name]);
 
     public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], Encoding.Latin1.GetBytes(text));

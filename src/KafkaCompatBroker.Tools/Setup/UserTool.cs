@@ -66,6 +66,11 @@ internal static class UserTool
             throw new ToolFailure($"User {user} exists, and there is no {file}. Name its --dir, or give it a --new-password.");
         }
 
+        if (!exists && fresh is null && !NamesAnyOf(file, files.Servers))
+        {
+            throw new ToolFailure($"{file} is for other servers than {files.Servers}, and is left alone. Name another --dir.");
+        }
+
         // The ACLs come first: a broker that accepts the new password then has them too.
         if (acls.Length > 0) client.Call("createAcls", AclRequests.Create(acls), ResponseErrors.First);
 
@@ -75,15 +80,41 @@ internal static class UserTool
         if (!exists && fresh is null) context.Say($"The cluster has no user {user}. It gets the password of {file}.");
         if (!exists || fresh is not null) UserCredentials.Set(client, user, files.Mechanism, files.Password);
         files = files with { Servers = LogIn(context, files, isNew: !exists || fresh is not null) };
-        if (fresh is not null) PrivateFiles.KeepPrevious(context, file);
         foreach ((string name, string text) in files.For(directory))
         {
             string path = Path.Combine(directory, name);
-            if (fresh is not null || !File.Exists(path)) PrivateFiles.Write(path, text);
+            if (File.Exists(path) && (fresh is null || File.ReadAllText(path) == text)) continue;
+            PrivateFiles.KeepPrevious(context, path);
+            PrivateFiles.Write(path, text);
         }
 
         File.Delete(pending);
+        if (connection.File is not null) ForgetFirstVoters(context, client, Path.GetDirectoryName(Path.GetFullPath(connection.File))!);
         context.Say($"User {user} can log in. Java takes {user}.properties, and librdkafka {user}.librdkafka.properties, in {directory}.");
+    }
+
+    private static bool NamesAnyOf(string file, string servers) => JavaProperties.ReadFile(file).GetValueOrDefault("bootstrap.servers", "")
+        .Split(',', StringSplitOptions.TrimEntries).Intersect(servers.Split(',', StringSplitOptions.TrimEntries)).Any();
+
+    /// <summary>
+    /// The cluster has now had an election. If two machines later got their first folders again while the third is down, they would form
+    /// a new, empty quorum under the old identities.
+    /// </summary>
+    private static void ForgetFirstVoters(ToolContext context, ClusterClient client, string directory)
+    {
+        if (!File.Exists(Path.Combine(directory, ClusterAuthority.KeyFile))) return;
+        string? clusterId = client.Metadata("listNodes", []).ClusterId;
+        try
+        {
+            foreach (NodeFolder folder in NodeFolder.AllIn(directory).Where(each => each.Voters is not null && each.ClusterId == clusterId))
+            {
+                folder.WriteFirstStart(clusterId);
+            }
+        }
+        catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
+        {
+            context.Say($"The folders in {directory} still have the first voters, so run cluster add before you use one. {cause.Message}");
+        }
     }
 
     private static bool IsRefused(ToolContext context, ClusterConnection connection)

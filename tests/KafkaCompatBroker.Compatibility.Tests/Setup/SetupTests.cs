@@ -136,9 +136,12 @@ public sealed class SetupTests : IAsyncLifetime
         Assert.True(new X509Certificate2(tls.RemoteCertificate!).NotAfter > DateTime.Now.AddDays(300));
 
         await _machines.IsRefusedAsync(1, "nodes restart", "no voter to spare");
+        Assert.Equal(default, File.GetUnixFileMode(Files["1/data"]) & (UnixFileMode.OtherRead | UnixFileMode.OtherExecute));
         Directory.CreateDirectory(Files["1/kafka-broker.service.d"]);
         Files.Write("1/kafka-broker.service.d/more.conf", "[Service]\nEnvironment=A=b \\\n  \"KAFKA_NUM_PARTITIONS=very many\"\n");
         await _machines.IsRefusedAsync(1, "nodes restart --accept-unavoidable", "very many");
+        Files.Write("1/kafka-broker.service.d/more.conf", $"[Service]\nEnvironment=KAFKA_LOG_DIRS={Files["1/mistyped"]}\n");
+        await _machines.IsRefusedAsync(1, "nodes restart --accept-unavoidable", "mistyped is not formatted");
         Assert.Equal(process, _machines.Read("1/pid"));
     }
 
@@ -169,6 +172,23 @@ public sealed class SetupTests : IAsyncLifetime
         File.Move(Files["admin.properties"], Files["kafka-cluster/admin.properties.new"]);
         await _machines.SucceedsAsync(0, "user add admin --new-password");
         Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task Adding_a_user_takes_the_first_voters_from_the_folders_and_loses_no_other_password()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await InstallAsync(1);
+        Files.Write("shop.librdkafka.properties", "sasl.password=only-copy\n");
+        Assert.Contains("voters=1@", _machines.Read($"{Folder(1)}/first-start.properties"));
+
+        await _machines.SucceedsAsync(0, "user add shop");
+
+        Assert.DoesNotContain("voters=1@", _machines.Read($"{Folder(1)}/first-start.properties"));
+        Assert.Contains("only-copy", _machines.Read(Assert.Single(Directory.GetFiles(Files.Path, "shop.librdkafka.properties.2*"))));
+        string ofStaging = _machines.Read("shop.properties").Replace("shop", "billing").Replace("127.0.0.1", "staging");
+        Files.Write("billing.properties", ofStaging);
+        await _machines.IsRefusedAsync(0, "user add billing", "is for other servers");
     }
 
     [BrokerExecutableFact]
