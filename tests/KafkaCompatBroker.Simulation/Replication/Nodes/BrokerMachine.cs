@@ -95,8 +95,12 @@ internal sealed class BrokerMachine : Actor
     {
         Life.DieIn(0);
         HealDisk();
-        Running!.Logs.Close(clean: true, Running.Epoch);
+        bool hasFailed = Running!.Logs.Directories[0].IsOffline;
+        Running.Logs.Close(clean: true, Running.Epoch);
         Kill(downMs);
+
+        // A sync can fail in the very moment of the stop, before the machine loses its power for that.
+        if (hasFailed) _owedEpoch = -1;
         _wasStopped = true;
     }
 

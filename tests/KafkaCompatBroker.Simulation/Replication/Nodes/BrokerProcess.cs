@@ -133,6 +133,7 @@ internal sealed class BrokerProcess : Actor
         Logs.DirectoryFailed += () =>
         {
             History.Note(Situation.SyncFailed);
+            Tell($"its log directory fails");
             if (!Machine.Disk.FailsToSync && !Machine.Disk.Failures.HasDeviceFailed)
             {
                 Fail(new InvariantViolation("OnlyDevicesFail", $"{Logs.Directories[0].Failure}"));
