@@ -258,6 +258,9 @@ public sealed class LogStore : IDisposable
 
             log = Create(topicPartition, topicId, config, directory ?? LeastUsed());
             _logs[topicPartition] = log;
+
+            // No checkpoint has the start of a log that was taken back.
+            if (log.LogStartOffset > 0) _ = log.Environment.WriteLogStartsSoon();
             return log;
         }
     }
@@ -546,7 +549,8 @@ public sealed class LogStore : IDisposable
 
             // Nothing shows a power loss in a log that is taken back, so it keeps as much as after a kill.
             LogLoader loader = directory.LoaderOf(path, topicPartition, config, NowMs);
-            LoadedLog loaded = isThere ? loader.Load(new(RunEnding.Killed)) : loader.Create();
+            LoadedLog loaded = isThere
+                ? loader.Load(new(RunEnding.Killed, LogStartOffset: StrayStart.Read(directory.Store, path))) : loader.Create();
             return new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded);
         }
         catch (StorageException cause)

@@ -82,6 +82,24 @@ public sealed class StrayLogReaderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_log_that_is_taken_back_serves_no_deleted_records_and_checkpoints_its_start()
+    {
+        PartitionLog log = TakeBack();
+        log.UpdateHighWatermark(10);
+        Assert.True(log.AdvanceLogStartOffset(2));
+        _test.Store.Keep(TestLog.Partition);
+
+        log = TakeBack();
+
+        Assert.Equal((2, 10), (log.LogStartOffset, log.LogEndOffset));
+        Assert.Empty(Directory.GetFiles(log.DirectoryPath, "*.start.deleted"));
+        await UntilAsync(() => _test.Store.Directories[0].LogStartOffsets.HighestOf(TestLog.Partition) == 2);
+
+        PartitionLog TakeBack() => _test.Store.GetOrCreate(
+            TestLog.Partition, TestLog.TopicId, TestLog.Config(), _test.Store.TakeBack(TestLog.Partition, TestLog.TopicId));
+    }
+
+    [Fact]
     public void A_missing_segment_is_damage()
     {
         File.Delete(Path.Combine(Reader.Stray.Path, $"{4:D20}.log"));

@@ -34,6 +34,11 @@ internal sealed class LogDeletions(IReadOnlyList<LogDirectory> directories, Hous
     {
         LogDirectory directory = DirectoryOf(log);
         string path = directory.Kept.NewPath(log.TopicPartition, kind, NowMs);
+        if (kind == StrayKind.Unexplained && log.LogStartOffset > 0)
+        {
+            directory.Attempt("keep log start offset", () => StrayStart.Write(directory.Store, log.DirectoryPath, log.LogStartOffset));
+        }
+
         if (kind == StrayKind.Obsolete && !directory.Kept.IsEnabled) Delete(log);
         else if (TryRename(log, path)) directory.Kept.Add(path, log.SizeBytes, $"The log of {log.TopicPartition} is stray: {reason}");
     }
