@@ -68,7 +68,8 @@ internal static partial class QuorumLog
     public static partial void Wiped(ILogger logger, string acceptPath);
 
     [LoggerMessage(188, LogLevel.Error, "The quorum has lost committed metadata, and this node follows it. Its "
-        + "former metadata log is kept in {Path}. To get that metadata back, stop all nodes and make it the metadata log of each")]
+        + "former metadata log is kept in {Path}. To get that metadata back, stop all nodes, make it the metadata log of each, "
+        + "and run kafka-broker recover restored on each controller")]
     public static partial void CommittedReplaced(ILogger logger, string path);
 
     [LoggerMessage(185, LogLevel.Warning, "The scrub could not read the metadata log; it tries again after log.scrub.period.ms")]
