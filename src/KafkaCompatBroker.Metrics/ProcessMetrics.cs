@@ -27,6 +27,7 @@ internal sealed class ProcessMetrics(TimeProvider time) : IMetricsSource
         GCMemoryInfo memory = GC.GetGCMemoryInfo();
         long heapBytes = Math.Max(GC.GetTotalMemory(forceFullCollection: false), memory.HeapSizeBytes - memory.FragmentedBytes);
         writer.Add(Gauge("dotnet_total_memory_bytes", "Bytes in use on the heap of .NET."), heapBytes);
+        writer.Add(Counter("dotnet_gc_allocated_bytes_total", "Bytes ever allocated on the heap of .NET."), GC.GetTotalAllocatedBytes());
         writer.Add(Counter("dotnet_monitor_lock_contentions_total", "Times that a thread waited for a lock."), Monitor.LockContentionCount);
         if (OperatingSystem.IsLinux()) AddOfLinux(writer);
         if (writer.Config.HasJvmNames) AddMemory(writer, memory, heapBytes, residentBytes);
