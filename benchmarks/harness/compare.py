@@ -8,6 +8,7 @@ benchmarks/method.md describes the method.
 """
 import argparse
 import datetime
+import functools
 import json
 import os
 import pathlib
@@ -15,7 +16,7 @@ import platform
 import resource
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from . import network, programs, results, rows
 from .commands import run_command
@@ -28,7 +29,6 @@ from .report.files import write_reports
 from .results import Conditions, RowResult
 from .rows import Row
 from .runner import Plan, Runner
-from .workloads.base import Steady
 
 QUICK = Method(warmup=1, seconds=2, pairs=3)
 PORTS_PER_SIDE = 20
@@ -53,11 +53,12 @@ def _parser() -> argparse.ArgumentParser:
     add("--output", type=pathlib.Path, help="directory of the results; rows that it holds are kept unless they are run again")
     add("--resume", action="store_true", help="skip the rows that are complete in --output")
     add("--redraw", type=pathlib.Path, metavar="DIR", help="measure nothing; write the table, page and chart of a directory again")
-    add("--update-readme", action="store_true", help="with --redraw: replace the results in benchmarks/README.md and results.md")
+    add("--update-readme", action="store_true", help="with --redraw: replace the results in both READMEs and in results.md")
     add("--results", type=pathlib.Path, metavar="FILE", help="also append every sample to this file, as a line of JSON")
     add("--warmup", type=_not_negative, help=f"least seconds of Kafka's warm-up ({PUBLISHED.warmup})")
     add("--seconds", type=_positive, help=f"length of a slice ({PUBLISHED.seconds})")
     add("--pairs", type=_count, help=f"slices of each side ({PUBLISHED.pairs})")
+    add("--long", default="", metavar="ROWS", help="these of the rows get one slice of five minutes a side")
     add("--rounds", type=_count, help="two pairs each")
     add("--quick", action="store_true", help=f"--warmup {QUICK.warmup} --seconds {QUICK.seconds}, which is not the published method")
     add("--topics", type=_count, default=Sizes.topics, help="of the row many-topics")
@@ -110,6 +111,7 @@ def _redraw(options: argparse.Namespace) -> int:
         raise BenchmarkError(f"{directory} holds no results")
     write_reports(directory, stored)
     if options.update_readme:
+        manual.update_front_page(programs.REPOSITORY / "README.md", stored)
         manual.update(programs.REPOSITORY / "benchmarks" / "README.md", stored)
         progress(f"benchmarks/results.md now has {len(manual.publishable(stored))} of these {len(stored)} rows")
     print(text.markdown(stored))
@@ -126,21 +128,22 @@ def _compare(options: argparse.Namespace) -> int:
     stored = results.load(output)
     skipped = {row.name for row in stored if options.resume and row.is_complete} | ({"start"} if options.no_start else set())
     plan = _plan(options)
-    java = [row.name for row in selected if isinstance(row.workload, Steady) and row.workload.needs_java_tools]
+    java = [row.name for row in selected if row.workload.needs_java_tools]
     if java and plan.java_tools is None:
-        progress(f"leaving out {', '.join(java)}: Java's perf tools need --kafka")
+        progress(f"leaving out {', '.join(java)}: Java's clients need --kafka")
         skipped.update(java)
     if not options.no_build:
         programs.build_generator()
     output.mkdir(parents=True, exist_ok=True)
     # Kafka needs an open file for each partition.
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
-    conditions = _conditions(plan, network.equalize_congestion_control())
+    conditions_of = functools.cache(functools.partial(_conditions, plan, network.equalize_congestion_control()))
+    conditions = conditions_of(plan.method)
     progress(conditions.description)
     if conditions.deviations:
         progress(f"{text.NOT_PUBLISHED}: {', '.join(conditions.deviations)}")
     try:
-        return _run(plan, [row for row in selected if row.name not in skipped], conditions, _Store(output, stored, options.results))
+        return _run(plan, [row for row in selected if row.name not in skipped], conditions_of, _Store(output, stored, options.results))
     finally:
         if stored:
             print(text.markdown(stored))
@@ -158,7 +161,14 @@ def _plan(options: argparse.Namespace) -> Plan:
         homes["ours"] = _folder(options.broker or programs.publish_if_needed())
     sites = {side: Site(home, options.port + PORTS_PER_SIDE * place, options.directory) for place, (side, home) in enumerate(homes.items())}
     java_tools = _folder(kafka) if kafka and not programs.is_our_folder(kafka) else None
-    return Plan(sites, _method(options), Sizes(options.topics, options.partitions, options.idle), java_tools)
+    return Plan(sites, _method(options), Sizes(options.topics, options.partitions, options.idle), java_tools, _long_rows(options))
+
+
+def _long_rows(options: argparse.Namespace) -> frozenset[str]:
+    chosen = rows.select([name for name in options.long.split(",") if name])
+    if others := [row.name for row in chosen if row not in rows.KEYED]:
+        raise BenchmarkError(f"--long takes only keyed rows, not {', '.join(others)}")
+    return frozenset(row.name for row in chosen)
 
 
 def _folder(home: pathlib.Path) -> pathlib.Path:
@@ -167,20 +177,20 @@ def _folder(home: pathlib.Path) -> pathlib.Path:
     return home.resolve()
 
 
-def _conditions(plan: Plan, congestion_control: str) -> Conditions:
+def _conditions(plan: Plan, congestion_control: str, method: Method) -> Conditions:
     is_equal = congestion_control == network.OURS or not plan.has_jvm
     is_against_ours = "kafka" in plan.sites and not plan.has_jvm
-    deviations = plan.method.deviations() + [reason for applies, reason in [
+    deviations = method.deviations() + [reason for applies, reason in [
         (is_against_ours, "against another build of ours"), (len(plan.sites) == 1, "one side only"),
         (not is_equal, "different congestion controls")] if applies]
     baseline = "Other build" if is_against_ours else "Kafka"
     versions = [f"{baseline if side == 'kafka' else 'Ours'}: {programs.version(site.home)}." for side, site in plan.sites.items()]
     congestion = f"{network.OURS} on both sides" if is_equal else f"{congestion_control} for Kafka, {network.OURS} for ours"
     memory_gib = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
-    return Conditions(plan.method, baseline, " ".join([
+    return Conditions(method, baseline, " ".join([
         *versions, f"{len(os.sched_getaffinity(0))} cores, {memory_gib:.0f} GiB, Linux {platform.release()}, {datetime.date.today()}.",
-        f"Congestion control: {congestion}.", f"{plan.method.pairs} pair(s) of {plan.method.seconds:g} s slices",
-        f"after at least {plan.method.warmup:g} s of warm-up."]), deviations)
+        f"Congestion control: {congestion}.", f"{method.pairs} pair(s) of {method.seconds:g} s slices",
+        f"after at least {method.warmup:g} s of warm-up."]), deviations)
 
 
 class _Store:
@@ -213,14 +223,14 @@ def _expected(plan: Plan, selected: Sequence[Row]) -> list[float]:
     return [plan.expected_seconds(row, selected[place - 1] if place else None) for place, row in enumerate(selected)]
 
 
-def _run(plan: Plan, selected: Sequence[Row], conditions: Conditions, store: _Store) -> int:
+def _run(plan: Plan, selected: Sequence[Row], conditions_of: Callable[[Method], Conditions], store: _Store) -> int:
     runner, expected, began, failures = Runner(plan, store.add_sample), _expected(plan, selected), time.monotonic(), 0
     try:
         for place, row in enumerate(selected):
             row_began = time.monotonic()
             pace = (row_began - began) / sum(expected[:place]) if place else 1
             progress(f"[{place + 1}/{len(selected)}] {row.name}: {row.title}; about {pace * sum(expected[place:]) / 60:.1f} min left")
-            result = RowResult(row.name, row.title, row.workload.client, list(row.metrics), conditions)
+            result = RowResult(row.name, row.title, row.workload.client, list(row.metrics), conditions_of(plan.method_of(row)))
             try:
                 runner.measure(row, result)
             except (BenchmarkError, OSError, LookupError, ArithmeticError, ValueError, subprocess.SubprocessError) as cause:

@@ -11,11 +11,10 @@ import os
 import select
 import socket
 import struct
-import subprocess
 import threading
 import time
 
-from .model import BenchmarkError
+from . import network
 
 NEAR_ADDRESS, FAR_ADDRESS = "192.0.2.1", "192.0.2.2"
 ROUND_TRIP_SECONDS = 0.020
@@ -26,12 +25,10 @@ TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 @functools.cache
 def open_line() -> None:
     """The line lasts as long as this process."""
-    if os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{os.getppid()}/ns/net"):
-        raise BenchmarkError("a line with a delay needs a network namespace of its own, and so root or user namespaces")
+    network.require_own_namespace("a line with a delay")
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
     fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", DEVICE.encode(), IFF_TUN | IFF_NO_PI))
-    for command in f"address add {NEAR_ADDRESS}/24 dev {DEVICE}", f"link set {DEVICE} up mtu {MTU} txqueuelen 10000":
-        subprocess.run(["ip", *command.split()], check=True)
+    network.ip(f"address add {NEAR_ADDRESS}/24 dev {DEVICE}", f"link set {DEVICE} up mtu {MTU} txqueuelen 10000")
     threading.Thread(target=_return_packets, args=(device,), daemon=True).start()
 
 

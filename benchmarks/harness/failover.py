@@ -1,11 +1,12 @@
-"""Three combined nodes of Apache Kafka and of this broker in turn: how long producers wait when a node is killed or stopped.
+"""Three combined nodes of Apache Kafka and of this broker in turn: how long producers wait when a node is killed, stops or vanishes.
 
-    benchmarks/failover --kafka KAFKA_HOME --broker BROKER_HOME [--sides kafka,ours,ours,kafka] [--kills 10] [--stops 10] [--port 22900]
+    benchmarks/failover --kafka KAFKA_HOME --broker BROKER_HOME [--sides kafka,ours,ours,kafka] [--kills 10] [--stops 10] [--vanishings 3]
 
 KAFKA_HOME and BROKER_HOME may come from the environment. Kafka's Java producer and kcat (librdkafka) write all the time, with acks=all and
 their own retries, to three partitions of three replicas, one led by each node. The nodes, the active controller among them, are ended in
 turn and come back. A gap is the longest time that any partition then goes without an acknowledged record. Properties are the defaults.
 Beside them a client without a back-off times how soon a group and a transactional id of a killed node are served by another.
+A node that vanishes is frozen and gets no packets, which needs root or user namespaces.
 """
 import argparse
 import concurrent.futures
@@ -24,13 +25,16 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeVar
+from dataclasses import dataclass
+from typing import Literal, TypeVar
 
+from . import network
 from .commands import add_folder_options, run_command
-from .model import BenchmarkError, Setup
-from .nodes import Cluster, Node, Site, formatted_cluster, wait_until
+from .model import BenchmarkError, Sample, Setup
+from .nodes import PORTS_PER_NODE, Cluster, Node, Site, formatted_cluster, wait_until
 from .programs import progress
 from .wire import Client
+from .workloads.base import Slice
 
 NODES = 3
 TOPIC = "steady"
@@ -44,6 +48,24 @@ COORDINATORS: dict[int, tuple[str, Callable[[Client, str], bool]]] = {
 }
 Note = Callable[[str, float], None]
 T = TypeVar("T")
+Loss = Literal["SIGKILL", "SIGTERM", "vanishing"]
+PROPERTIES = ("min.insync.replicas=2",)
+
+
+@dataclass(frozen=True)
+class Timeouts:
+    """Properties beyond the defaults."""
+
+    brokers: tuple[str, ...] = ()
+    java: tuple[str, ...] = ()
+    librdkafka: tuple[str, ...] = ()
+
+
+# Those of docs/reference/nodes.md.
+SHORT_TIMEOUTS = Timeouts(
+    brokers=("broker.session.timeout.ms=1000", "broker.heartbeat.interval.ms=200", "controller.quorum.fetch.timeout.ms=600"),
+    java=("request.timeout.ms=1000", "socket.connection.setup.timeout.ms=500", "socket.connection.setup.timeout.max.ms=500"),
+    librdkafka=("socket.timeout.ms=1000", "socket.connection.setup.timeout.ms=1000"))
 
 
 class Producer:
@@ -76,9 +98,9 @@ class Producer:
 
 
 @contextlib.contextmanager
-def _producers(kafka: pathlib.Path, cluster: Cluster) -> Iterator[dict[str, Producer]]:
+def _producers(kafka: pathlib.Path, cluster: Cluster, timeouts: Timeouts) -> Iterator[dict[str, Producer]]:
     brokers, retrying = ",".join(node.address for node in cluster.nodes), cluster.work / "producer.properties"
-    retrying.write_text("retries=2147483647\n")
+    retrying.write_text("\n".join(["retries=2147483647", *timeouts.java]))
     with contextlib.ExitStack() as running:
         def start(acknowledged: bytes, *command: object) -> Producer:
             process = subprocess.Popen([*map(str, command)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
@@ -90,7 +112,7 @@ def _producers(kafka: pathlib.Path, cluster: Cluster) -> Iterator[dict[str, Prod
                      "--topic", TOPIC, "--repeating-keys", 5, "--throughput", RECORDS_PER_SECOND, "--command-config", retrying)
         # With its own longest back-off of 10 s, not Java's of 1 s, most of the run would be the wait for a node that is back.
         kcat = start(rb"delivered to partition (\d)", "kcat", "-P", "-E", "-vvv", "-K:", "-b", brokers, "-t", TOPIC,
-                     "-X", "reconnect.backoff.max.ms=1000")
+                     *(word for each in ("reconnect.backoff.max.ms=1000", *timeouts.librdkafka) for word in ("-X", each)))
         threading.Thread(target=kcat.feed, daemon=True).start()
         yield {"Java": java, "librdkafka": kcat}
 
@@ -138,53 +160,72 @@ def _time_of_next_write(cluster: Cluster, survivor: Node, key_type: int, key: st
 def _heal(cluster: Cluster) -> None:
     def attempt(client: Client, _: int) -> bool:
         client.elect_preferred_leaders()
-        return len(client.leaders_with_full_isr(TOPIC)) == NODES
+        return len(client.leaders(TOPIC, in_sync_min=NODES)) == NODES
 
     _retry("all replicas are in sync and each node leads a partition", [cluster.first], attempt, interval=0.1)
 
 
-def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: signal.Signals, note: Note) -> None:
+def _lose(cluster: Cluster, producers: dict[str, Producer], node: Node, by: Loss, note: Note) -> None:
     _heal(cluster)
     keys, survivor = {key_type: _key_coordinated_by(node, key_type) for key_type in COORDINATORS}, cluster.nodes[node.id % NODES]
     for producer in producers.values():
         producer.wait_until_flowing()
     time.sleep(random.uniform(0.1, 0.3))
     controller = _retry("there is an active controller", cluster.nodes, lambda client, _: _running(cluster, client.active_controller()))
-    began = time.monotonic()
-    node.send_signal(by)
-    node.wait_for_exit()
-    if by == signal.SIGKILL:
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            writes = {key_type: pool.submit(_time_of_next_write, cluster, survivor, key_type, key) for key_type, key in keys.items()}
-            if controller is node:
-                _create_topic(f"after-{began}", [survivor])
-                note("SIGKILL of the active controller to the next CreateTopics", time.monotonic() - began)
-            for key_type, written in writes.items():
-                note(f"SIGKILL of a {COORDINATORS[key_type][0]} coordinator to its next write", written.result() - began)
-    for name, producer in producers.items():
-        note(f"{by.name}, gap of the {name} producer", producer.gap(began))
+    with contextlib.ExitStack() as absent:
+        began = time.monotonic()
+        if by == "vanishing":
+            node.send_signal(signal.SIGSTOP)
+            absent.enter_context(network.dropping(range(node.port, node.port + PORTS_PER_NODE)))
+            _retry(f"node {node.id} leads no partition", [survivor], lambda client, _: node.id not in client.leaders(TOPIC))
+            note("vanishing, until its partition has another leader", time.monotonic() - began)
+        else:
+            node.send_signal(signal.Signals[by])
+            node.wait_for_exit()
+        if by == "SIGKILL":
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                writes = {kind: pool.submit(_time_of_next_write, cluster, survivor, kind, key) for kind, key in keys.items()}
+                if controller is node:
+                    _create_topic(f"after-{began}", [survivor])
+                    note("SIGKILL of the active controller to the next CreateTopics", time.monotonic() - began)
+                for key_type, written in writes.items():
+                    note(f"SIGKILL of a {COORDINATORS[key_type][0]} coordinator to its next write", written.result() - began)
+        for name, producer in producers.items():
+            note(f"{by}, gap of the {name} producer", producer.gap(began))
+        node.kill()
     node.spawn()
 
 
-def _measure(home: pathlib.Path, options: argparse.Namespace, note: Note) -> None:
-    with formatted_cluster(Site(home, options.port), Setup(NODES, ("min.insync.replicas=2",))) as cluster:
+def _measure(cluster: Cluster, kafka: pathlib.Path, losses: Sequence[Loss], timeouts: Timeouts, note: Note) -> None:
+    for node in cluster.nodes:
+        node.spawn()
+    _create_topic("first", cluster.nodes)
+    note("start to the first CreateTopics", time.monotonic() - cluster.first.spawned_at)
+    for node in cluster.nodes:
+        _create_topic(f"ready-{node.id}", [node])
+    _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) in (0, TOPIC_ALREADY_EXISTS))
+    with _producers(kafka, cluster, timeouts) as producers:
+        for number, by in enumerate(losses):
+            _lose(cluster, producers, cluster.nodes[number % NODES], by, note)
+        _heal(cluster)
+        began = time.monotonic()
         for node in cluster.nodes:
-            node.spawn()
-        _create_topic("first", cluster.nodes)
-        note("start to the first CreateTopics", time.monotonic() - cluster.first.spawned_at)
+            node.send_signal(signal.SIGTERM)
         for node in cluster.nodes:
-            _create_topic(f"ready-{node.id}", [node])
-        _retry(f"{TOPIC} is created", [cluster.first], lambda client, _: client.create_topic(TOPIC, NODES) in (0, TOPIC_ALREADY_EXISTS))
-        with _producers(options.kafka, cluster) as producers:
-            for number, by in enumerate([signal.SIGKILL] * options.kills + [signal.SIGTERM] * options.stops):
-                _lose(cluster, producers, cluster.nodes[number % NODES], by, note)
-            _heal(cluster)
-            began = time.monotonic()
-            for node in cluster.nodes:
-                node.send_signal(signal.SIGTERM)
-            for node in cluster.nodes:
-                node.wait_for_exit()
-            note("SIGTERM of all three until they have ended", time.monotonic() - began)
+            node.wait_for_exit()
+        note("SIGTERM of all three until they have ended", time.monotonic() - began)
+
+
+def worst_times(losses: Sequence[Loss], timeouts: Timeouts, turn: Slice) -> Sample:
+    """For a row of benchmarks/compare: the longest milliseconds of each kind, by the names that this script prints."""
+    sample: Sample = {}
+
+    def note(name: str, seconds: float) -> None:
+        sample[name] = max(sample.get(name, 0), seconds * 1000)
+        progress(f"    {name}: {seconds * 1000:.0f} ms")
+
+    _measure(turn.cluster, turn.kafka, losses, timeouts, note)
+    return sample
 
 
 def _compare(options: argparse.Namespace) -> int:
@@ -196,8 +237,14 @@ def _compare(options: argparse.Namespace) -> int:
 
     if unknown := set(options.sides.split(",")) - {"kafka", "ours"}:
         raise BenchmarkError(f"--sides takes kafka and ours, not {', '.join(unknown)}")
+    if options.vanishings:
+        network.equalize_congestion_control()
+    losses: list[Loss] = [*["SIGKILL"] * options.kills, *["SIGTERM"] * options.stops, *["vanishing"] * options.vanishings]
+    timeouts = SHORT_TIMEOUTS if options.short_timeouts else Timeouts()
     for side in options.sides.split(",") * options.rounds:
-        _measure(options.kafka if side == "kafka" else options.broker, options, functools.partial(note, side))
+        site = Site(options.kafka if side == "kafka" else options.broker, options.port)
+        with formatted_cluster(site, Setup(NODES, (*PROPERTIES, *timeouts.brokers))) as cluster:
+            _measure(cluster, options.kafka, losses, timeouts, functools.partial(note, side))
     print("| three nodes | metric | Kafka | ours | ours / Kafka |\n|---|---|---|---|---|")
     summaries: dict[str, Callable[[list[float]], float]] = {"ms median": statistics.median, "ms worst": max}
     for name, sides in results.items():
@@ -216,6 +263,8 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--rounds", type=int, default=1)
     parser.add_argument("--kills", type=int, default=10)
     parser.add_argument("--stops", type=int, default=10)
+    parser.add_argument("--vanishings", type=int, default=0)
+    parser.add_argument("--short-timeouts", action="store_true", help="those of docs/reference/nodes.md, for brokers and clients")
     parser.add_argument("--port", type=int, default=22900)
     parser.add_argument("--results", type=pathlib.Path, help="every raw result, as JSON")
     return run_command(_compare, parser.parse_args(arguments))

@@ -2,7 +2,7 @@
 import itertools
 import math
 import statistics
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from .model import Sample, Side
@@ -14,6 +14,9 @@ WARMUP_SECONDS_MAX = 90
 # Our folder is compiled ahead of time, so it only has to open its files and fill its pools.
 NATIVE_WARMUP_SECONDS = 2
 LIMIT_SECONDS = 2
+# One slice of this length has more in it than several short ones: write-back, rolls and retention.
+LONG_SLICE_SECONDS = 300
+CAPACITY_BISECTIONS = 3
 BUCKET = "bucketNs"
 
 
@@ -28,7 +31,7 @@ class Method:
         checks = [
             (self.warmup < PUBLISHED.warmup, f"warm-up of {self.warmup:g} s"),
             (self.seconds < PUBLISHED.seconds, f"slices of {self.seconds:g} s"),
-            (self.pairs < PUBLISHED.pairs, f"{self.pairs} pair(s)"),
+            (self.pairs < PUBLISHED.pairs and self.seconds < LONG_SLICE_SECONDS, f"{self.pairs} pair(s)"),
         ]
         return [text for deviates, text in checks if deviates]
 
@@ -60,6 +63,21 @@ def fell_after_warm_up(warm_up: Sequence[float], measured: Sequence[float]) -> b
 def cpu_per_unit(sample: Sample) -> float:
     """The broker's microseconds of CPU for each record, or for each request where there are no records."""
     return 1000 * sample.get("brokerCpuMs", 0) / (sample.get("records") or sample.get("requests") or 1)
+
+
+def highest_rate(first: float, holds: Callable[[float], bool]) -> float:
+    """The highest rate that was seen to hold, to within 9 %. It is 0 if not even an eighth of the first one holds."""
+    low = first
+    while not holds(low):
+        if (low := low / 2) < first / 8:
+            return 0
+    while low >= first and holds(2 * low):
+        low *= 2
+    high = 2 * low
+    for _ in range(CAPACITY_BISECTIONS):
+        middle = math.sqrt(low * high)
+        low, high = (middle, high) if holds(middle) else (low, middle)
+    return low
 
 
 def order(pair: int, sides: Sequence[Side]) -> Sequence[Side]:

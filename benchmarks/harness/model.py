@@ -20,6 +20,8 @@ class Metric:
     better: Literal["less", "more"] = "less"
     # Events are added up over the slices and get no ratio, because a median would hide a rare one.
     counts_events: bool = False
+    # A figure of the client or the machine explains those of the brokers, and gets no ratio.
+    is_context: bool = False
 
 
 @dataclass(frozen=True)

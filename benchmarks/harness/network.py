@@ -1,19 +1,26 @@
-"""Gives both brokers the same congestion control.
+"""The run's own network namespace: the same congestion control for both brokers, and ports that get no packets.
 
 Our broker selects Reno for loopback connections, and Kafka takes the system's default. In a network namespace of our own that default
 can be Reno too, for brokers and clients alike. It also keeps the benchmark's ports apart from everything else on the machine.
 """
+import contextlib
 import ctypes
 import fcntl
+import functools
 import os
 import pathlib
 import socket
 import struct
+import subprocess
+from collections.abc import Iterator
+
+from .model import BenchmarkError
 
 OURS = "reno"
 DEFAULT = pathlib.Path("/proc/sys/net/ipv4/tcp_congestion_control")
 CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
 SIOCSIFFLAGS, IFF_UP = 0x8914, 0x1
+SILENT_TABLE = 7
 
 
 def equalize_congestion_control() -> str:
@@ -32,6 +39,35 @@ def equalize_congestion_control() -> str:
     if os.waitpid(child, 0)[1] == 0:
         _enter_namespace()
     return DEFAULT.read_text().strip() if DEFAULT.exists() else "unknown"
+
+
+def require_own_namespace(purpose: str) -> None:
+    if os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{os.getppid()}/ns/net"):
+        raise BenchmarkError(f"{purpose} needs a network namespace of its own, and so root or user namespaces")
+
+
+def ip(*commands: str) -> None:
+    subprocess.run(["ip", "-batch", "-"], input="\n".join(commands) + "\n", text=True, check=True)
+
+
+@contextlib.contextmanager
+def dropping(ports: range) -> Iterator[None]:
+    """Packets to these ports go to a device that nobody reads. A blackhole route would fail the sender's calls at once."""
+    _add_silent_device()
+    ip(f"rule add pref 1 ipproto tcp dport {ports[0]}-{ports[-1]} lookup {SILENT_TABLE}")
+    try:
+        yield
+    finally:
+        ip("rule del pref 1")
+
+
+@functools.cache
+def _add_silent_device() -> None:
+    require_own_namespace("a node that vanishes")
+    # The rule for local addresses moves behind the one that drops.
+    ip("tuntap add silent mode tun", "link set silent up", f"route add default dev silent table {SILENT_TABLE}",
+       "rule add pref 100 lookup local", "rule del pref 0")
+    pathlib.Path("/proc/sys/net/ipv4/conf/silent/route_localnet").write_text("1")
 
 
 def _enter_namespace() -> None:

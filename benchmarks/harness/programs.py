@@ -63,12 +63,26 @@ def is_our_folder(home: pathlib.Path) -> bool:
     return (home / "kafka-broker").exists()
 
 
+def client_jars(home: pathlib.Path) -> list[pathlib.Path]:
+    """The newest first. Only a folder of Apache Kafka has any."""
+    return sorted(home.glob("libs*/kafka-clients-*.jar"), key=lambda jar: jar.name, reverse=True)
+
+
+def client_libraries(kafka: pathlib.Path) -> list[pathlib.Path]:
+    """The class path of a program that uses Kafka's Java clients."""
+    return [client_jars(kafka)[0], *kafka.glob("libs/slf4j-api*"), *kafka.glob("libs/log4j-*")]
+
+
+def java_program(name: str) -> str:
+    """The program of the JDK that Kafka's scripts use."""
+    return str(pathlib.Path(os.environ["JAVA_HOME"], "bin", name)) if os.environ.get("JAVA_HOME") else name
+
+
 def version(home: pathlib.Path) -> str:
     """The version that a folder's own code reports."""
     if is_our_folder(home):
         return _output(home / "kafka-broker", "--version")[-1].split(",")[0]
-    java = pathlib.Path(os.environ["JAVA_HOME"], "bin", "java") if os.environ.get("JAVA_HOME") else "java"
-    return f"{_output(home / 'bin' / 'kafka-topics.sh', '--version')[-1]} on {_output(java, '--version')[0]}"
+    return f"{_output(home / 'bin' / 'kafka-topics.sh', '--version')[-1]} on {_output(java_program('java'), '--version')[0]}"
 
 
 def _output(*command: str | pathlib.Path) -> list[str]:

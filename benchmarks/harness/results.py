@@ -48,7 +48,9 @@ class RowResult:
         return spread(self.values(side, name))
 
     def ratio(self, metric: Metric) -> Spread | None:
-        return None if metric.counts_events else ratio(self.values("ours", metric.field), self.values("kafka", metric.field))
+        if metric.counts_events or metric.is_context:
+            return None
+        return ratio(self.values("ours", metric.field), self.values("kafka", metric.field))
 
     def limit(self, metric: Metric) -> Spread | None:
         """The bare loop's CPU in the unit of a CPU metric."""

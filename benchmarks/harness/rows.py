@@ -3,12 +3,14 @@ import functools
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from . import failover
 from .model import BenchmarkError, Metric, Setup
 from .nodes import SINGLE_REPLICA_INTERNAL_TOPICS
 from .workloads import logs, scale, stability
 from .workloads.base import FromStart, Steady
 from .workloads.fetches import AgedFetch, ColdFetch, LibrdkafkaCatchUp, RawFetch, Sustained
 from .workloads.generated import Produce, ProduceAmongAcls, Requests, ShareGroup, TlsFetch
+from .workloads.keyed import Capacity, Keyed
 from .workloads.streams import JavaStream, LibrdkafkaStream
 
 # By default Kafka keeps a deleted topic's files for a minute, and begins to delete or retain only half a minute after its start.
@@ -41,10 +43,42 @@ class Row:
     setup: Setup = ONE
 
 
+# Retention is checked often enough to be inside a slice of five minutes.
+KEYED_PROPERTIES = (*COMMON, "log.retention.check.interval.ms=30000")
+ONE_KEYED, THREE_KEYED = Setup(1, KEYED_PROPERTIES), Setup(3, KEYED_PROPERTIES)
+P999 = Metric("p999Us", "p99.9, us")
+TAIL = (CPU_RECORD, P50, P99, P999, Metric("p9999Us", "p99.99, us"), *(Metric(field, unit, is_context=True) for field, unit in [
+    ("floorP999Us", "the floor of p99.9, us"), ("clientPauseMaxUs", "the client's longest pause, us"),
+    ("machinePauseP999Us", "p99.9 of a thread that only sleeps, us"), ("machinePauseMaxUs", "its longest pause, us")]))
+# At these rates Kafka keeps up on two cores that it shares with the clients.
+KEYED = [
+    Row(f"keyed-{name}-{partitions}", f"{nodes}, {partitions} partitions, {rate:,} keyed records/s",
+        Keyed(rate, partitions, is_durable, has_limit=not is_durable), TAIL, setup)
+    for name, nodes, rate, is_durable, setup in [
+        ("1", "one node", 5_000, False, ONE_KEYED), ("3", "three nodes", 200, False, THREE_KEYED),
+        ("sync", "three nodes, flush.messages=1", 50, True, THREE_KEYED)]
+    for partitions in (16, 100)]
+CAPACITY = [
+    Row(f"capacity-{setup.nodes}", f"{nodes}, 16 partitions, the most keyed records with p99 below 50 ms", Capacity(rate, 16),
+        (Metric("recordsPerSecond", "records/s", "more"), THROUGHPUT), setup)
+    for nodes, rate, setup in [("one node", 20_000, ONE_KEYED), ("three nodes", 2_000, THREE_KEYED)]]
+VANISHED = (Metric("vanishing, until its partition has another leader", "machine vanishes: until another node leads, ms"),)
+FAILOVER = [
+    Row(name, f"{title}; the worst of three nodes",
+        FromStart(functools.partial(failover.worst_times, [loss for loss in losses for _ in range(failover.NODES)], timeouts), seconds,
+                  "Java's producer and librdkafka", needs_java_tools=True, is_series=True),
+        (*(Metric(f"{loss}, gap of the {client} producer", f"{words}: pause of {client}, ms")
+           for loss, words in losses.items() for client in ("Java", "librdkafka")), *(VANISHED if "vanishing" in losses else ())),
+        Setup(failover.NODES, (*failover.PROPERTIES, *timeouts.brokers)))
+    for name, title, losses, timeouts, seconds in [
+        ("failover", "a leader's process ends", {"SIGKILL": "killed", "SIGTERM": "stopped in order"}, failover.Timeouts(), 150),
+        ("vanish", "a leader's machine vanishes", {"vanishing": "machine vanishes"}, failover.Timeouts(), 300),
+        ("vanish-short", "the same with short timeouts", {"vanishing": "machine vanishes"}, failover.SHORT_TIMEOUTS, 90)]]
+
 # With Java's limit of five requests in flight, a broker that falls behind gets larger batches instead of an endless queue.
 UNBATCHED = ("linger.ms=0", "max.in.flight=5")
 BATCHES = Metric("batchesPerSecond", "batches/s", "more")
-HEADLINE = [
+ONE_PARTITION = [
     # A slice fits into one segment. A roll at its very end would put an accidental part of the segment's flush into the figure.
     Row("rd-produce-1k", "produce 80,000 records/s of 1 KiB", LibrdkafkaStream(80_000), (CPU_GB,)),
     Row("rd-produce-100b", "produce 200,000 records/s of 100 B", LibrdkafkaStream(200_000, record_bytes=100), (CPU_GB,)),
@@ -70,7 +104,7 @@ REAL = [
         100, consumers=1, partitions=100, producer_configs=(ROUND_ROBIN,), is_secured=True, has_limit=False, start_seconds=10),
         (CPU_RECORD,), THREE_SECURED),
     Row("sustained", "full speed for three minutes, beside a consumer that reads from the disk", Sustained(),
-        (THROUGHPUT, Metric("p999Us", "p99.9, us"), LONGEST_GAP, CPU_GB),
+        (THROUGHPUT, P999, LONGEST_GAP, CPU_GB),
         ONE_RETAINING),
     *(Row(f"{client}-partitions-{count}", f"three nodes, {count:,} partition(s), 250 records/s", workload, metrics, THREE)
       for count in (1, 1000) for client, workload, metrics in [
@@ -191,11 +225,14 @@ STRAIN = [
       for count in (10_000, 100_000)),
 ]
 
-ROWS = {row.name: row for rows in (REAL, HEADLINE, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
-        for row in rows}
+ROWS = {row.name: row for rows in (
+    KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
+    for row in rows}
 GROUPS = {
-    "headline": HEADLINE,
-    "librdkafka": [row for row in HEADLINE if row.workload.client == "librdkafka"],
+    "headline": [*KEYED, *CAPACITY, *FAILOVER, ROWS["start"]],
+    "keyed": KEYED,
+    "one-partition": ONE_PARTITION,
+    "librdkafka": [row for row in ONE_PARTITION if row.workload.client == "librdkafka"],
     "real": [*REAL, *(ROWS[name] for name in (
         "produce-1k-depth1", "tls-one", "produce-1m", "tls-produce", "fetch-1m", "tls-fetch", "cluster-start"))],
     "hard": [ROWS["fetch-1m-4"], ROWS["replicated-1m"], ROWS["topic-memory"]],

@@ -1,12 +1,23 @@
 """Measures rows by the method: both sides up, a warm-up, then slices in turn."""
 import concurrent.futures
 import contextlib
+import dataclasses
 import pathlib
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from .method import LIMIT_SECONDS, NATIVE_WARMUP_SECONDS, PUBLISHED, Method, cpu_per_unit, fell_after_warm_up, is_falling, order
+from .method import (
+    LIMIT_SECONDS,
+    LONG_SLICE_SECONDS,
+    NATIVE_WARMUP_SECONDS,
+    PUBLISHED,
+    Method,
+    cpu_per_unit,
+    fell_after_warm_up,
+    is_falling,
+    order,
+)
 from .model import Sample, Setup, Side, Sizes
 from .nodes import Cluster, Site, formatted_cluster
 from .programs import is_our_folder, progress
@@ -26,24 +37,35 @@ class Plan:
     method: Method
     sizes: Sizes
     java_tools: pathlib.Path | None
+    long_rows: frozenset[str] = frozenset()
 
     @property
     def has_jvm(self) -> bool:
         return any(not is_our_folder(site.home) for site in self.sites.values())
 
+    def method_of(self, row: Row) -> Method:
+        return dataclasses.replace(self.method, seconds=LONG_SLICE_SECONDS, pairs=1) if row.name in self.long_rows else self.method
+
     def expected_seconds(self, row: Row, previous: Row | None) -> float:
-        workload, method, sides = row.workload, self.method, len(self.sites)
+        workload, method, sides = row.workload, self.method_of(row), len(self.sites)
+        pairs = _pairs(workload, method)
         if isinstance(workload, FromStart):
-            return workload.pair_seconds * method.pairs * sides / 2
+            return workload.pair_seconds * pairs * sides / 2
         starts_jvm = self.has_jvm and (previous is None or previous.setup != row.setup)
-        turn = method.seconds + workload.overhead_seconds
+        warmup_slice = min(method.seconds, PUBLISHED.seconds)
+        turn = warmup_slice + workload.overhead_seconds
         # A JVM that has just started usually needs two slices more than the least.
-        warmup = (method.warmup / method.seconds + 2 * (starts_jvm and method.warmup >= PUBLISHED.warmup)) * turn
+        warmup = (method.warmup / warmup_slice + 2 * (starts_jvm and method.warmup >= PUBLISHED.warmup)) * turn
+        warmup = max(warmup, starts_jvm * (method.warmup >= PUBLISHED.warmup) * workload.first_warmup_seconds * turn / warmup_slice)
         starting = KAFKA_START_SECONDS * row.setup.nodes * starts_jvm
         own_warmup = warmup if workload.accumulates or not self.has_jvm else NATIVE_WARMUP_SECONDS + workload.overhead_seconds
-        limits = method.pairs * (min(LIMIT_SECONDS, method.seconds) + 0.7) * workload.has_limit
-        measured = method.pairs * sides * (method.seconds * workload.slice_factor + workload.overhead_seconds)
+        limits = pairs * (min(LIMIT_SECONDS, method.seconds) + 0.7) * workload.has_limit
+        measured = pairs * sides * (method.seconds * workload.slice_factor + workload.overhead_seconds)
         return starting + warmup + own_warmup * (sides - 1) + measured + limits
+
+
+def _pairs(workload: Steady | FromStart, method: Method) -> int:
+    return 1 if workload.is_series else method.pairs
 
 
 class Runner:
@@ -54,9 +76,11 @@ class Runner:
         self._running = contextlib.ExitStack()
         self._setup: Setup | None = None
         self._clusters: dict[Side, Cluster] = {}
+        self._warmed: set[Side] = set()
 
     def stop_brokers(self) -> None:
         self._setup = None
+        self._warmed.clear()
         self._running.close()
 
     def measure(self, row: Row, result: RowResult) -> None:
@@ -69,10 +93,10 @@ class Runner:
 
     def _measure_from_start(self, workload: FromStart, setup: Setup, result: RowResult) -> None:
         self.stop_brokers()
-        for pair in range(self._plan.method.pairs):
+        for pair in range(_pairs(workload, result.conditions.method)):
             for side in order(pair, list(self._plan.sites)):
                 with formatted_cluster(self._plan.sites[side], setup) as cluster:
-                    self._record(result, side, workload.run(self._slice(cluster, self._plan.method.seconds)))
+                    self._record(result, side, workload.run(self._slice(cluster, result.conditions.method.seconds)))
 
     def _start_brokers(self, setup: Setup) -> None:
         if setup == self._setup:
@@ -94,7 +118,8 @@ class Runner:
             self._measure_pairs(workload, result)
             costs = [cpu_per_unit(sample) for sample in result.samples.get("kafka", [])]
             # The cost of a long slice includes write-back and retention, which the slices of the warm-up do not reach.
-            if workload.slice_factor > 1 or not (self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs)):
+            is_long = workload.slice_factor > 1 or result.conditions.method.seconds >= LONG_SLICE_SECONDS
+            if is_long or not (self._plan.has_jvm and fell_after_warm_up(result.warmups.get("kafka", []), costs)):
                 return
             if repeats_left:
                 progress("  Kafka was still warming up, so these pairs count as warm-up")
@@ -105,8 +130,8 @@ class Runner:
         result.notes.append("Kafka's CPU per unit fell further during the pairs, which favours us. Use a longer --warmup.")
 
     def _measure_pairs(self, workload: Steady, result: RowResult) -> None:
-        method = self._plan.method
-        for pair in range(method.pairs):
+        method = result.conditions.method
+        for pair in range(_pairs(workload, method)):
             for side in order(pair, list(self._clusters)):
                 self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds * workload.slice_factor)))
             if workload.has_limit and "ours" in self._clusters:
@@ -114,15 +139,15 @@ class Runner:
                 result.limits.append(workload.limit(turn, result.samples["ours"][-1]))
 
     def _warm_up(self, workload: Steady, side: Side, result: RowResult) -> None:
-        method, costs = self._plan.method, result.warmups.setdefault(side, [])
+        method, costs = result.conditions.method, result.warmups.setdefault(side, [])
 
         def run(seconds: float) -> float:
             began = time.monotonic()
-            costs.append(cpu_per_unit(workload.run(self._slice(self._clusters[side], seconds))))
+            costs.append(cpu_per_unit(workload.warm_up(self._slice(self._clusters[side], seconds))))
             progress(f"  {result.name_of(side):11} warm-up, us of CPU per unit: {number(costs[-1])}")
             return min(seconds, time.monotonic() - began)
 
-        slice_seconds = method.seconds if workload.accumulates else min(method.seconds, method.warmup)
+        slice_seconds = method.seconds if workload.accumulates else min(method.seconds, method.warmup, PUBLISHED.seconds)
         if side == "ours" and workload.accumulates and "kafka" in result.warmups:
             for _ in result.warmups["kafka"]:
                 run(slice_seconds)
@@ -130,8 +155,10 @@ class Runner:
             run(min(NATIVE_WARMUP_SECONDS, method.warmup))
         else:
             seconds = 0.0
-            while not method.is_warm(seconds, costs):
+            least = workload.first_warmup_seconds if method.warmup >= PUBLISHED.warmup and side not in self._warmed else 0
+            while seconds < least or not method.is_warm(seconds, costs):
                 seconds += run(slice_seconds)
+            self._warmed.add(side)
             if method.warmup >= PUBLISHED.warmup and is_falling(costs):
                 result.notes.append(f"{result.name_of(side)}: CPU per unit was still falling after {seconds:.0f} s of warm-up.")
 

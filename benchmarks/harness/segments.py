@@ -32,8 +32,22 @@ def size(partitions: Iterable[pathlib.Path]) -> int:
 
 def count(*partitions: pathlib.Path) -> Contents:
     """Counts the whole batches in the directories of partitions."""
+    return _count(path for partition in partitions for path in files(partition))
+
+
+def end_offset(partition: pathlib.Path) -> int:
+    """Of a log without gaps. It reads only the last segment, because retention may be deleting the others."""
+    return sum(int(last.stem) + _count([last]).records for last in files(partition)[-1:])
+
+
+def count_active(partitions: Iterable[pathlib.Path]) -> Contents:
+    """Only the last segment of each."""
+    return _count(last for partition in partitions for last in files(partition)[-1:])
+
+
+def _count(paths: Iterable[pathlib.Path]) -> Contents:
     batches = records = total = 0
-    for path in (path for partition in partitions for path in files(partition)):
+    for path in paths:
         with open(path, "rb", buffering=0) as segment:
             position, end = 0, path.stat().st_size
             while position + BATCH_HEADER.size <= end:

@@ -77,11 +77,17 @@ class Client:
         """ElectLeaders v0, for all partitions."""
         self.call(43, 0, struct.pack(">ii", -1, 10_000))
 
-    def leaders_with_full_isr(self, topic: str) -> set[int]:
-        """The leaders of a topic of three partitions with three replicas; empty unless every ISR is complete (Metadata v1)."""
+    def leaders(self, topic: str, in_sync_min: int = 0) -> set[int]:
+        """The leaders of those partitions whose ISR has at least so many members (Metadata v1)."""
         response = self.call(3, 1, struct.pack(">i", 1) + string(topic))
-        partitions, layout = response[response.rindex(topic.encode()) + len(topic) + 5:], struct.Struct(">hii4i4i")
-        return {fields[2] for fields in layout.iter_unpack(partitions)} if len(partitions) == 3 * layout.size else set()
+        position, found = response.rindex(topic.encode()) + len(topic) + 5, set()
+        while position < len(response):
+            leader, replicas = struct.unpack_from(">6xii", response, position)
+            in_sync = struct.unpack_from(">i", response, position + 14 + 4 * replicas)[0]
+            position += 18 + 4 * (replicas + in_sync)
+            if in_sync >= in_sync_min:
+                found.add(leader)
+        return found
 
     def coordinator(self, key_type: int, key: str) -> int:
         """The node of a group or of a transactional id, or -1 (FindCoordinator v1)."""

@@ -6,17 +6,17 @@ from collections.abc import Sequence
 
 from ..model import BenchmarkError
 from ..results import RowResult
-from . import charts, text
+from . import charts, front_page, text
 
 BEGIN, END = "<!-- results: written by compare --update-readme -->", "<!-- end of results -->"
 CHART = "chart.svg"
-# The rows of the first page, each with the field of the one metric that it shows there.
+# The rows of the first page, each with the fields of the metrics that it shows there.
 SUMMARY = {
-    "production": "brokerCpuUsPerRequest", "rd-produce-1k": "brokerCpuMsPerGb", "rd-end-to-end": "p99Us",
-    "java-tools": "brokerCpuMsPerGb", "tls-one": "brokerCpuUsPerRequest", "tls-produce": "brokerCpuMsPerGb",
-    "aged-1": "brokerCpuMsPerGb", "aged-4": "brokerCpuMsPerGb", "compaction": "brokerCpuMsPerGb", "replicated-20ms": "megabytesPerSecond",
-    "sustained": "longestGapMs", "shared-disk": "elections", "scraped-10k": "longestMs", "crash-start": "acknowledgedMs",
-    "start": "readyMs"}
+    **{f"keyed-{name}-100": ("brokerCpuUsPerRequest", "p50Us", "p999Us", "floorP999Us") for name in ("1", "3", "sync")},
+    "capacity-1": ("recordsPerSecond",), "capacity-3": ("recordsPerSecond",),
+    "failover": ("SIGKILL, gap of the Java producer", "SIGTERM, gap of the Java producer"),
+    "vanish": ("vanishing, gap of the Java producer",), "vanish-short": ("vanishing, gap of the Java producer",),
+    "start": ("readyMs", "residentMib")}
 SUMMARY_COLUMNS = 6
 
 
@@ -31,8 +31,8 @@ def publishable(rows: Sequence[RowResult]) -> list[RowResult]:
 
 
 def summary(rows: Sequence[RowResult]) -> list[RowResult]:
-    return [dataclasses.replace(row, metrics=[metric for metric in row.metrics if metric.field == field])
-            for name, field in SUMMARY.items() for row in rows if row.name == name]
+    return [dataclasses.replace(row, metrics=[metric for metric in row.metrics if metric.field in fields])
+            for name, fields in SUMMARY.items() for row in rows if row.name == name]
 
 
 def update(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:
@@ -42,6 +42,10 @@ def update(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:
     _replace_results(readme, f"{table}\n\n![Ours as a share of Kafka's figures]({CHART})\n")
     _replace_results(readme.with_name("results.md"), text.markdown(kept))
     readme.with_name(CHART).write_text(charts.ratios(first), encoding="utf-8")
+
+
+def update_front_page(readme: pathlib.Path, rows: Sequence[RowResult]) -> None:
+    _replace_results(readme, front_page.table(publishable(rows)))
 
 
 def _replace_results(page: pathlib.Path, results: str) -> None:

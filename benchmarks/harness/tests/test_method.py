@@ -1,6 +1,31 @@
 import unittest
 
-from ..method import PUBLISHED, Method, Spread, cpu_per_unit, fell_after_warm_up, median_interval, order, pooled_percentile_us, ratio
+from ..method import (
+    PUBLISHED,
+    Method,
+    Spread,
+    cpu_per_unit,
+    fell_after_warm_up,
+    highest_rate,
+    median_interval,
+    order,
+    pooled_percentile_us,
+    ratio,
+)
+
+
+class CapacityTests(unittest.TestCase):
+    def test_the_search_ends_just_below_the_limit_from_either_side(self) -> None:
+        for limit in 130, 999, 1000, 1001, 1999, 77_777:
+            found = highest_rate(1000, lambda rate: rate <= limit)
+            self.assertTrue(limit / 1.091 <= found <= limit, (limit, found))
+
+    def test_it_gives_up_far_below_its_first_rate(self) -> None:
+        self.assertEqual(0, highest_rate(1000, lambda rate: rate < 100))
+
+    def test_one_pair_is_enough_only_with_slices_of_five_minutes(self) -> None:
+        self.assertEqual([], Method(seconds=300, pairs=1).deviations())
+        self.assertEqual(["1 pair(s)"], Method(seconds=299, pairs=1).deviations())
 
 
 class WarmUpTests(unittest.TestCase):

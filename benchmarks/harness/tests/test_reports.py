@@ -8,7 +8,7 @@ from ..method import PUBLISHED
 from ..model import BenchmarkError, Metric, Sample
 from ..report import charts, manual, page, text
 from ..results import Conditions, RowResult
-from ..rows import ROWS
+from ..rows import GROUPS, ROWS
 
 CPU = Metric("brokerCpuMsPerGb", "CPU, ms/GB")
 MARKUP = '<script>alert("&")</script>'
@@ -34,6 +34,9 @@ class TableTests(unittest.TestCase):
         counted.metrics = [Metric("elections", "elections", counts_events=True)]
         counted.samples = {"kafka": [{"elections": 1}] * 3, "ours": [{"elections": count} for count in (0, 0, 2)]}
         self.assertEqual(["3", "2", ""], text.cells(counted)[0][3:6])
+
+    def test_a_figure_of_the_client_has_no_ratio(self) -> None:
+        self.assertIsNone(row().ratio(Metric("p99Us", "a pause, us", is_context=True)))
 
     def test_only_cpu_has_a_limit(self) -> None:
         self.assertIsNone(row().ratio_to_limit(Metric("p99Us", "p99, us")))
@@ -78,13 +81,29 @@ class ManualTests(unittest.TestCase):
         self.assertNotRegex(self.results.read_text(), "old|hurried")
 
     def test_the_first_page_has_only_the_summary(self) -> None:
-        manual.update(self.readme, [row("aged-1"), row("fetch-1m")])
+        start = row("start")
+        start.metrics = [Metric("readyMs", "ms")]
+        start.samples = {"kafka": [{"readyMs": 1000}], "ours": [{"readyMs": 400}]}
+        manual.update(self.readme, [start, row("fetch-1m")])
         self.assertIn("| 1,000 | 400 | 0.40 |\n", self.readme.read_text())
         self.assertNotIn("`fetch-1m`", self.readme.read_text())
 
     def test_the_summary_names_metrics_of_its_rows(self) -> None:
-        for name, field in manual.SUMMARY.items():
-            self.assertIn(field, [metric.field for metric in ROWS[name].metrics])
+        for name, fields in manual.SUMMARY.items():
+            self.assertLessEqual(set(fields), {metric.field for metric in ROWS[name].metrics})
+
+    def test_the_front_page_is_written_from_the_metrics_of_headline_rows(self) -> None:
+        rows = [row(each.name) for each in GROUPS["headline"]]
+        for result in rows:
+            figures = {metric.field: 12_345.0 for metric in ROWS[result.name].metrics} | {"wantedRecordsPerSecond": 5000}
+            result.samples = {"ours": [figures], "kafka": [{field: 2 * value for field, value in figures.items()}]}
+        manual.update_front_page(self.readme, rows)
+        self.assertIn("one node, 5,000 records/s | 12 ms | 25 ms |\n", self.readme.read_text())
+        self.assertIn("is killed | 12.3 s | 24.7 s |\n", self.readme.read_text())
+
+    def test_the_front_page_stays_when_one_of_its_rows_is_missing(self) -> None:
+        self.assertRaisesRegex(BenchmarkError, "capacity-1", manual.update_front_page, self.readme, [row("start")])
+        self.assertIn("old", self.readme.read_text())
 
     def test_the_old_results_stay_when_no_row_qualifies_or_the_builds_differ(self) -> None:
         for rows in [row(deviations=("one side only",))], [row("Ours: Broker 0.3.0+a. "), row("Ours: Broker 0.3.0+b. ")]:

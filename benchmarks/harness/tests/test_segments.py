@@ -16,3 +16,10 @@ class CountTests(unittest.TestCase):
             pathlib.Path(directory, "0.log").write_bytes(batch(3, 39) + batch(4, 139) + bytes(100))
             pathlib.Path(directory, "7.log").write_bytes(batch(5, 39) + batch(9, 100)[:-1])
             self.assertEqual(segments.Contents(batches=3, records=12, bytes=400), segments.count(pathlib.Path(directory)))
+
+    def test_the_end_offset_counts_deleted_segments_too(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            self.assertEqual(0, segments.end_offset(pathlib.Path(directory)))
+            pathlib.Path(directory, "0100.log").write_bytes(batch(7, 39))
+            pathlib.Path(directory, "0107.log").write_bytes(batch(5, 39))
+            self.assertEqual(112, segments.end_offset(pathlib.Path(directory)))

@@ -4,7 +4,7 @@ import pathlib
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from ..model import GENERATOR, Sample, Sizes
+from ..model import GENERATOR, BenchmarkError, Sample, Sizes
 from ..nodes import Cluster
 
 # Each slice has a new client, which connects and compiles its code in this time before the measurement.
@@ -19,6 +19,13 @@ class Slice:
     seconds: float
     sizes: Sizes
     java_tools: pathlib.Path | None
+
+    @property
+    def kafka(self) -> pathlib.Path:
+        """The folder with Java's clients."""
+        if self.java_tools is None:
+            raise BenchmarkError("Java's clients need --kafka")
+        return self.java_tools
 
     def load(self, verb: str, *options: object, setup_seconds: float = 120) -> Sample:
         """Runs the load generator for the length of this slice."""
@@ -36,9 +43,16 @@ class Steady(abc.ABC):
     accumulates = False
     # Cleared where each slice starts the brokers again.
     warms_up = True
+    # The least warm-up of brokers that have just started, where their CPU per unit falls too slowly for the method to notice.
+    first_warmup_seconds = 0
     overhead_seconds = 1.5
     # A measured slice is so many times as long as the method says. Those of the warm-up are not.
     slice_factor = 1
+    # Set where one sample is a series of measurements, so that each side takes only one.
+    is_series = False
+
+    def warm_up(self, turn: Slice) -> Sample:
+        return self.run(turn)
 
     def prepare(self, cluster: Cluster) -> None:
         """Creates what all slices use; most workloads need nothing."""
@@ -60,3 +74,5 @@ class FromStart:
     run: Callable[[Slice], Sample]
     pair_seconds: float
     client: str = GENERATOR
+    needs_java_tools: bool = False
+    is_series: bool = False

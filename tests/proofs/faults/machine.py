@@ -12,6 +12,7 @@ from collections.abc import Callable
 
 from drill.stage import JAVA_OPTIONS, has_volumes
 from harness import clocks
+from harness.programs import client_jars, client_libraries
 
 from . import network
 from .clients import CONFLUENT, JAVA
@@ -30,11 +31,6 @@ def impossible_faults() -> dict[str, str]:
     if not clocks.LIBRARIES:
         reasons["clock-step"] = "needs faketime, which is not installed"
     return reasons
-
-
-def client_jars(home: pathlib.Path) -> list[pathlib.Path]:
-    """The newest first. Only a folder of Apache Kafka has any."""
-    return sorted(home.glob("libs*/kafka-clients-*.jar"), key=lambda jar: jar.name, reverse=True)
 
 
 def name_of(home: pathlib.Path) -> str:
@@ -57,7 +53,7 @@ def build_libraries(targets: list[pathlib.Path]) -> dict[str, list[str]]:
         return commands
     jar, source = client_jars(kafka)[0], HERE / "JavaClients.java"
     built = _built([source, jar], lambda work: ["javac", "-J-XX:TieredStopAtLevel=1", "-cp", jar, "-d", work, source])
-    path = ":".join(map(str, [built, jar, *kafka.glob("libs/slf4j-api*"), *kafka.glob("libs/log4j-*")]))
+    path = ":".join(map(str, [built, *client_libraries(kafka)]))
     options = ["-Xmx256m", *JAVA_OPTIONS.split(), f"-Dlog4j2.configurationFile={ROOT / 'tests/kafka-log4j2.properties'}", "-cp", path]
     return {JAVA: ["java", *options, "JavaClients", name_of(kafka).split()[-1]], **commands}
 
