@@ -17,6 +17,7 @@ LIMIT_SECONDS = 2
 # One slice of this length has more in it than several short ones: write-back, rolls and retention.
 LONG_SLICE_SECONDS = 300
 CAPACITY_BISECTIONS = 3
+CAPACITY_LOWEST_SHARE = 1 / 32
 BUCKET = "bucketNs"
 
 
@@ -66,10 +67,10 @@ def cpu_per_unit(sample: Sample) -> float:
 
 
 def highest_rate(first: float, holds: Callable[[float], bool]) -> float:
-    """The highest rate that was seen to hold, to within 9 %. It is 0 if not even an eighth of the first one holds."""
+    """The highest rate that was seen to hold, to within 9 %. It is 0 if not even the lowest share of the first one holds."""
     low = first
     while not holds(low):
-        if (low := low / 2) < first / 8:
+        if (low := low / 2) < first * CAPACITY_LOWEST_SHARE:
             return 0
     while low >= first and holds(2 * low):
         low *= 2

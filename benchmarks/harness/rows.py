@@ -48,7 +48,7 @@ KEYED_PROPERTIES = (*COMMON, "log.retention.check.interval.ms=30000")
 ONE_KEYED, THREE_KEYED = Setup(1, KEYED_PROPERTIES), Setup(3, KEYED_PROPERTIES)
 P999 = Metric("p999Us", "p99.9, us")
 TAIL = (CPU_RECORD, P50, P99, P999, Metric("p9999Us", "p99.99, us"), *(Metric(field, unit, is_context=True) for field, unit in [
-    ("floorP999Us", "the floor of p99.9, us"), ("clientPauseMaxUs", "the client's longest pause, us"),
+    ("records", "records in a slice"), ("floorP999Us", "the floor of p99.9, us"), ("clientPauseMaxUs", "the client's longest pause, us"),
     ("machinePauseP999Us", "p99.9 of a thread that only sleeps, us"), ("machinePauseMaxUs", "its longest pause, us")]))
 # At these rates Kafka keeps up on two cores that it shares with the clients.
 KEYED = [
@@ -61,7 +61,7 @@ KEYED = [
 CAPACITY = [
     Row(f"capacity-{setup.nodes}", f"{nodes}, 16 partitions, the most keyed records with p99 below 50 ms", Capacity(rate, 16),
         (Metric("recordsPerSecond", "records/s", "more"), THROUGHPUT), setup)
-    for nodes, rate, setup in [("one node", 20_000, ONE_KEYED), ("three nodes", 2_000, THREE_KEYED)]]
+    for nodes, rate, setup in [("one node", 20_000, ONE_KEYED), ("three nodes", 1_000, THREE_KEYED)]]
 VANISHED = (Metric("vanishing, until its partition has another leader", "machine vanishes: until another node leads, ms"),)
 FAILOVER = [
     Row(name, f"{title}; the worst of three nodes",
@@ -210,10 +210,11 @@ STRAIN = [
     Row("crash-start", "a start after kill -9 with a cold cache; 10 GB in 200 active segments", logs.CrashStart(),
         (Metric("acknowledgedMs", "until a record is acknowledged, ms"), Metric("readMegabytes", "read from the disk, MB")),
         Setup(1, (*SINGLE_REPLICA_INTERNAL_TOPICS, "log.retention.ms=-1"))),
-    Row("shared-disk", "three nodes on one disk, at full speed for three minutes", stability.SharedDisk(),
-        (THROUGHPUT, LONGEST_GAP, Metric("peakGib", "peak use of the disk, GiB"), Metric("peakSeconds", "that peak, MB for each MB/s"),
-         Metric("elections", "elections of the quorum, in all", counts_events=True),
-         Metric("isrShrinks", "shrunk ISRs, in all", counts_events=True)), THREE_RETAINING),
+    *(Row(name, f"three nodes on one disk, at full speed for three minutes{more}", stability.SharedDisk(),
+          (THROUGHPUT, LONGEST_GAP, Metric("peakGib", "peak use of the disk, GiB"), Metric("peakSeconds", "that peak, MB for each MB/s"),
+           Metric("elections", "elections of the quorum, in all", counts_events=True),
+           Metric("isrShrinks", "shrunk ISRs, in all", counts_events=True)), Setup(3, (*RETAINING, *timeouts)))
+      for name, more, timeouts in [("shared-disk", "", ()), ("shared-disk-short", ", short timeouts", failover.SHORT_TIMEOUTS.brokers)]),
     Row("aged-1", "catch-up on cached records older than a minute, one consumer", AgedFetch(1), (CPU_GB,)),
     Row("aged-4", "catch-up on cached records older than a minute, four consumers together", AgedFetch(4), (CPU_GB,)),
     Row("replicated-20ms", "two replicas, 20 ms apart, with default socket buffers", Produce(f"{LARGE_BATCHES} --acks -1"), (THROUGHPUT,),
@@ -229,7 +230,8 @@ ROWS = {row.name: row for rows in (
     KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
     for row in rows}
 GROUPS = {
-    "headline": [*KEYED, *CAPACITY, *FAILOVER, ROWS["start"]],
+    "headline": [*(row for row in KEYED if row.name.endswith("-100")), *CAPACITY, ROWS["failover"], ROWS["start"]],
+    "failovers": FAILOVER,
     "keyed": KEYED,
     "one-partition": ONE_PARTITION,
     "librdkafka": [row for row in ONE_PARTITION if row.workload.client == "librdkafka"],

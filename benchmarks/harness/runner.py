@@ -4,7 +4,7 @@ import contextlib
 import dataclasses
 import pathlib
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 from .method import (
@@ -18,7 +18,7 @@ from .method import (
     is_falling,
     order,
 )
-from .model import Sample, Setup, Side, Sizes
+from .model import BenchmarkError, Sample, Setup, Side, Sizes
 from .nodes import Cluster, Site, formatted_cluster
 from .programs import is_our_folder, progress
 from .report.text import number
@@ -95,8 +95,19 @@ class Runner:
         self.stop_brokers()
         for pair in range(_pairs(workload, result.conditions.method)):
             for side in order(pair, list(self._plan.sites)):
-                with formatted_cluster(self._plan.sites[side], setup) as cluster:
+                with self._surviving_kafka(workload, side, result), formatted_cluster(self._plan.sites[side], setup) as cluster:
                     self._record(result, side, workload.run(self._slice(cluster, result.conditions.method.seconds)))
+
+    @contextlib.contextmanager
+    def _surviving_kafka(self, workload: Steady | FromStart, side: Side, result: RowResult) -> Iterator[None]:
+        """A series drives each side to its limits. If Kafka gives up there, that is its result, and ours is still measured."""
+        try:
+            yield
+        except BenchmarkError as cause:
+            if side == "ours" or not (workload.is_series and self._plan.has_jvm):
+                raise
+            result.notes.append(f"Kafka has no figure: {str(cause).partition(':')[0]}.")
+            progress(f"  Kafka failed: {cause}")
 
     def _start_brokers(self, setup: Setup) -> None:
         if setup == self._setup:
@@ -133,7 +144,8 @@ class Runner:
         method = result.conditions.method
         for pair in range(_pairs(workload, method)):
             for side in order(pair, list(self._clusters)):
-                self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds * workload.slice_factor)))
+                with self._surviving_kafka(workload, side, result):
+                    self._record(result, side, workload.run(self._slice(self._clusters[side], method.seconds * workload.slice_factor)))
             if workload.has_limit and "ours" in self._clusters:
                 turn = self._slice(self._clusters["ours"], min(LIMIT_SECONDS, method.seconds))
                 result.limits.append(workload.limit(turn, result.samples["ours"][-1]))

@@ -9,7 +9,9 @@ Figure = Callable[[str], float]
 
 
 def _throughput(figure: Figure) -> str:
-    return f"{round(figure('recordsPerSecond'), -2):,.0f} records/s, {figure('megabytesPerSecond'):,.0f} MB/s"
+    """The search knows a rate to within 9 %, so it gets two digits."""
+    records, megabytes = (float(f"{figure(field):.2g}") for field in ("recordsPerSecond", "megabytesPerSecond"))
+    return f"{records:,.0f} records/s, {megabytes:,g} MB/s"
 
 
 def _tail(figure: Figure) -> str:

@@ -21,7 +21,7 @@ class CapacityTests(unittest.TestCase):
             self.assertTrue(limit / 1.091 <= found <= limit, (limit, found))
 
     def test_it_gives_up_far_below_its_first_rate(self) -> None:
-        self.assertEqual(0, highest_rate(1000, lambda rate: rate < 100))
+        self.assertEqual(0, highest_rate(1000, lambda rate: rate < 30))
 
     def test_one_pair_is_enough_only_with_slices_of_five_minutes(self) -> None:
         self.assertEqual([], Method(seconds=300, pairs=1).deviations())

@@ -8,7 +8,7 @@ from ..method import PUBLISHED
 from ..model import BenchmarkError, Metric, Sample
 from ..report import charts, manual, page, text
 from ..results import Conditions, RowResult
-from ..rows import GROUPS, ROWS
+from ..rows import ROWS, select
 
 CPU = Metric("brokerCpuMsPerGb", "CPU, ms/GB")
 MARKUP = '<script>alert("&")</script>'
@@ -92,8 +92,8 @@ class ManualTests(unittest.TestCase):
         for name, fields in manual.SUMMARY.items():
             self.assertLessEqual(set(fields), {metric.field for metric in ROWS[name].metrics})
 
-    def test_the_front_page_is_written_from_the_metrics_of_headline_rows(self) -> None:
-        rows = [row(each.name) for each in GROUPS["headline"]]
+    def test_the_front_page_is_written_from_the_metrics_of_the_published_rows(self) -> None:
+        rows = [row(each.name) for each in select(["headline", "failovers"])]
         for result in rows:
             figures = {metric.field: 12_345.0 for metric in ROWS[result.name].metrics} | {"wantedRecordsPerSecond": 5000}
             result.samples = {"ours": [figures], "kafka": [{field: 2 * value for field, value in figures.items()}]}

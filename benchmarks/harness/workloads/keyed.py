@@ -2,7 +2,7 @@
 from dataclasses import dataclass
 
 from .. import keyed_client, segments
-from ..method import highest_rate
+from ..method import CAPACITY_LOWEST_SHARE, highest_rate
 from ..model import BenchmarkError, Sample
 from ..nodes import wait_until
 from ..programs import progress
@@ -75,5 +75,5 @@ class Capacity(Keyed):
 
         # One stall of the machine must not end the search, so a rate gets a second chance.
         if not (rate := highest_rate(self.rate, lambda rate: holds(rate) or holds(rate))):
-            raise BenchmarkError(f"p99 is above {P99_LIMIT_US / 1000:g} ms even at {self.rate / 8:g} records/s")
+            raise BenchmarkError(f"p99 is above {P99_LIMIT_US / 1000:g} ms even at {self.rate * CAPACITY_LOWEST_SHARE:g} records/s")
         return held[rate]
