@@ -33,6 +33,10 @@ public sealed class MirrorHistoryTests
     public void A_rare_tiered_history_keeps_it_too(ulong seed) =>
         Assert.Null(ClusterSimulator.Run(seed, isTiered: true, isMirrored: true).Violation);
 
+    [Fact]
+    public void No_log_is_removed_while_only_its_leader_knows_of_a_commit_and_a_former_leader_looks_more_recent() =>
+        Assert.Null(ClusterSimulator.Run(802291, isMirrored: true).Violation);
+
     [Theory]
     [MemberData(nameof(Names))]
     public void A_bug_in_mirrors_is_caught(string name) =>

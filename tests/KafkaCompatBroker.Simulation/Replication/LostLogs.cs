@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
 
 namespace KafkaCompatBroker.Simulation.Replication;
@@ -37,8 +38,10 @@ internal sealed class LostLogs(ClusterHistory history) : Actor(history, Outside)
     {
         PartitionImage placement = History.Metadata.Placement(name);
         CommittedBatches committed = History.Replicas.Committed(name);
-        bool hasGoodCopy =
-            placement.Replicas.Any(id => id != machine.Id && ReplicaChecks.Holds(History.Machines[id].LastLog(name), committed));
+        PartitionLog?[] others = [.. placement.Replicas.Where(id => id != machine.Id).Select(id => History.Machines[id].LastLog(name))];
+        bool hasGoodCopy = others.Any(log => ReplicaChecks.Holds(log, committed));
+        bool isCommitKnown = others.Any(log => log?.HighWatermark >= committed.End);
+        if (!isCommitKnown && others.Any(log => ReplicaChecks.WinsWrongly(log, committed))) return false;
         string directory = Path.Combine(ClusterSettings.Directory, name.ToString());
         if (!hasGoodCopy || placement.IsReassigning || committed.End == 0 || !machine.Disk.DirectoryExists(directory)) return false;
 

@@ -3,7 +3,6 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Simulation.Logs;
 using KafkaCompatBroker.Simulation.Replication.Checks;
 using KafkaCompatBroker.Simulation.Replication.Nodes;
-using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Simulation.Replication;
 
@@ -64,10 +63,7 @@ internal sealed class RolledBackDisks(ClusterHistory history, Func<BrokerMachine
     {
         CommittedBatches committed = History.Replicas.Committed(name);
         return History.Machines.Except(restored).Any(machine => ReplicaChecks.Holds(machine.LastLog(name), committed))
-            && !History.Machines.Any(machine => machine.LastLog(name) is { } log && WinsWrongly(log));
-
-        bool WinsWrongly(PartitionLog log) =>
-            !ReplicaChecks.Holds(log, committed) && log.EpochOf(log.LogEndOffset - 1) > committed.All[^1].Epoch;
+            && !History.Machines.Any(machine => ReplicaChecks.WinsWrongly(machine.LastLog(name), committed));
     }
 
     // Returns what restores it. A disk that was wiped meanwhile stays as it is.

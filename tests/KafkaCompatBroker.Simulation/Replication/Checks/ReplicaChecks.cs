@@ -150,6 +150,13 @@ internal sealed class ReplicaChecks(ClusterHistory history)
         committed.At(committed.End - 1) is not { } last
         || (log?.LogEndOffset >= committed.End && (log.LogStartOffset >= committed.End || log.EpochOf(committed.End - 1) == last.Epoch));
 
+    /// <summary>
+    /// A former leader's uncommitted batches make its log look the most recent. When the last leader's log is gone too, nothing shows that
+    /// it lacks committed batches. That is a known limit in docs/reference/durability.md.
+    /// </summary>
+    public static bool WinsWrongly(PartitionLog? log, CommittedBatches committed) =>
+        log is not null && !Holds(log, committed) && log.EpochOf(log.LogEndOffset - 1) > committed.All[^1].Epoch;
+
     public void LostEpochs(int id, TopicPartition name) => _lostEpochs.Add((id, name));
 
     // A replica that has lost its epoch file does not know the epochs of remote records until it has read the remote log metadata.
