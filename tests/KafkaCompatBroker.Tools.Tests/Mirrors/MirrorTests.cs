@@ -329,6 +329,7 @@ public sealed class MirrorTests : IAsyncLifetime
         await _new.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic loc --resource-pattern-type prefixed");
         await _new.RunAsync("acls --add --allow-principal User:ann --operation Read --topic local --topic planned");
         await _new.RunAsync("acls --add --deny-principal User:bob --operation Read --topic local --topic planned");
+        await _new.RunAsync("acls --add --deny-principal User:bob --operation Read --topic secret- --resource-pattern-type prefixed");
         string before = (await _new.RunAsync("acls --list")).Output;
         await _old.RunAsync("acls --add --deny-principal User:ann --operation Read --topic local");
         await _old.RunAsync("acls --add --allow-principal User:eve --operation Read --topic local --topic __excluded");
