@@ -79,9 +79,8 @@ internal sealed class Machine(ToolContext context)
     {
         DataDirectories directories = new(node, node.Resolver.StaticConfigs);
         QuorumChoice quorum = !node.IsController || node.QuorumVoters.Count > 0 ? new() : new(false, voters is null, voters);
-        string[] unformatted = new NodeDisks(node).Unformatted;
+        foreach (string directory in directories.Unformatted) CreateClosedToOtherUsers(directory);
         if (directories.Unformatted.Count > 0) directories.Format(clusterId, context.Time, quorum, users);
-        foreach (string directory in unformatted.Where(Directory.Exists)) CloseToOtherUsers(directory);
 
         // All of them, because an interrupted run may have formatted some. The slash leads through a link.
         foreach (string directory in new NodeDisks(node).Directories) GiveToNode($"{directory}/");
@@ -103,9 +102,10 @@ internal sealed class Machine(ToolContext context)
     }
 
     // The logs have all records, and the keys of SCRAM users.
-    private static void CloseToOtherUsers(string directory)
+    private static void CreateClosedToOtherUsers(string directory)
     {
         const UnixFileMode OfOthers = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+        Directory.CreateDirectory(directory);
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(directory, File.GetUnixFileMode(directory) & ~OfOthers);
     }
 
