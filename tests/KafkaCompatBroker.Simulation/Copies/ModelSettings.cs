@@ -77,8 +77,10 @@ internal sealed class ModelSettings(CopyHistory history, ModelCluster cluster) :
             if (!Acls.Remove(acl)) Acls.Add(acl);
         }
 
-        // The source never allows this.
-        CopyPromises.Require(!MayRead(Applications.User, Applications.Secret), "no step grants what neither side allows", step.Acls[0]);
+        // The source never lets the user read these. Of the two, only the table exists and is mirrored.
+        bool mayReadTable = !history.Has(CopyFeatures.ChangedSettings) && MayRead(Applications.User, Table.Name);
+        CopyPromises.Require(
+            !mayReadTable && !MayRead(Applications.User, Applications.Secret), "no step grants what neither side allows", step.Acls[0]);
     }
 
     public Quota[] ReadQuotas() => [];
