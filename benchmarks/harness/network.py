@@ -21,6 +21,9 @@ DEFAULT = pathlib.Path("/proc/sys/net/ipv4/tcp_congestion_control")
 CLONE_NEWUSER, CLONE_NEWNET = 0x10000000, 0x40000000
 SIOCSIFFLAGS, IFF_UP = 0x8914, 0x1
 SILENT_TABLE = 7
+NAMESPACE = pathlib.Path("/proc/self/ns/net")
+# The parent's would not do, because the parent may end during a run of an hour.
+FIRST_NAMESPACE = NAMESPACE.resolve().name
 
 
 def equalize_congestion_control() -> str:
@@ -42,7 +45,7 @@ def equalize_congestion_control() -> str:
 
 
 def require_own_namespace(purpose: str) -> None:
-    if os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{os.getppid()}/ns/net"):
+    if NAMESPACE.resolve().name == FIRST_NAMESPACE:
         raise BenchmarkError(f"{purpose} needs a network namespace of its own, and so root or user namespaces")
 
 
