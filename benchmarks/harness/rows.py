@@ -60,7 +60,8 @@ KEYED = [
     for partitions in (16, 100)]
 CAPACITY = [
     Row(f"capacity-{setup.nodes}", f"{nodes}, 16 partitions, the most keyed records with p99 below 50 ms", Capacity(rate, 16),
-        (Metric("recordsPerSecond", "records/s", "more"), THROUGHPUT), setup)
+        (Metric("recordsPerSecond", "records/s", "more"), THROUGHPUT,
+         Metric(CPU_RECORD.field, "CPU at that rate, us/record", is_context=True)), setup)
     for nodes, rate, setup in [("one node", 20_000, ONE_KEYED), ("three nodes", 1_000, THREE_KEYED)]]
 VANISHED = (Metric("vanishing, until its partition has another leader", "machine vanishes: until another node leads, ms"),)
 FAILOVER = [
