@@ -31,7 +31,7 @@ public sealed class StrayPartition
             if (stray.Range.End >= start) start = Math.Min(start, stray.Range.Start);
         }
 
-        // One copy is read as far as it goes, because two may differ in the tombstones and markers that compaction has left them.
+        // One replica is read as far as it goes, because two may differ in the tombstones and markers that compaction has left them.
         _used = [.. agreeing.Where(stray => stray.Range.Start >= start)
             .OrderBy(static stray => (stray.Range.Start, -stray.Bytes, stray.Broker))];
 
@@ -52,10 +52,10 @@ public sealed class StrayPartition
     /// <summary>About the size of the log.</summary>
     public long Bytes { get; }
 
-    /// <summary>The copies that begin before the log, and cannot be shown to belong to it.</summary>
+    /// <summary>The replicas that begin before the log, and cannot be shown to belong to it.</summary>
     public IReadOnlyList<StrayReplica> WithOlderRecords { get; }
 
-    /// <summary>The copies that go beyond the log in an earlier epoch. A later leader did not have those records.</summary>
+    /// <summary>The replicas that go beyond the log in an earlier epoch. A later leader did not have those records.</summary>
     public IReadOnlyList<StrayReplica> WithReplacedRecords { get; }
 
     /// <summary>The next batches from an offset on. Damage and failures count only if no copy has those batches.</summary>
