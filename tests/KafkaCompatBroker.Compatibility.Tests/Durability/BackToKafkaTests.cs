@@ -64,7 +64,10 @@ public sealed class BackToKafkaTests
 
     private static void AssertNoError(BrokerProcess broker)
     {
-        Match error = Regex.Match(string.Join('\n', broker.Output.Concat(broker.Errors)), @"\] (ERROR|FATAL) .*(\n.*){0,3}");
+        // Kafka logs NotControllerException for its own requests between its election and its activation as the controller.
+        // The exception is on the next line, which may not have arrived yet.
+        string log = string.Join('\n', broker.Output.Concat(broker.Errors));
+        Match error = Regex.Match(log, @"\] (ERROR|FATAL) (?!\[ControllerApis .*(\n.*NotControllerException|\z)).*(\n.*){0,3}");
         Assert.False(error.Success, error.Value);
     }
 }
