@@ -14,7 +14,7 @@ public sealed record FetchResults(ErrorCode Error, int ThrottleMs, Dictionary<To
 /// (KIP-227) both name only the partitions that have changed. Not thread-safe.
 /// </summary>
 /// <param name="leader">The broker.</param>
-/// <param name="bytesMax">The limit of a response, which has at least one batch.</param>
+/// <param name="bytesMax">The first <see cref="BytesMax"/>.</param>
 /// <param name="waitMsMax">How long the broker waits for a first record.</param>
 /// <param name="usesSession">Whether to ask for a session. The broker may refuse one.</param>
 public sealed class FetchSeries(int leader, int bytesMax, int waitMsMax, bool usesSession = false)
@@ -28,6 +28,9 @@ public sealed class FetchSeries(int leader, int bytesMax, int waitMsMax, bool us
     private bool _isAwaitingResponse;
 
     public int Leader => leader;
+
+    /// <summary>The limit of a response, which has at least one batch.</summary>
+    public int BytesMax { get; set; } = bytesMax;
 
     internal FetchRequest CreateRequest(IReadOnlyList<PartitionFetch> fetches)
     {
@@ -51,7 +54,7 @@ public sealed class FetchSeries(int leader, int bytesMax, int waitMsMax, bool us
         {
             MaxWaitMs = waitMsMax,
             MinBytes = waitMsMax > 0 ? 1 : 0,
-            MaxBytes = bytesMax,
+            MaxBytes = BytesMax,
             SessionId = _sessionId,
             SessionEpoch = usesSession ? _epoch : -1,
             Topics = changed.GroupBy(static fetch => (fetch.Partition.Topic, fetch.Partition.TopicId))

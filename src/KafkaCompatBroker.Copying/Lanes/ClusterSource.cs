@@ -61,12 +61,25 @@ public sealed class ClusterSource(ClusterAccess cluster, bool isEndless) : ILogS
 
     public LaneReader OpenLane(int lane, int bytesMax)
     {
-        FetchSeries series = new(lane, bytesMax, WaitMs, usesSession: isEndless);
+        // Each response to a backup becomes an object, so a backup begins with the largest.
+        FetchSeries series = new(lane, isEndless ? Math.Min(bytesMax, FetchSize.FirstBytes) : bytesMax, WaitMs, usesSession: isEndless);
         return (copies, frame) =>
         {
             PartitionCopy[] asked = [.. isEndless ? copies : copies.Take(PartitionsPerFetch)];
-            Dictionary<PartitionCopy, Fetched> fetched = Fetch(series, asked, bytesMax, frame);
-            if (fetched.Values.Sum(static each => (long)each.Batches.Length) < bytesMax / 2) LookForGap(asked, fetched, bytesMax);
+            long beganMs = Environment.TickCount64;
+            (int limit, long bytes) = (series.BytesMax, 0);
+            Dictionary<PartitionCopy, Fetched> fetched;
+            try
+            {
+                fetched = Fetch(series, asked, bytesMax, frame);
+                bytes = fetched.Values.Sum(static each => (long)each.Batches.Length);
+            }
+            finally
+            {
+                series.BytesMax = FetchSize.Next(limit, bytes, Environment.TickCount64 - beganMs, bytesMax);
+            }
+
+            if (bytes < limit / 2) LookForGap(asked, fetched, limit);
             return fetched;
         };
     }
