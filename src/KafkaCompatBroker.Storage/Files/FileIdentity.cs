@@ -12,7 +12,6 @@ internal static unsafe partial class FileIdentity
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
     private const int WorkingDirectory = -100;
     private const uint Inode = 0x100;
-    private const uint Blocks = 0x400;
     private const uint BirthTime = 0x800;
     private const uint UniqueMountId = 0x4000;
 
@@ -41,9 +40,6 @@ internal static unsafe partial class FileIdentity
     /// <summary>A number that stays with a file through restarts, and that a copy of it does not have; null where there is none.</summary>
     public static long? BirthOf(string path) => !OperatingSystem.IsLinux() ? File.GetCreationTimeUtc(path).Ticks
         : StatusOf(path, BirthTime) is { } status ? (status.BirthSeconds * 1_000_000_000) + status.BirthNanoseconds : null;
-
-    /// <summary>The space that a file takes on its device; null where it is not known.</summary>
-    public static long? AllocatedBytesOf(string path) => OperatingSystem.IsLinux() ? StatusOf(path, Blocks)?.Blocks * 512 : null;
 
     // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.
     private static string? InstanceOf(in Status file)
@@ -88,9 +84,6 @@ internal static unsafe partial class FileIdentity
 
         [FieldOffset(32)]
         public ulong Inode;
-
-        [FieldOffset(48)]
-        public long Blocks;
 
         [FieldOffset(80)]
         public long BirthSeconds;
