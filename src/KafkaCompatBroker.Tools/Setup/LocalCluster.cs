@@ -27,6 +27,11 @@ internal static class LocalCluster
         if (OperatingSystem.IsWindows()) throw new ToolFailure("This command needs Linux or macOS. Use WSL, or deploy/compose.yaml.");
         if (!Path.Exists(directory)) PrivateFiles.CreateDirectory(directory, unfinished => Create(context, unfinished));
         if (!File.Exists(PathOf(directory, 1, ".properties"))) throw new ToolFailure($"{directory} has other files. Name a new --dir.");
+        if (Ids.Select(id => PathOf(directory, id, "-data")).FirstOrDefault(static data => !Directory.Exists(data)) is { } removed)
+        {
+            throw new ToolFailure($"{removed} has been removed. Put it back, or stop the nodes and delete {directory} to begin again.");
+        }
+
         Dictionary<int, Process> started = Ids.Where(id => IsStopped(directory, id)).ToDictionary(id => id, id => Start(directory, id));
         while (!Ids.All(IsReady))
         {
