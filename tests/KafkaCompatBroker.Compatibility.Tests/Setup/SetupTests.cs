@@ -174,6 +174,29 @@ public sealed class SetupTests : IAsyncLifetime
         Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami"));
     }
 
+    [KafkaToolsFact]
+    public async Task Apache_Kafka_is_as_secure_with_the_installed_files_and_its_client_takes_those_of_a_user()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await InstallAsync(1);
+        await _machines.SucceedsAsync(0, "user add shop --produce orders --consume orders --group shop");
+        string options = $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config {Files["shop.properties"]}";
+        string tools = Path.Combine(Requirements.KafkaHome!, "bin");
+        string[] arguments = [.. options.Split(' '), "--sync", "--topic", "orders"];
+        Dictionary<string, string> jvm = new() { ["KAFKA_OPTS"] = Jvm.Options, ["KAFKA_LOG4J_OPTS"] = Jvm.LogOption("error") };
+        (await CommandResult.RunAsync(Path.Combine(tools, "kafka-console-producer.sh"), arguments, "one\n", jvm)).Succeeded();
+        await _machines.KillAsync(1);
+
+        await using BrokerProcess kafka =
+            await BrokerProcess.StartAsync(Path.Combine(tools, "kafka-server-start.sh"), [Files["1/etc/server.properties"]]);
+
+        Assert.Equal("one\n", await _machines.SucceedsAsync(
+            0, $"console-consumer {options} --topic orders --partition 0 --offset 0 --max-messages 1"));
+        await _machines.IsRefusedAsync(0, $"topics {options} --create --topic payments", "TopicAuthorizationException");
+        Files.Write("shop.properties", _machines.Read("shop.properties").Replace("password=\"", "password=\"wrong"));
+        await _machines.IsRefusedAsync(0, $"topics {options} --list", "SaslAuthenticationException");
+    }
+
     [BrokerExecutableFact]
     public async Task Adding_a_user_takes_the_first_voters_from_the_folders_and_loses_no_other_password()
     {
@@ -223,6 +246,15 @@ public sealed class SetupTests : IAsyncLifetime
 
         string Aside(string pattern) => Assert.Single(Directory.GetDirectories(Files.Path, "kafka-aside.*")
             .SelectMany(directory => Directory.GetFiles(directory, pattern, SearchOption.AllDirectories)));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_local_cluster_that_has_lost_a_data_directory_names_the_way_out()
+    {
+        Directory.CreateDirectory(Files["kafka-local"]);
+        Files.Write("kafka-local/node1.properties", "");
+
+        await _machines.IsRefusedAsync(0, "cluster local", "node1-data has been removed");
     }
 
     private Task<string> InstallAsync(int id) => _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
