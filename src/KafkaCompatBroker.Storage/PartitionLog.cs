@@ -187,11 +187,8 @@ public sealed class PartitionLog : IDisposable
         return outcome.Error == ErrorCode.None && !outcome.IsDuplicate && !context.DefersFlush ? FlushIfDue(outcome, config) : outcome;
     }
 
-    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began. A small batch stays until the next <see cref="Tick"/>.</summary>
-    public void EndSharing()
-    {
-        if (_appended is { MayBeKept: false }) ReleaseAppended();
-    }
+    /// <summary>Ends what <see cref="AppendContext.SharesBatch"/> began, so that an idle log holds no records and no open file.</summary>
+    public void EndSharing() => Interlocked.Exchange(ref _appended, null)?.Release();
 
     /// <summary>
     /// Appends batches that have offsets and epochs already: from the leader, or of a log whose offsets are given elsewhere. A partial
@@ -236,7 +233,7 @@ public sealed class PartitionLog : IDisposable
         if (offset < _log.LocalStartOffset) return LogSlice.Remote;
 
         end = Math.Min(endOffsetExclusive, end);
-        if (isToSend && _appended is { } shared && shared.TryRead(_log, offset, end, bytesMax, out LogSlice slice)) return slice;
+        if (isToSend && _appended is { } shared && shared.TryRead(offset, end, bytesMax, Truncations, out LogSlice slice)) return slice;
         try
         {
             slice = _reader.Read(offset, bytesMax, end, atLeastOneBatch, isToSend, onlyCached);
@@ -414,7 +411,6 @@ public sealed class PartitionLog : IDisposable
         _appender.ExtendIndexFilesSoon(nowMs);
         lock (_log.Lock)
         {
-            ReleaseAppended();
             _log.Flusher.FlushSoonIfDue(Config.FlushMs, nowMs);
             lock (_log.MemoryLock) _log.Producers.RemoveExpired(Config, nowMs);
             ReadOnlySpan<Segment> all = _log.Segments.All;
@@ -478,13 +474,10 @@ public sealed class PartitionLog : IDisposable
 
     private void UndoRoll(long nowMs) => Environment.Attempt("truncate", DirectoryPath, () => TruncateTo(LogEndOffset, nowMs));
 
-    private void ReleaseAppended() => Interlocked.Exchange(ref _appended, null)?.Release();
-
     private void DisposeSegments()
     {
         lock (_log.Lock)
         {
-            ReleaseAppended();
             _log.Close();
             _trimmer.Deletions.Close();
             foreach (Segment segment in _log.Segments.All)

@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Appending;
-using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 
 namespace KafkaCompatBroker.Storage.Tests;
@@ -31,9 +30,8 @@ public sealed class AppendedBatchTests : IDisposable
         Log.Config = Log.Config with { TimestampType = time, Compression = codec };
         AppendForFetches(Batches.Of("a", "b"));
         _files.FailsRead = true;
-        Log.EndSharing();
         LogSlice copy = Read(1);
-        Log.Tick(TestLog.NowMs, idleMs: long.MaxValue);
+        Log.EndSharing();
         Assert.Equal(ReadStatus.Failed, Read(1).Status);
 
         _files.FailsRead = false;
@@ -77,43 +75,6 @@ public sealed class AppendedBatchTests : IDisposable
             Assert.Equal(found.Memory.ToArray(), shared.Memory.ToArray());
             Assert.Equal(found with { Memory = shared.Memory, Lease = shared.Lease }, shared);
         }
-    }
-
-    [Theory]
-    [InlineData(9000, long.MaxValue)]
-    [InlineData(100, 0)]
-    public void A_batch_is_not_kept_for_later_readers_if_it_is_larger_or_memory_is_short(int valueBytes, long budgetBytes)
-    {
-        Log.Environment.HeapReads = new HeapReadBudget(budgetBytes);
-        AppendForFetches(Batches.Sized(valueBytes));
-        Log.EndSharing();
-        _files.FailsRead = true;
-
-        Assert.Equal(ReadStatus.Failed, Read(1).Status);
-    }
-
-    [Fact]
-    public void A_log_that_is_closed_gives_the_memory_of_its_kept_batch_back()
-    {
-        HeapReadBudget budget = Log.Environment.HeapReads = new HeapReadBudget(8);
-        AppendForFetches(Batches.Of("a"));
-        Log.EndSharing();
-        Assert.True(budget.IsSpent);
-
-        Log.Dispose();
-
-        Assert.False(budget.IsSpent);
-    }
-
-    [Fact]
-    public void A_kept_batch_is_read_from_the_file_after_a_roll()
-    {
-        AppendForFetches(Batches.Of("a"));
-        Log.Config = Log.Config with { SegmentBytes = 2 * Batches.Of("a").Length };
-        _test.Append(Batches.Of("b"), leaderEpoch: 7);
-        _files.FailsRead = true;
-
-        Assert.Equal(ReadStatus.Failed, Read(1, endOffset: 2).Status);
     }
 
     [Fact]

@@ -15,9 +15,6 @@ internal sealed class AppendedBatch
     /// <summary>Above this size sendfile is cheaper than a copy.</summary>
     public const int CopiedBytesMax = 32 * 1024;
 
-    // Reading so few bytes back from the file costs several times as much as sending them.
-    private const int KeptBytesMax = 8 * 1024;
-
     private readonly LogSlice _slice;
     private readonly long _baseOffset;
     private readonly long _nextOffset;
@@ -46,25 +43,15 @@ internal sealed class AppendedBatch
         byte[] copy = ArrayPool<byte>.Shared.Rent(length);
         batch.Bytes.CopyTo(copy);
         batch.Stamp(copy.AsSpan(..RecordBatchLayout.Records), copy.AsSpan(RecordBatchLayout.Records..length), _baseOffset, leaderEpoch);
-        HeapReadBudget budget = log.Environment.HeapReads;
-        MayBeKept = length <= KeptBytesMax && budget.HasRoomToKeep;
-        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = BatchWalk.Lease(copy, budget) };
+        _slice = _slice with { Memory = copy.AsMemory(0, length), Lease = new(() => ArrayPool<byte>.Shared.Return(copy)) };
     }
 
-    /// <summary>
-    /// Whether the log may keep it after the waiting fetches were woken. With keyed records most readers come a moment later: their last
-    /// response is still on its way, or they wait for the high watermark.
-    /// </summary>
-    public bool MayBeKept { get; }
-
     /// <summary>True, with a lease, if a read of the file would return exactly this batch.</summary>
-    public bool TryRead(LogState log, long offset, long endOffset, int bytesMax, out LogSlice slice)
+    public bool TryRead(long offset, long endOffset, int bytesMax, int truncations, out LogSlice slice)
     {
         slice = _slice;
-
-        // Compaction or a repair may have replaced a segment that is no longer the active one.
-        return offset == _baseOffset && endOffset == _nextOffset && slice.Length <= bytesMax && log.Truncations == _truncations
-            && slice.Segment == log.Segments.Active && slice.Lease.TryAcquire();
+        return offset == _baseOffset && endOffset == _nextOffset && slice.Length <= bytesMax && truncations == _truncations
+            && slice.Lease.TryAcquire();
     }
 
     /// <summary>Releases the log's reference.</summary>

@@ -13,9 +13,6 @@ internal sealed class HeapReadBudget(long bytesMax)
 
     public bool IsSpent => Volatile.Read(ref _usedBytes) >= bytesMax;
 
-    /// <summary>Whether logs may keep batches for later readers. Those batches must leave most of the budget to responses.</summary>
-    public bool HasRoomToKeep => Volatile.Read(ref _usedBytes) < bytesMax / 8;
-
     public void Take(int bytes) => Interlocked.Add(ref _usedBytes, bytes);
 
     public void Give(int bytes) => Interlocked.Add(ref _usedBytes, -bytes);

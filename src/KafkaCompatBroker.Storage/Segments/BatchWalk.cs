@@ -155,8 +155,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         _filled = 0;
     }
 
-    /// <summary>Counts a buffer of the shared pool, and returns it to the pool when the lease ends.</summary>
-    public static SegmentLease Lease(byte[] buffer, HeapReadBudget? heapReads)
+    private static SegmentLease Lease(byte[] buffer, HeapReadBudget? heapReads)
     {
         heapReads?.Take(buffer.Length);
         return new SegmentLease(() =>

@@ -27,7 +27,7 @@ public sealed class FetchFanOutTests
     }
 
     [Fact]
-    public async Task Fetches_that_wait_for_a_batch_get_it_without_a_read_and_so_do_later_ones_until_the_next_tick()
+    public async Task Fetches_that_wait_for_a_batch_get_it_without_a_read_and_later_ones_read_the_file()
     {
         using FetchFixture broker = new();
         Task<int[]>[] fetches = [.. Enumerable.Range(0, 3).Select(_ => broker.FetchAsync(FetchFixture.Request(1, 0)))];
@@ -36,9 +36,6 @@ public sealed class FetchFanOutTests
         await Task.Run(() => broker.Append(0, Batches.Of("a")));
 
         Assert.All(await FetchFixture.WithinAsync(Task.WhenAll(fetches)), static sizes => Assert.Equal([Batches.Of("a").Length], sizes));
-        int[] soon = await FetchFixture.WithinAsync(broker.FetchAsync(FetchFixture.Request(1, 0)));
-        Assert.Equal([Batches.Of("a").Length], soon);
-        broker.Partition(0).Log.Tick(nowMs: 0, idleMs: long.MaxValue);
         int[] later = await FetchFixture.WithinAsync(broker.FetchAsync(FetchFixture.Request(1, 0)));
         Assert.Equal([-1], later);
     }
