@@ -62,12 +62,8 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
             + $"ALTER on this cluster: {CopyReport.Some(kept)}");
         return steps;
 
-        bool IsOwn(Acl acl) => !isPromoted[false].Any(acl.Concerns) && (existing.Any(acl.Concerns) || IsForFutureTopicHere(acl));
-
-        // An ACL is often added before its topic is created. One of the source counts if that topic would be mirrored.
-        bool IsForFutureTopicHere(Acl acl) => acl.ResourceType == AclResourceType.Topic && (acl.PatternType == AclPatternType.Literal
-            ? ours.Contains(acl) || (acl.Permission == AclPermission.Allow && !terms.Filter.HasTopic(acl.ResourceName))
-            : ours.Contains(acl) && acl.Permission == AclPermission.Deny);
+        bool IsOwn(Acl acl) => !isPromoted[false].Any(acl.Concerns)
+            && (existing.Any(acl.Concerns) || AclChanges.IsForFutureTopicHere(acl, isHere: ours.Contains(acl), terms.Filter));
 
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
     }

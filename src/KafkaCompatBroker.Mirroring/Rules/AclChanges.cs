@@ -121,6 +121,15 @@ public static class AclChanges
         bool MayHaveMoved(Acl acl) => moved.Contains(acl.Principal) || hasGroupMoved || (moved.Count > 0 && IsOfGroup(acl));
     }
 
+    /// <summary>An ACL is often added before its topic is created. Whether one that matches no topic yet is left alone.</summary>
+    /// <param name="isHere">Whether the destination has it. Otherwise it would be added from the source.</param>
+    internal static bool IsForFutureTopicHere(Acl acl, bool isHere, CopyFilter filter)
+    {
+        if (acl.ResourceType != AclResourceType.Topic) return false;
+        if (acl.PatternType != AclPatternType.Literal) return isHere && IsDenial(acl);
+        return isHere || (!IsDenial(acl) && !filter.HasTopic(acl.ResourceName));
+    }
+
     internal static Acl[] Of(AclStep[] steps, bool isRemoval) =>
         [.. steps.Where(step => step.IsRemoval == isRemoval).SelectMany(static step => step.Acls)];
 
