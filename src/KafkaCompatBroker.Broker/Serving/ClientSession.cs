@@ -45,8 +45,8 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>The API of the requests in flight, if any; only requests of the same API overlap.</summary>
     internal ApiKey InFlightApi { get; private set; }
 
-    /// <summary>Whether the connection has carried a request that an admin client does not send.</summary>
-    internal bool HasProducedOrFetched { get; private set; }
+    /// <summary>Whether the connection has carried a request that librdkafka's admin client does not send.</summary>
+    internal bool IsOfProducerOrConsumer { get; set; }
 
     internal bool HasListedGroups { get; private set; }
 
@@ -62,7 +62,8 @@ public sealed class ClientSession(CancellationToken closed)
     internal void BeginRequest(ApiKey api)
     {
         InFlightApi = api;
-        HasProducedOrFetched |= api is ApiKey.Produce or ApiKey.TxnOffsetCommit or ApiKey.Fetch;
+        IsOfProducerOrConsumer |= api is ApiKey.Produce or ApiKey.Fetch or ApiKey.InitProducerId or ApiKey.AddPartitionsToTxn
+            or ApiKey.AddOffsetsToTxn or ApiKey.TxnOffsetCommit or ApiKey.EndTxn;
         HasListedGroups |= api == ApiKey.ListGroups;
     }
 

@@ -81,10 +81,11 @@ public sealed class BrokerWatchTests
     [Theory]
     [InlineData("librdkafka", "fails", true, true)]
     [InlineData("confluent-kafka-dotnet", "stops", false, true)]
+    [InlineData("confluent-kafka-python", "stops", false, true, true)]
     [InlineData("librdkafka", "stops without partitions", false, true)]
     [InlineData("apache-kafka-java", "fails", false, false)]
     public async Task A_just_fenced_broker_is_still_listed_for_librdkafka_unless_that_delays_a_listing_of_groups(
-        string software, string ending, bool isListedForAdmin, bool isListedForProducer)
+        string software, string ending, bool isListedForAdmin, bool isListedForProducer, bool onlyFindsCoordinator = false)
     {
         await using TestBroker node = await TestBroker.StartAsync(LongSessions);
         using FakeFollower dead = await FakeFollower.StartAsync(2, node, listens: true);
@@ -98,8 +99,10 @@ public sealed class BrokerWatchTests
             return !(await BrokersAsync(node)).Contains(dead.Id);
         });
 
+        await client.CallAsync(new FindCoordinatorRequest { Key = "group" }, 2);
         Assert.Equal(isListedForAdmin, await IsListedAsync("t"));
-        await client.CallAsync(TestRequests.Produce("absent", 0, Batches.Of("a"), acks: 1), 9);
+        if (onlyFindsCoordinator) await client.CallAsync(new FindCoordinatorRequest { Key = "transaction", KeyType = 1 }, 2);
+        else await client.CallAsync(TestRequests.Produce("absent", 0, Batches.Of("a"), acks: 1), 9);
         Assert.Equal(isListedForProducer, await IsListedAsync("t"));
         Assert.False(await IsListedAsync());
         await client.CallAsync(new ListGroupsRequest(), 4);

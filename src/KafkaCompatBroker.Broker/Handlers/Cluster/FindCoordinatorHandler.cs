@@ -55,6 +55,8 @@ public sealed class FindCoordinatorHandler(ClusterView cluster, TopicCreation cr
     public async ValueTask<FindCoordinatorResponse> HandleAsync(
         RequestContext context, FindCoordinatorRequest request, CancellationToken token)
     {
+        // After its coordinator has stopped, this may be a producer's first request to this broker.
+        context.Session.IsOfProducerOrConsumer |= request.KeyType == TransactionKey;
         await cluster.Failover.WithoutHostPool();
         bool isOne = context.ApiVersion < FirstVersionWithManyKeys;
         string[] keys = isOne ? [request.Key] : request.CoordinatorKeys;

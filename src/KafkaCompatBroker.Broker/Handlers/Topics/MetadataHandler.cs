@@ -228,7 +228,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     private bool IsStillListed(RequestContext context, MetadataRequest request, int fencedId) =>
         context.ApiVersion >= FirstVersionWithRebootstrap && request.Topics is { Length: > 0 } && context.Session.SoftwareName is var name
         && (name.Contains("rdkafka", StringComparison.Ordinal) || name.StartsWith("confluent-kafka", StringComparison.Ordinal))
-        && !context.Session.HasListedGroups && recentlyFenced.Contains(fencedId, onlyFailed: !context.Session.HasProducedOrFetched);
+        && !context.Session.HasListedGroups && recentlyFenced.Contains(fencedId, onlyFailed: !context.Session.IsOfProducerOrConsumer);
 
     private MetadataResponseBroker[] BrokersOf(RequestContext context, MetadataRequest request, MetadataImage image)
     {
