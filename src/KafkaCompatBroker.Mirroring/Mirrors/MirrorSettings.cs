@@ -40,7 +40,7 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     {
         Acl[] acls = ReadAcls()!;
         foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
-        _copy.ChangeAcls(ours => Plan(acls, ours), () => AccessProperties.Read(terms.Source) is { MayBeOpen: true } ? acls : null);
+        _copy.ChangeAcls(ours => Plan(acls, ours), () => IsSourceOpen() ? acls : null);
     });
 
     public Acl[]? ReadAcls() => _source.ReadAcls()
@@ -67,6 +67,9 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
 
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
     }
+
+    // Apache Kafka hides the value of allow.everyone.if.no.acl.found, so it counts as closed.
+    private bool IsSourceOpen() => terms.Source.Mirrors.AreServed() && terms.Source.Mirrors.Describe().AllowsEveryone == 1;
 
     private CopyProblem? Attempt(string failure, Action work) =>
         report.Attempt(work) is { } cause ? new(ProblemKind.Settings, $"{failure} {cause}") : null;

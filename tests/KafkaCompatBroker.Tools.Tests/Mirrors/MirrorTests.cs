@@ -322,6 +322,25 @@ public sealed class MirrorTests : IAsyncLifetime
             ["Nobody:placeholder"], Regex.Matches((await _new.RunAsync("acls --list")).Output, @"\w+:\w+").Select(match => match.Value));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_topic_that_loses_its_last_acl_is_open_only_if_it_is_open_at_the_source(bool isSourceOpen)
+    {
+        await _old.DisposeAsync();
+        _old = await CopiedCluster.StartAsync(
+            CopiedCluster.Authorizer[0], $"allow.everyone.if.no.acl.found={isSourceOpen}", "super.users=User:ANONYMOUS");
+        await _old.Node.CreateTopicAsync("orders");
+        await _new.RunAsync("acls --add --allow-principal User:ann --operation Read --topic pay --resource-pattern-type prefixed");
+        await MirrorUntilAsync("mirror describe", " ago");
+
+        await _new.RunAsync($"mirror promote {Source("acls.principals=User:ann")}");
+
+        Assert.Equal(
+            isSourceOpen ? [] : ["Nobody:placeholder"],
+            Regex.Matches((await _new.RunAsync("acls --list")).Output, @"\w+:\w+").Select(match => match.Value));
+    }
+
     [Fact]
     public async Task A_topic_that_was_created_here_keeps_its_rights()
     {
