@@ -78,7 +78,9 @@ internal sealed class RestorePlan(
         TopicSize[] sizes = local.Values.ToArray(topic => new TopicSize(
             topic.Partitions.ToArray(static partition => partition.Objects.Sum(static stored => (long)stored.Bytes)),
             mirrors.ReplicationFactor(topic, terms.ReplicationFactor) is > 0 and var factor ? factor : mirrors.DefaultReplicationFactor()));
-        BrokerRoom[] brokers = cluster.Mirrors.ReadRoom([.. notes.Values.Where(note => local.ContainsKey(note.Name))]);
+
+        // What an interrupted restore has left of a tiered topic counts as room too, because it is being uploaded.
+        BrokerRoom[] brokers = cluster.Mirrors.ReadRoom([.. notes.Values.Where(note => wanted.ContainsKey(note.Name))]);
         if (DiskRoom.FindShortage(sizes, brokers) is not { } shortage) return;
         throw new CommandFailure($"Nothing is restored. {shortage} Make room, or choose fewer --topics. --force takes the risk.");
     }
