@@ -16,8 +16,9 @@ namespace KafkaCompatBroker.Copying.Lanes;
 /// election the broker refuses it, and the proof is repeated.
 /// </summary>
 /// <param name="cluster">The source.</param>
+/// <param name="pace">Is told when the source throttles the copy.</param>
 /// <param name="isEndless">Whether the copy follows the source, and so waits for records in a fetch session.</param>
-public sealed class ClusterSource(ClusterAccess cluster, bool isEndless) : ILogSource
+public sealed class ClusterSource(ClusterAccess cluster, CopyPace pace, bool isEndless) : ILogSource
 {
     private const int WaitMs = 500;
     private const int ThrottleMsMax = 30_000;
@@ -61,8 +62,7 @@ public sealed class ClusterSource(ClusterAccess cluster, bool isEndless) : ILogS
 
     public LaneReader OpenLane(int lane, int bytesMax)
     {
-        // Each response to a backup becomes an object, so a backup begins with the largest.
-        FetchSeries series = new(lane, isEndless ? Math.Min(bytesMax, FetchSize.FirstBytes) : bytesMax, WaitMs, usesSession: isEndless);
+        FetchSeries series = new(lane, Math.Min(bytesMax, FetchSize.BytesMin), WaitMs, usesSession: isEndless);
         return (copies, frame) =>
         {
             PartitionCopy[] asked = [.. isEndless ? copies : copies.Take(PartitionsPerFetch)];
@@ -121,7 +121,7 @@ public sealed class ClusterSource(ClusterAccess cluster, bool isEndless) : ILogS
             else fetched[copy] = new(batches, new(data.LogStartOffset, data.HighWatermark));
         }
 
-        if (results.ThrottleMs > 0) Thread.Sleep(Math.Min(results.ThrottleMs, ThrottleMsMax));
+        if (results.ThrottleMs > 0) pace.WaitForQuota(Math.Min(results.ThrottleMs, ThrottleMsMax));
         return fetched;
     }
 }

@@ -13,13 +13,22 @@ public sealed class CopyPace(long? bytesPerSecond)
     private readonly Lock _lock = new();
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private double _paidUntilMs;
+    private int _lanesOverQuota;
 
     public long Bytes { get; private set; }
 
-    public bool IsHoldingBack => _paidUntilMs > _clock.Elapsed.TotalMilliseconds;
+    public bool IsHoldingBack => Volatile.Read(ref _lanesOverQuota) > 0 || _paidUntilMs > _clock.Elapsed.TotalMilliseconds;
 
     public int ReadBytes(int lanes) =>
         (int)Math.Clamp(Math.Min(BuffersBytes / 2, bytesPerSecond ?? long.MaxValue) / Math.Max(1, lanes), ReadBytesMin, ReadBytesMax);
+
+    /// <summary>Waits as long as the source has asked. That is no sign of a source that has stopped.</summary>
+    public void WaitForQuota(int ms)
+    {
+        Interlocked.Increment(ref _lanesOverQuota);
+        Thread.Sleep(ms);
+        Interlocked.Decrement(ref _lanesOverQuota);
+    }
 
     /// <summary>Waits until the rate allows these bytes.</summary>
     public void Count(long bytes, CancellationToken stop, bool isCopied = true)

@@ -2,16 +2,14 @@ namespace KafkaCompatBroker.Mirroring.Batches;
 
 /// <summary>
 /// How much to fetch at once. A copy shows no progress until a response is whole, so on a slow line a large fetch looks like a source that
-/// has stopped. The size follows the line, so that a response takes a few seconds at most.
+/// has stopped. The size follows the line, so that a response takes less than the ten seconds for which a mirror waits.
 /// </summary>
 public static class FetchSize
 {
-    /// <summary>Two seconds of a line of 2 Mbit/s.</summary>
-    public const int FirstBytes = 512 * 1024;
+    /// <summary>The first size, and the least. A smaller fetch does not help a source that responds late for another reason.</summary>
+    public const int BytesMin = 512 * 1024;
 
-    // A source that responds late for another reason is not helped by smaller fetches.
-    private const int BytesMin = 128 * 1024;
-    private const int SlowMs = 3_000;
+    private const int SlowMs = 8_000;
 
     /// <param name="bytes">The size of the last fetch.</param>
     /// <param name="receivedBytes">What it returned; 0 if it failed.</param>

@@ -68,7 +68,7 @@ internal static class BackupTool
             Name = RandomNumberGenerator.GetHexString(12, lowercase: true),
             IsForced = given.Has(Force.Name),
             StartCopier = logs =>
-                new LogCopier(new ClusterSource(cluster, isEndless: false), new BackupDestination(store, logs), pace, report),
+                new LogCopier(new ClusterSource(cluster, pace, isEndless: false), new BackupDestination(store, logs), pace, report),
         };
         BackupExpiry expiry = new(store, report, givenUp);
         Point point;

@@ -107,7 +107,8 @@ internal static class MirrorTool
         CopyPace pace = CopyOptions.Pace(given);
         WithTerms(context, given, (terms, source, destination) =>
         {
-            using LogCopier copier = new(new ClusterSource(source, isEndless: true), new ClusterDestination(destination), pace, report);
+            ClusterSource records = new(source, pace, isEndless: true);
+            using LogCopier copier = new(records, new ClusterDestination(destination), pace, report);
             command(new(terms, report, copier), terms, copier);
         });
     }
