@@ -10,6 +10,11 @@ internal sealed class AccessProperties(IReadOnlyDictionary<string, string> prope
     /// <summary>As in Kafka, a broker shows that this property is set, but not its value.</summary>
     public bool MayBeOpen => properties.ContainsKey(AllowEveryone);
 
+    /// <summary>Whether everybody may use a resource without ACLs; null if the cluster does not tell, as Kafka if that is set.</summary>
+    public static bool? IsOpen(ICluster cluster) =>
+        cluster.Mirrors.AreServed() && cluster.Mirrors.Describe().AllowsEveryone is >= 0 and var told ? told == 1
+        : Read(cluster) is { MayBeOpen: false } ? false : null;
+
     /// <summary>Null if the user may not read them.</summary>
     public static AccessProperties? Read(ICluster cluster) =>
         cluster.Mirrors.DescribeBroker(static name => name == AllowEveryone || AclGroupProperties.IsList(name)) is { } found

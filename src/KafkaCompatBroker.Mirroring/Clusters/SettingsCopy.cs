@@ -61,7 +61,7 @@ public sealed class SettingsCopy(ICluster destination, CopyReport report)
         Acl[] denials = AclChanges.GroupDenials(steps);
         string? refusal = report.Attempt(() => Apply(new(IsRemoval: false, denials)));
         (steps, Acl[] withheld) = AclChanges.Withhold(refusal is null ? [] : denials, steps);
-        steps = AccessProperties.Read(destination) is { MayBeOpen: false }
+        steps = AccessProperties.IsOpen(destination) == false
             ? AclPlaceholders.Without(steps) : AclPlaceholders.KeepClosed(steps, ours, readProtecting?.Invoke());
         foreach (AclStep step in steps) Apply(step with { Acls = [.. step.Acls.Except(denials)] });
         if (refusal is not null)

@@ -6,7 +6,11 @@ using KafkaCompatBroker.Mirroring.Rules;
 namespace KafkaCompatBroker.Mirroring.Comparing;
 
 /// <summary>The ACLs of a source, its lists of groups if those are known, and what a mirror would change in the ACLs here.</summary>
-internal sealed record SourceRights(IReadOnlyList<Acl> Acls, Lazy<AccessProperties?> Properties, Func<Acl[], AclStep[]>? Plan = null);
+internal sealed record SourceRights(IReadOnlyList<Acl> Acls, Lazy<AccessProperties?> Properties, Func<Acl[], AclStep[]>? Plan = null)
+{
+    /// <summary>Whether it is known that only super users may use a topic without ACLs.</summary>
+    public Lazy<bool> IsClosed { get; init; } = new(false);
+}
 
 /// <summary>Compares what the ACLs of two clusters allow on topics.</summary>
 internal static class AclComparison
@@ -34,6 +38,11 @@ internal static class AclComparison
                 string risk = isOpen.Value ? ", where everybody may use them" : "";
                 found.Add((filter.HasPrincipals && isOpen.Value, $"These topics have ACLs at the source, and none here{risk}", copy));
                 continue;
+            }
+
+            if (now.Length == 0 && filter.HasPrincipals && isOpen.Value && theirs.IsClosed.Value)
+            {
+                found.Add((true, "These topics have no ACLs, which closes them at the source, but opens them to everybody here", copy));
             }
 
             if (now.Length > 0 && now.All(AclPlaceholders.IsOne))

@@ -40,7 +40,7 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     {
         Acl[] acls = ReadAcls()!;
         foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
-        _copy.ChangeAcls(ours => Plan(acls, ours), () => IsSourceOpen() ? acls : null);
+        _copy.ChangeAcls(ours => Plan(acls, ours), () => AccessProperties.IsOpen(terms.Source) == true ? acls : null);
     });
 
     public Acl[]? ReadAcls() => _source.ReadAcls()
@@ -49,27 +49,40 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     public AclStep[] Plan(Acl[] source, Acl[] ours)
     {
         if (!terms.Filter.HasPrincipals) return [];
-        IMirrorCalls calls = terms.Destination.Mirrors;
-        ILookup<bool, string> isPromoted =
-            calls.Describe().Topics.Where(terms.IsOfSource).ToLookup(static note => note.IsStopped, static note => note.Name);
-        string[] promoted = [.. isPromoted[true]];
-        string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
         AclStep[] all = AclChanges.ForMirror(source, ours, terms.Filter, report.Warn);
+        if (all.Length == 0) return [];
+        IMirrorCalls calls = terms.Destination.Mirrors;
+        ILookup<bool, MirrorData> isPromoted = calls.Describe().Topics.Where(terms.IsOfSource).ToLookup(static note => note.IsStopped);
+        string[] promoted = [.. isPromoted[true].Select(static note => note.Name)];
+        string[] mirrored = FindMirrored(isPromoted[false]);
+        string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
         (AclStep[] steps, Acl[] kept) = AclChanges.Spare(all, ours, promoted, calls.ReadIdentity, IsOwn);
-        steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, promoted, [.. isPromoted[false]]);
+        steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, promoted, mirrored);
         if (kept.All(AclPlaceholders.IsOne)) return steps;
         report.Warn("These ACLs are at only one side, and stay so, because they concern a topic that is not mirrored now, or a user with "
             + $"ALTER on this cluster: {CopyReport.Some(kept)}");
         return steps;
 
-        bool IsOwn(Acl acl) => !isPromoted[false].Any(acl.Concerns)
+        bool IsOwn(Acl acl) => !mirrored.Any(acl.Concerns)
             && (existing.Any(acl.Concerns) || AclChanges.IsForFutureTopicHere(acl, isHere: ours.Contains(acl), terms.Filter));
 
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
     }
 
-    // Apache Kafka hides the value of allow.everyone.if.no.acl.found, so it counts as closed.
-    private bool IsSourceOpen() => terms.Source.Mirrors.AreServed() && terms.Source.Mirrors.Describe().AllowsEveryone == 1;
+    /// <summary>
+    /// The source's ACLs say nothing about a copy whose topic was deleted there, or created again. So the topics are listed after the ACLs
+    /// have been read.
+    /// </summary>
+    private string[] FindMirrored(IEnumerable<MirrorData> notes)
+    {
+        Dictionary<string, Uuid> ids = terms.Source.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
+        return
+        [
+            .. from note in notes
+               where ids.TryGetValue(note.SourceTopic, out Uuid id) && (note.SourceTopicId == id || note.SourceTopicId == Uuid.Zero)
+               select note.Name,
+        ];
+    }
 
     private CopyProblem? Attempt(string failure, Action work) =>
         report.Attempt(work) is { } cause ? new(ProblemKind.Settings, $"{failure} {cause}") : null;

@@ -56,7 +56,10 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
             ReadAgain = () => reader.Read(awaitsTransactions: false),
             Groups = reader.Groups,
             Rights = topics.All(static topic => topic.Note.IsStopped) || ReadAcls() is not { } acls ? null
-                : new(acls, new(() => AccessProperties.Read(terms.Source)), ours => _settings.Plan(acls, ours)),
+                : new(acls, new(() => AccessProperties.Read(terms.Source)), ours => _settings.Plan(acls, ours))
+                {
+                    IsClosed = new(() => AccessProperties.IsOpen(terms.Source) == false),
+                },
             Schemas = terms.Source.Registry is null && reader.Schemas is { } schemas
                 ? (schemas, offset => terms.Source.Topics.Read(SchemaComparison.Log, offset)) : null,
         };
