@@ -22,6 +22,7 @@ internal sealed class RaftState
     private Leadership _announced;
     private long _announcedHighWatermark;
     private int _contests;
+    private long _yieldsUntilMs = long.MinValue;
 
     public RaftState(RaftOptions options, LogView log, QuorumStateRecord? saved, Random random)
     {
@@ -86,7 +87,19 @@ internal sealed class RaftState
     /// just before the voter with the newer log responds.
     /// </summary>
     public bool WaitsForAllVoters(long nowMs) =>
-        Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs;
+        (Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs) || YieldsToRecords(nowMs);
+
+    /// <summary>
+    /// Two voters have new disks, and the third still follows one of them as its old leader. The two would elect an empty log before the
+    /// third gives that leader up. So a voter with an empty log supports no empty log for a while after a fetch has shown it records.
+    /// </summary>
+    public bool YieldsToRecords(long nowMs) => Log.EndOffset == 0 && nowMs < _yieldsUntilMs;
+
+    public void NoteFetch(RaftFetchRequest request, long nowMs)
+    {
+        if (Log.EndOffset > 0 || request.Position.Offset <= 0 || !OtherVoters.Contains(request.Replica.Id)) return;
+        _yieldsUntilMs = nowMs + (RestoredWaitElections * Options.ElectionTimeoutMs);
+    }
 
     /// <summary>
     /// A random election timeout between the configured value and twice that, so that voters seldom start elections at the same time.

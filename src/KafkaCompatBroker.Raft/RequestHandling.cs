@@ -18,7 +18,7 @@ internal sealed class RequestHandling(RaftState state)
         }
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
         // Lost records count too, or this node could vote for a candidate that lacks what was committed with its acknowledgement.
-        var granted = request.Epoch == state.Epoch
+        var granted = request.Epoch == state.Epoch && !(request is { PreVote: true, LastLog.Offset: 0 } && state.YieldsToRecords(nowMs))
             && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd), nowMs);
         if (!granted && request.PreVote) state.Role.OnPreVoteRefused();
         if (granted && !request.PreVote)
@@ -84,6 +84,7 @@ internal sealed class RequestHandling(RaftState state)
     public void Handle(RaftFetchRequest request, long nowMs)
     {
         _loss.Note(request.Replica, request.Position, asksForVote: false);
+        state.NoteFetch(request, nowMs);
         if (CheckLeader(request.Epoch) is var error and not RaftError.None)
         {
             state.Send(Responses.Fetch(state, request, error));

@@ -62,6 +62,26 @@ public sealed class VoterTests
         Assert.Equal(expected, node.Role);
     }
 
+    [Theory]
+    [InlineData(3, 2, 5_000, false)]
+    [InlineData(3, 2, 10_000, true)]
+    [InlineData(3, 0, 5_000, true)]
+    [InlineData(9, 2, 5_000, true)]
+    public void Empty_logs_elect_nobody_while_a_voter_with_records_is_up(int fetcher, long fetchOffset, long nowMs, bool elects)
+    {
+        var node = Start(new QuorumStateRecord(1, -1, null), new(0, 0, [], null, null, []));
+        ReplicaKey key = new(fetcher, new DirectoryId(7, (ulong)fetcher));
+        node.Step(new RaftFetchRequest(1, fetcher, 1, key, 1, new(fetchOffset, 1), 0, 0), 0);
+        Carry(node);
+
+        Assert.Equal(elects, Vote(node, NewVoteRequest(2, 1) with { LastLog = new(0, 0), PreVote = true }, nowMs));
+        Assert.True(Vote(node, NewVoteRequest(3, 1) with { PreVote = true }, nowMs));
+        node.Tick(nowMs);
+        var request = Carry(node).OfType<RaftVoteRequest>().First();
+        node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), nowMs);
+        Assert.Equal(elects ? RoleKind.Candidate : RoleKind.Prospective, node.Role);
+    }
+
     [Fact]
     public void The_largest_timeouts_begin_no_election_and_end_no_leadership_early()
     {
