@@ -221,6 +221,7 @@ public sealed class RaftNode
             _state.Requests.BackOff(response.Source, nowMs);
             return;
         }
+        if (response.LeaderId == _state.Options.Local.Id) _state.NoteRecordsAt(response.Source, nowMs);
         EpochAheadOfVoter = response.Epoch < _state.Log.LastEpoch ? _state.Log.LastEpoch : null;
         if (response.Epoch < _state.Epoch)
         {

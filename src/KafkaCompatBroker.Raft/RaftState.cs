@@ -22,7 +22,7 @@ internal sealed class RaftState
     private Leadership _announced;
     private long _announcedHighWatermark;
     private int _contests;
-    private long _yieldsUntilMs = long.MinValue;
+    private long? _yieldsUntilMs;
 
     public RaftState(RaftOptions options, LogView log, QuorumStateRecord? saved, Random random)
     {
@@ -87,18 +87,19 @@ internal sealed class RaftState
     /// just before the voter with the newer log responds.
     /// </summary>
     public bool WaitsForAllVoters(long nowMs) =>
-        (Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs) || YieldsToRecords(nowMs);
+        Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs;
 
     /// <summary>
-    /// Two voters have new disks, and the third still follows one of them as its old leader. The two would elect an empty log before the
-    /// third gives that leader up. So a voter with an empty log supports no empty log for a while after a fetch has shown it records.
+    /// Two voters have new disks, and the third, which has the log, still follows its old leader or has just resigned. The two would elect
+    /// an empty log before the third stands. So once a voter with an empty log knows of records, it supports no empty log for a while.
     /// </summary>
     public bool YieldsToRecords(long nowMs) => Log.EndOffset == 0 && nowMs < _yieldsUntilMs;
 
-    public void NoteFetch(RaftFetchRequest request, long nowMs)
+    /// <summary>Another node has shown that the quorum has had records. The wait is not renewed, since it may never be elected.</summary>
+    public void NoteRecordsAt(int nodeId, long nowMs)
     {
-        if (Log.EndOffset > 0 || request.Position.Offset <= 0 || !OtherVoters.Contains(request.Replica.Id)) return;
-        _yieldsUntilMs = nowMs + (RestoredWaitElections * Options.ElectionTimeoutMs);
+        if (Log.EndOffset > 0 || !OtherVoters.Contains(nodeId)) return;
+        _yieldsUntilMs ??= nowMs + (RestoredWaitElections * Options.ElectionTimeoutMs);
     }
 
     /// <summary>

@@ -10,6 +10,7 @@ internal sealed class RequestHandling(RaftState state)
     public void Handle(RaftVoteRequest request, long nowMs)
     {
         _loss.Note(request.Candidate, request.LastLog, asksForVote: true);
+        if (request.LastLog.Offset > 0) state.NoteRecordsAt(request.Candidate.Id, nowMs);
         var error = Check(request);
         if (error != RaftError.None)
         {
@@ -18,7 +19,7 @@ internal sealed class RequestHandling(RaftState state)
         }
         if (request.Epoch > state.Epoch) state.BecomeUnattached(request.Epoch, nowMs);
         // Lost records count too, or this node could vote for a candidate that lacks what was committed with its acknowledgement.
-        var granted = request.Epoch == state.Epoch && !(request is { PreVote: true, LastLog.Offset: 0 } && state.YieldsToRecords(nowMs))
+        var granted = request.Epoch == state.Epoch && !(request.LastLog.Offset == 0 && state.YieldsToRecords(nowMs))
             && state.Role.Grants(request, request.LastLog.IsAtLeastAsNewAs(state.Log.AcknowledgedEnd), nowMs);
         if (!granted && request.PreVote) state.Role.OnPreVoteRefused();
         if (granted && !request.PreVote)
@@ -60,6 +61,8 @@ internal sealed class RequestHandling(RaftState state)
 
     public void Handle(RaftEndQuorumEpochRequest request, long nowMs)
     {
+        // Every leader has written a record.
+        state.NoteRecordsAt(request.Source, nowMs);
         var error = RaftError.None;
         if (request.Epoch < state.Epoch)
         {
@@ -84,7 +87,7 @@ internal sealed class RequestHandling(RaftState state)
     public void Handle(RaftFetchRequest request, long nowMs)
     {
         _loss.Note(request.Replica, request.Position, asksForVote: false);
-        state.NoteFetch(request, nowMs);
+        if (request.Position.Offset > 0) state.NoteRecordsAt(request.Replica.Id, nowMs);
         if (CheckLeader(request.Epoch) is var error and not RaftError.None)
         {
             state.Send(Responses.Fetch(state, request, error));

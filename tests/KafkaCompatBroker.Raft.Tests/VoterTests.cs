@@ -63,23 +63,39 @@ public sealed class VoterTests
     }
 
     [Theory]
-    [InlineData(3, 2, 5_000, false)]
-    [InlineData(3, 2, 10_000, true)]
-    [InlineData(3, 0, 5_000, true)]
-    [InlineData(9, 2, 5_000, true)]
-    public void Empty_logs_elect_nobody_while_a_voter_with_records_is_up(int fetcher, long fetchOffset, long nowMs, bool elects)
+    [InlineData("fetches", 5_000, false)]
+    [InlineData("fetches", 10_000, true)]
+    [InlineData("asks for a pre-vote", 5_000, false)]
+    [InlineData("resigns", 5_000, false)]
+    [InlineData("names this node as the leader", 5_000, false)]
+    [InlineData("fetches from offset 0", 5_000, true)]
+    [InlineData("fetches as an observer", 5_000, true)]
+    public void Empty_logs_elect_nobody_for_a_while_after_a_voter_has_shown_records(string third, long nowMs, bool elects)
     {
         var node = Start(new QuorumStateRecord(1, -1, null), new(0, 0, [], null, null, []));
-        ReplicaKey key = new(fetcher, new DirectoryId(7, (ulong)fetcher));
-        node.Step(new RaftFetchRequest(1, fetcher, 1, key, 1, new(fetchOffset, 1), 0, 0), 0);
+        node.Tick(0);
+        var discovery = Carry(node).OfType<RaftFetchRequest>().Single();
+        RaftFetchRequest fetch = new(1, 3, 1, new(3, new DirectoryId(7, 3)), 1, Log, 0, 0);
+        node.Step(
+            third switch
+            {
+                "fetches" => fetch,
+                "fetches from offset 0" => fetch with { Position = new(0, 0) },
+                "fetches as an observer" => fetch with { Source = 9, Replica = new(9, new DirectoryId(7, 9)) },
+                "asks for a pre-vote" => NewVoteRequest(3, 1) with { PreVote = true },
+                "resigns" => new RaftEndQuorumEpochRequest(1, 3, 1, 1, [Local]),
+                _ => new RaftFetchResponse(discovery.CorrelationId, discovery.Destination, 1, RaftError.NotLeaderOrFollower, 1, 1),
+            },
+            0);
         Carry(node);
 
         Assert.Equal(elects, Vote(node, NewVoteRequest(2, 1) with { LastLog = new(0, 0), PreVote = true }, nowMs));
-        Assert.True(Vote(node, NewVoteRequest(3, 1) with { PreVote = true }, nowMs));
         node.Tick(nowMs);
         var request = Carry(node).OfType<RaftVoteRequest>().First();
         node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, 1, -1, true), nowMs);
-        Assert.Equal(elects ? RoleKind.Candidate : RoleKind.Prospective, node.Role);
+        Assert.Equal(elects ? RoleKind.Candidate : RoleKind.Unattached, node.Role);
+        Assert.Equal(elects, Vote(node, NewVoteRequest(2, 3) with { LastLog = new(0, 0) }, nowMs));
+        Assert.True(Vote(node, NewVoteRequest(3, 4), nowMs));
     }
 
     [Fact]

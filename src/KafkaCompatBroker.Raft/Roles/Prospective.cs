@@ -44,11 +44,11 @@ internal sealed class Prospective(RaftState state, long nowMs) : Role(state)
             return;
         }
         _ballot.Count(response.Source, response.Granted);
-        if (_ballot.IsWon)
+        if (_ballot.IsWon && !State.YieldsToRecords(nowMs))
         {
             State.BecomeCandidate(nowMs);
         }
-        else if (_ballot.IsLost)
+        else if (_ballot.IsWon || _ballot.IsLost)
         {
             Lost(nowMs);
         }
