@@ -36,7 +36,8 @@ public sealed class CopyWait(CopyReport report, ICopier copier, IEnumerable<(Par
         {
             bool hasChecked = CheckKeys(deadlineMs);
             long nowMs = report.NowMs;
-            if (left + _waiting.Count != lastLeft || hasChecked || copier.IsThrottled)
+            bool isThrottled = copier.IsThrottled && _waiting.Exists(static each => each.Copy.Problem is null);
+            if (left + _waiting.Count != lastLeft || hasChecked || isThrottled)
             {
                 movedAtMs = nowMs;
                 lastLeft = left + _waiting.Count;
