@@ -40,7 +40,7 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     {
         Acl[] acls = ReadAcls()!;
         foreach (string mistake in terms.Filter.FindUnmatchedPrincipals(acls.Select(static acl => acl.Principal))) report.Warn(mistake);
-        _copy.ChangeAcls(ours => Plan(acls, ours), () => AccessProperties.IsOpen(terms.Source) == true ? acls : null);
+        _copy.ChangeAcls(ours => Plan(acls, ours), () => FindProtecting(acls));
     });
 
     public Acl[]? ReadAcls() => _source.ReadAcls()
@@ -51,13 +51,13 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         if (!terms.Filter.HasPrincipals) return [];
         AclStep[] all = AclChanges.ForMirror(source, ours, terms.Filter, report.Warn);
         if (all.Length == 0) return [];
-        IMirrorCalls calls = terms.Destination.Mirrors;
-        ILookup<bool, MirrorData> isPromoted = calls.Describe().Topics.Where(terms.IsOfSource).ToLookup(static note => note.IsStopped);
-        string[] promoted = [.. isPromoted[true].Select(static note => note.Name)];
-        string[] mirrored = FindMirrored(isPromoted[false]);
+        SourceTopics topics = SourceTopics.Read(terms);
+        string[] mirrored = [.. topics.Live, .. topics.Hidden];
         string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
-        (AclStep[] steps, Acl[] kept) = AclChanges.Spare(all, ours, promoted, calls.ReadIdentity, IsOwn);
-        steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, promoted, mirrored);
+        (AclStep[] steps, Acl[] kept) = AclChanges.Spare(
+            all, ours, topics.Promoted, terms.Destination.Mirrors.ReadIdentity, IsOwn,
+            mayOnlyRestrict: acl => topics.Hidden.Any(acl.Concerns) && !topics.Live.Any(acl.Concerns));
+        steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, topics.Promoted, mirrored);
         if (kept.All(AclPlaceholders.IsOne)) return steps;
         report.Warn("These ACLs are at only one side, and stay so, because they concern a topic that is not mirrored now, or a user with "
             + $"ALTER on this cluster: {CopyReport.Some(kept)}");
@@ -69,19 +69,12 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
     }
 
-    /// <summary>
-    /// The source's ACLs say nothing about a copy whose topic was deleted there, or created again. So the topics are listed after the ACLs
-    /// have been read.
-    /// </summary>
-    private string[] FindMirrored(IEnumerable<MirrorData> notes)
+    /// <summary>The ACLs whose resources must stay closed; null for all. An open source opens only the topics that it has.</summary>
+    private Acl[]? FindProtecting(Acl[] source)
     {
-        Dictionary<string, Uuid> ids = terms.Source.Topics.List().ToDictionary(static topic => topic.Name, static topic => topic.Id);
-        return
-        [
-            .. from note in notes
-               where ids.TryGetValue(note.SourceTopic, out Uuid id) && (note.SourceTopicId == id || note.SourceTopicId == Uuid.Zero)
-               select note.Name,
-        ];
+        if (AccessProperties.IsOpen(terms.Source) != true) return null;
+        SourceTopics topics = SourceTopics.Read(terms);
+        return [.. source, .. topics.Gone.Concat(topics.Hidden).Select(AclPlaceholders.ForTopic)];
     }
 
     private CopyProblem? Attempt(string failure, Action work) =>

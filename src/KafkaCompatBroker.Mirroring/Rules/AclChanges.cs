@@ -89,9 +89,10 @@ public static class AclChanges
     /// a topic, or take any right from an administrator.
     /// </summary>
     /// <param name="isOwn">Whether an ACL is only for topics that are not mirrored, whose rights do not change either.</param>
+    /// <param name="mayOnlyRestrict">Whether an ACL is only for topics whose rights may shrink, but not grow.</param>
     public static (AclStep[] Steps, Acl[] Spared) Spare(
         AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted, Func<Identity?> readIdentity,
-        Func<Acl, bool>? isOwn = null)
+        Func<Acl, bool>? isOwn = null, Func<Acl, bool>? mayOnlyRestrict = null)
     {
         if (steps.Length == 0) return ([], []);
         HashSet<string> administrators = Administrators(ours, readIdentity);
@@ -111,8 +112,8 @@ public static class AclChanges
         Acl[] spared =
         [
             .. restrictions,
-            .. grants[true].Where(acl =>
-                promoted.Any(acl.Concerns) || isOwn?.Invoke(acl) == true || restrictions.Any(kept => Overlap(kept, acl))),
+            .. grants[true].Where(acl => promoted.Any(acl.Concerns) || isOwn?.Invoke(acl) == true
+                || mayOnlyRestrict?.Invoke(acl) == true || restrictions.Any(kept => Overlap(kept, acl))),
         ];
         IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
         return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);

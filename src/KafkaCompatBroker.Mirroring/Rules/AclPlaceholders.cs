@@ -15,6 +15,9 @@ public static class AclPlaceholders
     public static Acl For(Acl acl) =>
         acl with { Principal = Principal, Host = AclNames.Wildcard, Operation = AclOperation.Describe, Permission = AclPermission.Allow };
 
+    public static Acl ForTopic(string name) =>
+        new(AclResourceType.Topic, name, AclPatternType.Literal, Principal, AclNames.Wildcard, AclOperation.Describe, AclPermission.Allow);
+
     /// <summary>Adds placeholders for planned additions that were spared, except where the users of promoted topics could notice.</summary>
     /// <param name="mirrored">The topics that are not promoted.</param>
     public static AclStep[] ForSpared(AclStep[] planned, AclStep[] left, IReadOnlyList<string> promoted, IReadOnlyList<string> mirrored)

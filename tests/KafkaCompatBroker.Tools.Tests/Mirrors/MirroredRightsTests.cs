@@ -84,6 +84,39 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    public async Task The_copy_of_a_topic_that_the_source_hides_loses_grants_and_gains_none()
+    {
+        const string Grants = "--allow-principal User:ANONYMOUS --allow-principal User:ann --operation All --topic orders";
+        string source = Source("acls.principals=User:(ann|bob)");
+        await Old.RunAsync($"acls --add {Grants}");
+        await New.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic orders");
+        await using (ToolRun first = new(New.Line($"mirror run {source}"))) await New.UntilShownAsync("acls --list", "User:ann");
+
+        await Old.RunAsync("acls --add --allow-principal User:bob --operation Read --topic orders");
+        await Old.RunAsync($"acls --remove --force {Grants}");
+        await using ToolRun second = new(New.Line($"mirror run {source}"));
+
+        await UntilAsync(async () => !(await New.RunAsync("acls --list")).Output.Contains("User:ann", StringComparison.Ordinal));
+        Assert.DoesNotContain("User:bob", (await New.RunAsync("acls --list")).Output);
+    }
+
+    [Fact]
+    public async Task The_copy_of_a_deleted_topic_stays_closed_when_an_open_source_removes_its_prefix()
+    {
+        const string Prefix = "--allow-principal User:ANONYMOUS --operation All --topic order --resource-pattern-type prefixed";
+        string source = Source("acls.principals=User:ANONYMOUS");
+        await Old.Node.CreateTopicAsync("orders-old");
+        await Old.RunAsync($"acls --add {Prefix}");
+        await using (ToolRun first = new(New.Line($"mirror run {source}"))) await New.UntilShownAsync("acls --list", "PREFIXED");
+
+        await Old.RunAsync("topics --delete --topic orders-old");
+        await Old.RunAsync($"acls --remove --force {Prefix}");
+        await using ToolRun second = new(New.Line($"mirror run {source}"));
+
+        await New.UntilShownAsync("acls --list --topic orders-old", "Nobody:placeholder");
+    }
+
+    [Fact]
     public async Task A_topic_without_acls_is_not_promoted_if_that_opens_it_only_here()
     {
         await CloseSourceAsync();
