@@ -17,7 +17,9 @@ internal sealed class BrokerSessions(int timeoutMs)
     private readonly HashSet<int> _refusing = [];
     private readonly HashSet<int> _removedEarly = [];
     private readonly HashSet<int> _following = [];
-    private readonly HashSet<int> _starting = [];
+
+    // With the previous broker epoch that each has named.
+    private readonly Dictionary<int, long> _starting = [];
 
     public void Forget()
     {
@@ -39,12 +41,15 @@ internal sealed class BrokerSessions(int timeoutMs)
         _removedEarly.Remove(broker);
     }
 
-    public void NoteRegistered(int broker) => _starting.Add(broker);
+    public void NoteRegistered(int broker, long previousEpoch) => _starting[broker] = previousEpoch;
 
     public void NoteUnfenced(int broker) => _starting.Remove(broker);
 
     /// <summary>Whether a broker has registered with this controller, and has not been unfenced since.</summary>
-    public bool IsStarting(int broker) => _starting.Contains(broker);
+    public bool IsStarting(int broker) => _starting.ContainsKey(broker);
+
+    /// <summary>Whether a broker is starting after a later run than the one with this epoch.</summary>
+    public bool IsStartingAfter(int broker, long epoch) => epoch >= 0 && _starting.TryGetValue(broker, out long later) && epoch < later;
 
     /// <summary>Whether a broker has contacted this controller since it became active.</summary>
     public bool HasHeardFrom(int broker) => _heard.Contains(broker);

@@ -178,10 +178,17 @@ public sealed class MetadataController
         bool hasEnded = _sessions.RefusesConnections(request.BrokerId) || (isRolledBack && !_sessions.HasHeardFrom(request.BrokerId));
         bool hasLiveSession = !IsOwn(request.IncarnationId) && (IsOwn(Image.Brokers.GetValueOrDefault(request.BrokerId)?.IncarnationId)
             || (_sessions.IsAlive(request.BrokerId, nowMs) && !hasEnded));
+
+        // The late request of a process that has ended must not replace the registration of its successor.
+        if (hasLiveSession && _sessions.IsStartingAfter(request.BrokerId, request.PreviousBrokerEpoch))
+        {
+            return Decision<BrokerRegistrationResponse>.WithoutRecords(new() { ErrorCode = ErrorCode.DuplicateBrokerRegistration });
+        }
+
         Decision<BrokerRegistrationResponse> decision = BrokerCommands.Register(Context, request, nextOffset, hasLiveSession, isRolledBack);
         if (decision.Response.ErrorCode != ErrorCode.None) return decision;
         _sessions.Renew(request.BrokerId, nowMs);
-        _sessions.NoteRegistered(request.BrokerId);
+        _sessions.NoteRegistered(request.BrokerId, request.PreviousBrokerEpoch);
         return decision;
     }
 

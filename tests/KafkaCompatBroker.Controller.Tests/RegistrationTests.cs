@@ -44,6 +44,19 @@ public sealed class RegistrationTests
         Assert.Equal(expected, Register(fixture.Controller, again, 0));
     }
 
+    [Theory]
+    [InlineData(1, 0, ErrorCode.DuplicateBrokerRegistration)]
+    [InlineData(1, 1_000_000, ErrorCode.None)]
+    [InlineData(0, 0, ErrorCode.None)]
+    public void A_late_registration_of_an_earlier_run_does_not_replace_a_starting_broker(int epochsBack, long nowMs, ErrorCode expected)
+    {
+        var fixture = new ControllerFixture(2);
+        long epoch = fixture.Image.Brokers[2].Epoch;
+        Assert.Equal(ErrorCode.None, Register(fixture.Controller, fixture.Registration(2, previousEpoch: epoch), 0));
+
+        Assert.Equal(expected, Register(fixture.Controller, fixture.Registration(2, previousEpoch: epoch - epochsBack), nowMs));
+    }
+
     [Fact]
     public void No_other_broker_can_register_with_the_id_of_the_controllers_own_broker()
     {
