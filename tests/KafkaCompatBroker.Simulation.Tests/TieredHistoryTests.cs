@@ -35,6 +35,10 @@ public sealed class TieredHistoryTests
         Assert.Null(TieredSimulator.FirstViolation(0, SeedCount.Of(Seeds)));
 
     [Fact]
+    public void An_empty_leader_lists_the_whole_upload_after_which_it_continues() =>
+        Assert.Null(TieredSimulator.FirstViolation(813_359, 813_360));
+
+    [Fact]
     public void One_seed_gives_one_history()
     {
         for (ulong seed = 0; seed < SeedCount.Of(10); seed++)

@@ -109,6 +109,12 @@ public sealed class LogRestore
         if (last is null && deletedEnd == 0)
         {
             last = await new UnlistedSegments(_context, _marker, leader, feed).FindLastAsync(cancellation).WithoutHostPool();
+
+            // Its upload is whole, but the former leader could not note that. Followers and consumers use only finished copies.
+            if (last is not null && feed?.Query(log.Id(), segments => segments.Find(last.Id)) is not null)
+            {
+                await ListAgainAsync(log, [last], cancellation).WithoutHostPool();
+            }
         }
 
         return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
