@@ -63,6 +63,11 @@ class VerdictTests(unittest.TestCase):
         for ours, kafkas in ([lost(1)], []), ([lost(8)], [lost(1)]), ([lost(16), lost(16)], [lost(40)]), ([lost(1)], [lost(9, phase=0)]):
             self.assertEqual(trial.FAULT, status(ours, kafkas), ours)
 
+    def test_a_removed_middle_segment_may_have_other_records_than_on_kafka(self) -> None:
+        history = History("single", ("plain",), (Mishap("remove", (1,), (1,), what="middle segment", topic="all"),))
+        for ours, kafkas, expected in (7, 8, trial.AS_KAFKA), (7, 6, trial.FAULT), (16, 16, trial.FAULT):
+            self.assertEqual(expected, status([lost(ours, phase=0)], [lost(kafkas)], history=history))
+
     def test_counts_may_differ_by_timing(self) -> None:
         self.assertEqual(trial.AS_KAFKA, status([lost(7)], [lost(1)]))
         self.assertEqual(trial.AS_KAFKA, status([lost(40)], [lost(16)]))

@@ -44,7 +44,7 @@ def broken_promise(history: History, outcome: Outcome, flaw: Flaw) -> str:
 def why_no_worse(history: History, flaw: Flaw, ours: Outcome, kafkas: Outcome) -> str:
     """Why Kafka has ended no better in this respect; empty if it has."""
     others = [other for other in kafkas.flaws if flaw.after_last_kill or not other.after_last_kill]
-    if _has_too(flaw, open_flaws(history, ours), others):
+    if _has_too(flaw, open_flaws(history, ours), others) or _lost_another_segment(history, flaw, open_flaws(history, ours), others):
         return MISSED_TOMBSTONE if _may_have_missed_tombstone(history, flaw) else AS_ON_KAFKA
     # Whether a dead node has the records that Kafka gave up was seen in our own run.
     concerned = [other for other in others if other.topic == flaw.topic or ours.is_down or flaw.kind == NOT_IN_SYNC]
@@ -64,6 +64,15 @@ def _has_too(flaw: Flaw, ours: list[Flaw], kafkas: list[Flaw]) -> bool:
         return True
     # What Kafka does not serve at all, it cannot serve wrongly.
     return flaw.kind != NOT_SERVED and any(other.kind == NOT_SERVED and other.phase == flaw.phase for other in same_topic)
+
+
+def _lost_another_segment(history: History, flaw: Flaw, ours: list[Flaw], kafkas: list[Flaw]) -> bool:
+    """Timing decides which segment is the middle one, so Kafka may lack at least as many records of the topic, but other ones."""
+    def unserved(flaws: list[Flaw]) -> int:
+        return sum(other.count for other in flaws if (other.kind, other.topic, other.forced) == (NOT_SERVED, flaw.topic, ""))
+
+    removes_middle = any(mishap.what == "middle segment" and mishap.topic in ("all", flaw.topic) for mishap in history.mishaps)
+    return removes_middle and flaw.kind == NOT_SERVED and unserved(ours) <= min(RECORDS_PER_SEGMENT, unserved(kafkas))
 
 
 def _counts(flaw: Flaw, flaws: list[Flaw]) -> list[int]:
