@@ -126,6 +126,10 @@ public class DurabilityTests
         Assert.Equal([8 * Mebibyte, 24 * Mebibyte], disk.WriteBacks);
         Assert.Equal(recoveryPoint, log.RecoveryPoint);
 
+        // None starts while the flush of a full segment is outstanding.
+        Append(16);
+        Assert.Equal((3, 2), (log.SegmentCount, disk.WriteBacks.Count));
+
         void Append(int count)
         {
             for (int at = 0; at < count; at++) log.Append(batch, new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));

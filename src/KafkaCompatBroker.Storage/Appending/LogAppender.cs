@@ -167,7 +167,9 @@ internal sealed class LogAppender
         _appendedMs = nowMs;
         _log.LogEndOffset = lastOffset + 1;
         _log.NoteLastSegment();
-        _writeBack.Appended(segment, bytes);
+
+        // Behind the sync of a full segment, the write-back would wait for the device while it locks this file against appends.
+        if (!_log.Flusher.IsBehind) _writeBack.Appended(segment, bytes);
     }
 
     private void Track(Segment segment, in ProducerBatch batch)
