@@ -72,9 +72,9 @@ FAILOVER = [
            for loss, words in losses.items() for client in ("Java", "librdkafka")), *(VANISHED if "vanishing" in losses else ())),
         Setup(failover.NODES, (*failover.PROPERTIES, *timeouts.brokers)))
     for name, title, losses, timeouts, seconds in [
-        ("failover", "a leader's process ends", {"SIGKILL": "killed", "SIGTERM": "stopped in order"}, failover.Timeouts(), 150),
-        ("vanish", "a leader's machine vanishes", {"vanishing": "machine vanishes"}, failover.Timeouts(), 300),
-        ("vanish-short", "the same with short timeouts", {"vanishing": "machine vanishes"}, failover.SHORT_TIMEOUTS, 90)]]
+        ("failover", "a leader's process ends", {"SIGKILL": "killed", "SIGTERM": "stopped in order"}, failover.Timeouts(), 360),
+        ("vanish", "a leader's machine vanishes", {"vanishing": "machine vanishes"}, failover.Timeouts(), 480),
+        ("vanish-short", "the same with short timeouts", {"vanishing": "machine vanishes"}, failover.SHORT_TIMEOUTS, 180)]]
 
 # With Java's limit of five requests in flight, a broker that falls behind gets larger batches instead of an endless queue.
 UNBATCHED = ("linger.ms=0", "max.in.flight=5")
@@ -231,7 +231,8 @@ ROWS = {row.name: row for rows in (
     KEYED, CAPACITY, FAILOVER, REAL, ONE_PARTITION, STRAIN, PRODUCE, DURABLE_ROWS, FETCH, COORDINATORS, SECURED_ROWS, QUEUES, SCALE)
     for row in rows}
 GROUPS = {
-    "headline": [*(row for row in KEYED if row.name.endswith("-100")), *CAPACITY, ROWS["failover"], ROWS["start"]],
+    "headline": [*(row for row in KEYED if row.name.endswith("-100")), ROWS["capacity-1"], ROWS["failover"], ROWS["start"]],
+    "capacity": CAPACITY,
     "failovers": FAILOVER,
     "keyed": KEYED,
     "one-partition": ONE_PARTITION,

@@ -93,7 +93,7 @@ class ManualTests(unittest.TestCase):
             self.assertLessEqual(set(fields), {metric.field for metric in ROWS[name].metrics})
 
     def test_the_front_page_is_written_from_the_metrics_of_the_published_rows(self) -> None:
-        rows = [row(each.name) for each in select(["headline", "failovers"])]
+        rows = [row(each.name) for each in select(["headline", "capacity", "failovers"])]
         for result in rows:
             figures = {metric.field: 12_345.0 for metric in ROWS[result.name].metrics} | {"wantedRecordsPerSecond": 5000}
             result.samples = {"ours": [figures], "kafka": [{field: 2 * value for field, value in figures.items()}]}
