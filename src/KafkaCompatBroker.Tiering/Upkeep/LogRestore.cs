@@ -109,15 +109,26 @@ public sealed class LogRestore
         if (last is null && deletedEnd == 0)
         {
             last = await new UnlistedSegments(_context, _marker, leader, feed).FindLastAsync(cancellation).WithoutHostPool();
-
-            // Its upload is whole, but the former leader could not note that. Followers and consumers use only finished copies.
             if (last is not null && feed?.Query(log.Id(), segments => segments.Find(last.Id)) is not null)
             {
-                await ListAgainAsync(log, [last], cancellation).WithoutHostPool();
+                await TryFinishAsync(log, last, cancellation).WithoutHostPool();
             }
         }
 
         return last is null ? (null, deletedEnd) : (last.NextOffset > end ? last : null, 0);
+    }
+
+    // The upload is whole, but the former leader could not note that. Followers and consumers use only finished copies.
+    private async Task TryFinishAsync(PartitionLog log, RemoteSegment upload, CancellationToken cancellation)
+    {
+        try
+        {
+            await ListAgainAsync(log, [upload], cancellation).WithoutHostPool();
+        }
+        catch (Exception cause) when (TieringContext.IsExpected(cause))
+        {
+            // The metadata may have too few replicas, and producers do not wait for them. The expiry names the segment and its cure.
+        }
     }
 
     // The local records are about to be replaced, so consumers must find them in the store.
