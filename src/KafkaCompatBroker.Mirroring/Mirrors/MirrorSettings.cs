@@ -73,8 +73,8 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     private Acl[]? FindProtecting(Acl[] source)
     {
         if (AccessProperties.IsOpen(terms.Source) != true) return null;
-        SourceTopics topics = SourceTopics.Read(terms);
-        return [.. source, .. topics.Gone.Concat(topics.Hidden).Select(AclPlaceholders.ForTopic)];
+        IEnumerable<string> here = terms.Destination.Topics.List().Select(static topic => topic.Name);
+        return [.. source, .. here.Except(SourceTopics.Read(terms).Live).Select(AclPlaceholders.ForTopic)];
     }
 
     private CopyProblem? Attempt(string failure, Action work) =>

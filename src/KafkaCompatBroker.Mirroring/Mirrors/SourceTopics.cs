@@ -3,12 +3,14 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 
 namespace KafkaCompatBroker.Mirroring.Mirrors;
 
-/// <summary>What has become of the topics of a mirror. The source's ACLs describe only the records that the source still has.</summary>
+/// <summary>
+/// What has become of the topics of a mirror. One that the source has deleted, or created again, is in none of the lists, because the
+/// source's ACLs no longer describe its records.
+/// </summary>
 /// <param name="Promoted">They are writable here.</param>
 /// <param name="Live">The source lists them.</param>
 /// <param name="Hidden">The user may not describe them at the source, so they may have been locked or deleted.</param>
-/// <param name="Gone">The source has deleted them, and may have created them again.</param>
-internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] Hidden, string[] Gone)
+internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] Hidden)
 {
     /// <summary>Call it after the ACLs have been read. Otherwise they could be those of a topic that was created in between.</summary>
     public static SourceTopics Read(MirrorTerms terms)
@@ -24,6 +26,6 @@ internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] H
                select note.Name,
         ];
         string[] hidden = terms.Source.Topics.FindUndeleted([.. copies.Except(ids.Keys)]);
-        return new([.. isPromoted[true].Select(static note => note.Name)], live, hidden, [.. copies.Except([.. live, .. hidden])]);
+        return new([.. isPromoted[true].Select(static note => note.Name)], live, hidden);
     }
 }

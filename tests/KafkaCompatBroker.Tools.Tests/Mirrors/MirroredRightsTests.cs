@@ -101,11 +101,12 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
-    public async Task The_copy_of_a_deleted_topic_stays_closed_when_an_open_source_removes_its_prefix()
+    public async Task Topics_that_an_open_source_does_not_have_stay_closed_when_it_removes_their_prefix()
     {
         const string Prefix = "--allow-principal User:ANONYMOUS --operation All --topic order --resource-pattern-type prefixed";
         string source = Source("acls.principals=User:ANONYMOUS");
         await Old.Node.CreateTopicAsync("orders-old");
+        await New.Node.CreateTopicAsync("orders-local");
         await Old.RunAsync($"acls --add {Prefix}");
         await using (ToolRun first = new(New.Line($"mirror run {source}"))) await New.UntilShownAsync("acls --list", "PREFIXED");
 
@@ -114,6 +115,7 @@ public sealed class MirroredRightsTests : MirroredClusters
         await using ToolRun second = new(New.Line($"mirror run {source}"));
 
         await New.UntilShownAsync("acls --list --topic orders-old", "Nobody:placeholder");
+        Assert.Contains("Nobody:placeholder", (await New.RunAsync("acls --list --topic orders-local")).Output);
     }
 
     [Fact]
