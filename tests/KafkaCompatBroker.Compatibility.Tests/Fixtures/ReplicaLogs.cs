@@ -17,11 +17,21 @@ internal static class ReplicaLogs
         {
             var logs = Enumerable.Range(0, partitions)
                 .Select(partition => brokers.Select(id => Of(cluster, id, $"{topic}-{partition}")).ToArray()).ToArray();
-            return Task.FromResult(
-                logs.Sum(static replicas => CountOf(replicas[0])) == records
-                && logs.All(static replicas => replicas.All(log => log.AsSpan().SequenceEqual(replicas[0]))));
+            return logs.Sum(static replicas => CountOf(replicas[0])) == records
+                && logs.All(static replicas => replicas.All(log => log.AsSpan().SequenceEqual(replicas[0])));
         },
-        $"The replicas do not come to hold the same {records} records");
+        () => $"The replicas do not come to hold the same {records} records:\n"
+            + string.Join('\n', from id in brokers
+                                from partition in Enumerable.Range(0, partitions)
+                                select Describe(cluster, id, $"{topic}-{partition}")));
+
+    private static string Describe(NodeCluster cluster, int id, string partition)
+    {
+        DirectoryInfo directory = new(Path.Combine(cluster.DataDirectory(id), partition));
+        IEnumerable<string> files = directory.Exists ? directory.GetFiles("*.log").Select(static file => $"{file.Name} {file.Length}") : [];
+        IEnumerable<string> lines = cluster.Node(id).Output.Where(line => line.Contains(partition, StringComparison.Ordinal)).TakeLast(15);
+        return $"{partition} on {id} has {CountOf(Of(cluster, id, partition))}, in {string.Join(", ", files)}\n{string.Join('\n', lines)}";
+    }
 
     public static byte[] Of(NodeCluster cluster, int id, string partition)
     {
