@@ -55,6 +55,32 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         await AppendAsync(from: 41, to: 43);
     }
 
+    // On OUT_OF_ORDER_SEQUENCE_NUMBER librdkafka raises its epoch, and sends its unacknowledged batches again as new ones.
+    [Fact]
+    public async Task A_batch_behind_one_that_met_a_full_disk_gets_the_same_error_and_is_not_out_of_order()
+    {
+        await using KafkaBroker broker = await KafkaBroker.StartAsync(new KafkaBrokerOptions { Topics = { new() { Name = "t" } } });
+        Client.Dispose();
+        Client = await TestClient.ConnectAsync(new Uri($"tcp://{broker.BootstrapServers}").Port);
+        await AppendAsync(from: 0, to: 1);
+
+        broker.FillDisk();
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            for (int sequence = 1; sequence < 4; sequence++) Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(sequence));
+        }
+
+        broker.FreeDisk();
+        Assert.Equal((ErrorCode.None, 1), await UntilAsync(() => ProduceAsync(1), static got => got.Error != ErrorCode.KafkaStorageError));
+        await AppendAsync(from: 2, to: 4);
+
+        // The producer gives up sequence 4, so the gap is real.
+        broker.FillDisk();
+        Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(4));
+        Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(5));
+        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await ProduceAsync(5));
+    }
+
     private async Task RestartAsync()
     {
         await Broker.RestartAsync();

@@ -53,24 +53,23 @@ internal struct ProduceAppends(
         {
             Partition? partition = ProduceTarget.Find(host, context, topic, data, out ErrorCode error);
             if (partition is null) ExplainMissing(topic, error, response);
-            else if (WouldOvertake(named, data.Records!.Value, partition)) response.ErrorCode = ErrorCode.NotLeaderOrFollower;
-            else Append(partition, data.Records!.Value, response);
+            else response.ErrorCode = CheckOvertaking(named, data.Records!.Value, partition);
+            if (partition is not null && response.ErrorCode == ErrorCode.None) Append(partition, data.Records!.Value, response);
         }
 
         if (response.ErrorCode == ErrorCode.None) return response;
         _hasError = true;
         if (response.ErrorCode.IsRetriable() && data.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
         {
-            (context.Session.RefusedBatches ??= new()).Add(named, batch);
+            (context.Session.RefusedBatches ??= new()).Add(named, batch, response.ErrorCode);
         }
 
         return response;
     }
 
-    private readonly bool WouldOvertake(in ProducedPartition named, ReadOnlyMemory<byte> records, Partition partition) =>
-        context.Session.RefusedBatches is { } refused
-        && BatchIdentity.Of(records.Span) is { } batch
-        && refused.WouldOvertake(named, batch, partition.Log.Producers);
+    private readonly ErrorCode CheckOvertaking(in ProducedPartition named, ReadOnlyMemory<byte> records, Partition partition) =>
+        context.Session.RefusedBatches is { } refused && BatchIdentity.Of(records.Span) is { } batch
+            ? refused.CheckOvertaking(named, batch, partition.Log.Producers) : ErrorCode.None;
 
     private void Append(Partition partition, ReadOnlyMemory<byte> sent, PartitionResponse response)
     {
