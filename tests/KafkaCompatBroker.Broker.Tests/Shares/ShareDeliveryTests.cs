@@ -26,10 +26,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         });
         await CreateAsync(TopicName.ShareGroupState, broker: 2);
         _topic = await CreateAsync("t", broker: 1);
-        await UntilAsync(
-            () => CallAsync(
-                2, new InitializeShareGroupStateRequest { GroupId = "g", Topics = [new() { TopicId = _topic, Partitions = [new()] }] }, 0),
-            static response => response.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
+        await InitializeStateAsync(_topic);
     }
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
@@ -114,8 +111,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     public async Task A_member_that_fetches_and_acknowledges_in_turn_reads_its_partitions_in_turn()
     {
         Uuid other = await CreateAsync("other", broker: 1);
-        await CallAsync(
-            2, new InitializeShareGroupStateRequest { GroupId = "g", Topics = [new() { TopicId = other, Partitions = [new()] }] }, 0);
+        await InitializeStateAsync(other);
         await ProduceBothAsync();
         using ShareMember member = new(await _cluster.Brokers[0].ConnectAsync(), "m", _topic, other);
         // After this, the state of both partitions is loaded.
@@ -209,6 +205,12 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
 
         return records;
     }
+
+    // Broker 2 may not know the topic yet.
+    private async Task InitializeStateAsync(Uuid topic) => await UntilAsync(
+        () => CallAsync(
+            2, new InitializeShareGroupStateRequest { GroupId = "g", Topics = [new() { TopicId = topic, Partitions = [new()] }] }, 0),
+        static response => response.Results[0].Partitions[0].ErrorCode == ErrorCode.None);
 
     private async Task<ShareMember> MemberAsync(string id) => new(await _cluster.Brokers[0].ConnectAsync(), id, _topic);
 
