@@ -24,6 +24,9 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     private readonly ClientSettings _controllers = QuorumSurvey.SettingsOf(context, node);
     private readonly long _timeoutMs = (given.Int(BalanceClient.Timeout.Name) ?? int.MaxValue) * 1000L;
 
+    // When the quorum last had a leader, since the wait for this node began.
+    private long _ledAtMs;
+
     public QuorumSurvey Survey() => new(_controllers);
 
     /// <summary>Waits for the end of an election, if there may be one.</summary>
@@ -124,8 +127,13 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     }
 
     // After some losses a majority is not enough, and the quorum waits for every voter.
-    private bool WaitsForVoters(long waitedMs) => Runs(waitedMs)
-        && Survey() is { Leader: null, IsAnyDown: true } survey && (!survey.IsMajorityUp || waitedMs >= ElectionMsMax);
+    private bool WaitsForVoters(long waitedMs)
+    {
+        if (!Runs(waitedMs)) return false;
+        QuorumSurvey survey = Survey();
+        if (survey.Leader is not null) _ledAtMs = waitedMs;
+        return survey is { Leader: null, IsAnyDown: true } && (!survey.IsMajorityUp || waitedMs - _ledAtMs >= ElectionMsMax);
+    }
 
     private bool Runs(long waitedMs)
     {
