@@ -27,7 +27,7 @@ internal static class LocalCluster
         if (OperatingSystem.IsWindows()) throw new ToolFailure("This command needs Linux or macOS. Use WSL, or deploy/compose.yaml.");
         if (!Path.Exists(directory)) PrivateFiles.CreateDirectory(directory, unfinished => Create(context, unfinished));
         if (!File.Exists(PathOf(directory, 1, ".properties"))) throw new ToolFailure($"{directory} has other files. Name a new --dir.");
-        if (Ids.Select(id => PathOf(directory, id, "-data")).FirstOrDefault(static data => !Directory.Exists(data)) is { } removed)
+        if (Ids.Select(id => DataOf(directory, id)).FirstOrDefault(static data => !Directory.Exists(data)) is { } removed)
         {
             throw new ToolFailure($"{removed} has been removed. Put it back, or stop the nodes and delete {directory} to begin again.");
         }
@@ -57,6 +57,14 @@ internal static class LocalCluster
 
     private static string PathOf(string directory, int id, string ending) => Path.Combine(directory, $"node{id}{ending}");
 
+    // The first of log.dirs, which the user may have changed.
+    private static string DataOf(string directory, int id)
+    {
+        string file = PathOf(directory, id, ".properties");
+        string? configured = File.Exists(file) ? JavaProperties.ReadFile(file).GetValueOrDefault("log.dirs") : null;
+        return configured is null ? PathOf(directory, id, "-data") : Path.Combine(directory, configured.Split(',')[0].Trim());
+    }
+
     private static void Create(ToolContext context, string directory)
     {
         string clusterId = $"{RandomId.Next()}";
@@ -83,7 +91,7 @@ internal static class LocalCluster
 
     private static bool IsStopped(string directory, int id)
     {
-        using DirectoryLock? free = DirectoryLock.TryTake(PathOf(directory, id, "-data"));
+        using DirectoryLock? free = DirectoryLock.TryTake(DataOf(directory, id));
         return free is not null;
     }
 

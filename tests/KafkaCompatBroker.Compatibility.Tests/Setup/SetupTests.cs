@@ -255,6 +255,10 @@ public sealed class SetupTests : IAsyncLifetime
         Files.Write("kafka-local/node1.properties", "");
 
         await _machines.IsRefusedAsync(0, "cluster local", "node1-data has been removed");
+
+        Directory.CreateDirectory(Files["kafka-local/moved"]);
+        Files.Write("kafka-local/node1.properties", "log.dirs=moved");
+        await _machines.IsRefusedAsync(0, "cluster local", "node2-data has been removed");
     }
 
     private Task<string> InstallAsync(int id) => _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
