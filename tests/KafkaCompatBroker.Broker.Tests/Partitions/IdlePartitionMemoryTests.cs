@@ -10,7 +10,7 @@ namespace KafkaCompatBroker.Broker.Tests.Partitions;
 [Collection(MemoryCollection.Name)]
 public sealed class IdlePartitionMemoryTests(ITestOutputHelper output)
 {
-    private const int Rounds = 3;
+    private const int Rounds = 5;
 
     [Theory]
     [InlineData("idle.partition.bytes.kept", 1, 300)]

@@ -52,7 +52,11 @@ public sealed class BackToKafkaTests
                         AssertNoError(broker);
                         var written = await producer.ProduceAsync(new TopicPartition(topic, partition), new() { Key = "k", Value = "v" });
                         first ??= written.Offset;
-                        return ConfluentClients.Read(bootstrap, topic, partition, count: 1, Offset.Beginning)[0].Offset;
+
+                        // Retention may delete the oldest segment between ListOffsets and Fetch.
+                        return ConfluentClients.Read(
+                            bootstrap, topic, partition, count: 1, Offset.Beginning,
+                            static config => config.AutoOffsetReset = AutoOffsetReset.Earliest)[0].Offset;
                     },
                     oldest => oldest.Value > first);
             }
