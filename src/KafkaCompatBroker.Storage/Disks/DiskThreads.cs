@@ -17,6 +17,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
     private readonly Queue<Action> _queue = new();
     private int _threads;
     private int _idleThreads;
+    private bool _isWaking;
     private bool _isStopping;
 
     /// <summary>Whether new work would have to wait for a thread.</summary>
@@ -42,7 +43,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
         lock (_queue)
         {
             _queue.Enqueue(work);
-            if (_idleThreads > 0) Monitor.Pulse(_queue);
+            WakeOne();
             if (_queue.Count <= _idleThreads || _threads == threadsMax) return;
             _threads++;
         }
@@ -74,6 +75,15 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
         }
     }
 
+    // Each thread that takes work wakes the next. While the cores are busy, work thus waits here in order, and a thread that has just
+    // finished takes it without a context switch.
+    private void WakeOne()
+    {
+        if (_isWaking || _idleThreads == 0 || _queue.Count == 0) return;
+        _isWaking = true;
+        Monitor.Pulse(_queue);
+    }
+
     private void Run()
     {
         while (Take() is { } work) work();
@@ -88,9 +98,15 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
                 _idleThreads++;
                 mayWait = Monitor.Wait(_queue, idleMsMax);
                 _idleThreads--;
+                _isWaking = false;
             }
 
-            if (_queue.TryDequeue(out Action? work)) return work;
+            if (_queue.TryDequeue(out Action? work))
+            {
+                WakeOne();
+                return work;
+            }
+
             _threads--;
             if (_isStopping) Monitor.PulseAll(_queue);
             return null;
