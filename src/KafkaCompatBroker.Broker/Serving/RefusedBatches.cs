@@ -1,7 +1,6 @@
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
-using KafkaCompatBroker.Storage.Reading;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
@@ -9,8 +8,8 @@ namespace KafkaCompatBroker.Broker.Serving;
 internal readonly record struct ProducedPartition(string Topic, Uuid TopicId, int Index);
 
 /// <summary>
-/// The batches of idempotent producers that got a retriable error on one connection. The batch that is pipelined behind one of them gets
-/// a retriable error too.
+/// For each partition, the last batch of an idempotent producer that got a retriable error on one connection. The batch that is pipelined
+/// behind it gets a retriable error too.
 /// </summary>
 /// <remarks>
 /// If the log does not know the producer, it would append that batch, and the retry of the first could never follow it (KAFKA-15591).
@@ -22,42 +21,32 @@ internal sealed class RefusedBatches
     private const int PartitionsMax = 4096;
     private const int TopicNameLengthMax = 249;
 
-    private readonly Dictionary<ProducedPartition, Refusal> _refused = [];
+    private readonly Dictionary<ProducedPartition, (BatchIdentity Batch, ErrorCode Error)> _refused = [];
 
-    /// <summary>Records a retriable error; only the first one of a partition is kept.</summary>
+    /// <summary>Records a retriable error.</summary>
     public void Add(in ProducedPartition partition, in BatchIdentity batch, ErrorCode error)
     {
         lock (_refused)
         {
-            if (_refused.Count < PartitionsMax && partition.Topic.Length <= TopicNameLengthMax)
-            {
-                _refused.TryAdd(partition, new(batch, error, IsOvertaker: false));
-            }
+            if (_refused.Count < PartitionsMax && partition.Topic.Length <= TopicNameLengthMax) _refused[partition] = (batch, error);
         }
     }
 
     /// <summary>
-    /// The error for a batch that must wait for the retry of an earlier one, or none. Clients retry in order: when the first batch that had
-    /// to wait is resent, the client is done with the earlier one. So no producer waits forever.
+    /// Forgets the partition's refused batch, and returns the error for this one if it is behind that one. Clients retry in order, so a
+    /// client that resends a batch is done with all earlier ones. A resent batch is never behind the last refused one, so it passes.
     /// </summary>
-    public ErrorCode CheckOvertaking(in ProducedPartition partition, in BatchIdentity batch, LogProducers producers)
+    public ErrorCode TakeErrorFor(in ProducedPartition partition, in BatchIdentity batch)
     {
         lock (_refused)
         {
-            if (!_refused.Remove(partition, out Refusal earlier)
-                || (earlier.Batch.ProducerId, earlier.Batch.ProducerEpoch) != (batch.ProducerId, batch.ProducerEpoch)
-                || !earlier.Batch.Precedes(batch.ProducerEpoch, batch.BaseSequence))
-            {
-                return ErrorCode.None;
-            }
+            bool isBehind = _refused.Remove(partition, out (BatchIdentity Batch, ErrorCode Error) earlier)
+                && (earlier.Batch.ProducerId, earlier.Batch.ProducerEpoch) == (batch.ProducerId, batch.ProducerEpoch)
+                && earlier.Batch.Precedes(batch.ProducerEpoch, batch.BaseSequence);
 
-            // The earlier error is repeated as if its cause had lasted, unless that cause was in the earlier batch.
-            ErrorCode error = !producers.Knows(batch.ProducerId) ? ErrorCode.NotLeaderOrFollower
-                : earlier.Error != ErrorCode.CorruptMessage && producers.WouldLeaveGap(batch) ? earlier.Error : ErrorCode.None;
-            if (error != ErrorCode.None) _refused.Add(partition, earlier.IsOvertaker ? earlier : new(batch, error, IsOvertaker: true));
-            return error;
+            // Kafka gives the storage error to both. Some other retriable errors are permanent for librdkafka.
+            return !isBehind ? ErrorCode.None
+                : earlier.Error == ErrorCode.KafkaStorageError ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower;
         }
     }
-
-    private readonly record struct Refusal(BatchIdentity Batch, ErrorCode Error, bool IsOvertaker);
 }

@@ -50,14 +50,6 @@ public sealed class ProducerStates
         => _producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry) && entry.HasBatches
             && entry.ProducerEpoch == batch.ProducerEpoch && batch.Precedes(entry.ProducerEpoch, entry.LastSequence);
 
-    /// <summary>Whether the producer is known, and sequences are missing between its last batch and this one.</summary>
-    public bool WouldLeaveGap(in BatchIdentity batch)
-    {
-        if (!_producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry) || batch.ProducerEpoch < entry.ProducerEpoch) return false;
-        int next = batch.ProducerEpoch == entry.ProducerEpoch ? (int)((entry.LastSequence + 1L) & int.MaxValue) : 0;
-        return (batch with { BaseSequence = next }).Precedes(batch.ProducerEpoch, batch.BaseSequence);
-    }
-
     public bool HasOngoingTransaction(long producerId)
         => _producers.TryGetValue(producerId, out ProducerEntry? entry) && entry.TransactionFirstOffset >= 0;
 

@@ -38,15 +38,6 @@ public sealed class LogProducers
         }
     }
 
-    /// <inheritdoc cref="ProducerStates.WouldLeaveGap"/>
-    public bool WouldLeaveGap(in BatchIdentity batch)
-    {
-        lock (_log.MemoryLock)
-        {
-            return _log.Producers.States.WouldLeaveGap(batch);
-        }
-    }
-
     /// <summary>Searches the log for a batch. Takes no lock and may wait for the disk.</summary>
     /// <exception cref="StorageException">The log cannot be read now; that fences nothing.</exception>
     public WrittenBatch? FindInLog(in BatchIdentity batch)

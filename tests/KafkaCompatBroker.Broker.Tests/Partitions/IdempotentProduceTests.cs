@@ -55,6 +55,17 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         await AppendAsync(from: 41, to: 43);
     }
 
+    [Fact]
+    public async Task A_producer_that_gave_up_all_refused_batches_continues_with_the_retry_of_a_later_one()
+    {
+        Assert.Equal((ErrorCode.UnknownTopicOrPartition, -1), await ProduceAsync(40));
+        await Broker.CreateTopicAsync("t");
+
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(41));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(42));
+        await AppendAsync(from: 42, to: 44);
+    }
+
     // On OUT_OF_ORDER_SEQUENCE_NUMBER librdkafka raises its epoch, and sends its unacknowledged batches again as new ones.
     [Fact]
     public async Task A_batch_behind_one_that_met_a_full_disk_gets_the_same_error_and_is_not_out_of_order()
@@ -74,11 +85,13 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         Assert.Equal((ErrorCode.None, 1), await UntilAsync(() => ProduceAsync(1), static got => got.Error != ErrorCode.KafkaStorageError));
         await AppendAsync(from: 2, to: 4);
 
-        // The producer gives up sequence 4, so the gap is real.
+        // The producer runs out of retries for 4 and 5, so the gap is real.
         broker.FillDisk();
         Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(4));
         Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(5));
-        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await ProduceAsync(5));
+        broker.FreeDisk();
+        Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(6));
+        Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await ProduceAsync(6));
     }
 
     private async Task RestartAsync()

@@ -53,8 +53,7 @@ internal struct ProduceAppends(
         {
             Partition? partition = ProduceTarget.Find(host, context, topic, data, out ErrorCode error);
             if (partition is null) ExplainMissing(topic, error, response);
-            else response.ErrorCode = CheckOvertaking(named, data.Records!.Value, partition);
-            if (partition is not null && response.ErrorCode == ErrorCode.None) Append(partition, data.Records!.Value, response);
+            else AppendInOrder(named, partition, data.Records!.Value, response);
         }
 
         if (response.ErrorCode == ErrorCode.None) return response;
@@ -67,11 +66,24 @@ internal struct ProduceAppends(
         return response;
     }
 
-    private readonly ErrorCode CheckOvertaking(in ProducedPartition named, ReadOnlyMemory<byte> records, Partition partition) =>
-        context.Session.RefusedBatches is { } refused && BatchIdentity.Of(records.Span) is { } batch
-            ? refused.CheckOvertaking(named, batch, partition.Log.Producers) : ErrorCode.None;
+    // The log checks the sequences only of a producer that it knows.
+    private void AppendInOrder(in ProducedPartition named, Partition partition, ReadOnlyMemory<byte> sent, PartitionResponse response)
+    {
+        ErrorCode whileBehind = ErrorCode.None;
+        if (context.Session.RefusedBatches is { } refused && BatchIdentity.Of(sent.Span) is { } batch)
+        {
+            whileBehind = refused.TakeErrorFor(named, batch);
+            if (whileBehind != ErrorCode.None && !partition.Log.Producers.Knows(batch.ProducerId))
+            {
+                response.ErrorCode = whileBehind;
+                return;
+            }
+        }
 
-    private void Append(Partition partition, ReadOnlyMemory<byte> sent, PartitionResponse response)
+        Append(partition, sent, whileBehind, response);
+    }
+
+    private void Append(Partition partition, ReadOnlyMemory<byte> sent, ErrorCode whileBehind, PartitionResponse response)
     {
         bool allowsZstd = ProduceChecks.AllowsZstd(context.ApiVersion);
         if (ProduceChecks.OfAcks(request.Acks) is not ErrorCode.None and var refusal)
@@ -92,6 +104,12 @@ internal struct ProduceAppends(
         AppendOutcome outcome = context.ClientId == ConditionalAppend.ClientId && ConditionalAppend.Take(ref records) is { } endOffset
             ? partition.AppendAt(endOffset, records, request.Acks, context.NowMs, out PartitionView view)
             : partition.Append(records, request.Acks, context.NowMs, allowsZstd, out view, guard);
+        if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber && whileBehind != ErrorCode.None)
+        {
+            response.ErrorCode = whileBehind;
+            return;
+        }
+
         if (outcome.Error != ErrorCode.None)
         {
             // Kafka checks the shape of the records before anything else; here only a failed append pays for that.
