@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Policies;
 
@@ -9,7 +8,7 @@ internal readonly record struct ProducedPartition(string Topic, Uuid TopicId, in
 
 /// <summary>
 /// For each partition, the last batch of an idempotent producer that got a retriable error on one connection. The batch that is pipelined
-/// behind it gets a retriable error too.
+/// behind it gets NOT_LEADER_OR_FOLLOWER, which librdkafka does not count as a retry.
 /// </summary>
 /// <remarks>
 /// If the log does not know the producer, it would append that batch, and the retry of the first could never follow it (KAFKA-15591).
@@ -21,32 +20,28 @@ internal sealed class RefusedBatches
     private const int PartitionsMax = 4096;
     private const int TopicNameLengthMax = 249;
 
-    private readonly Dictionary<ProducedPartition, (BatchIdentity Batch, ErrorCode Error)> _refused = [];
+    private readonly Dictionary<ProducedPartition, BatchIdentity> _refused = [];
 
     /// <summary>Records a retriable error.</summary>
-    public void Add(in ProducedPartition partition, in BatchIdentity batch, ErrorCode error)
+    public void Add(in ProducedPartition partition, in BatchIdentity batch)
     {
         lock (_refused)
         {
-            if (_refused.Count < PartitionsMax && partition.Topic.Length <= TopicNameLengthMax) _refused[partition] = (batch, error);
+            if (_refused.Count < PartitionsMax && partition.Topic.Length <= TopicNameLengthMax) _refused[partition] = batch;
         }
     }
 
     /// <summary>
-    /// Forgets the partition's refused batch, and returns the error for this one if it is behind that one. Clients retry in order, so a
-    /// client that resends a batch is done with all earlier ones. A resent batch is never behind the last refused one, so it passes.
+    /// Forgets the partition's refused batch, and says whether this one is behind it. Only a later sequence is, so a batch that is resent
+    /// ends the wait, also if the client has given up the earlier ones.
     /// </summary>
-    public ErrorCode TakeErrorFor(in ProducedPartition partition, in BatchIdentity batch)
+    public bool TakeEarlier(in ProducedPartition partition, in BatchIdentity batch)
     {
         lock (_refused)
         {
-            bool isBehind = _refused.Remove(partition, out (BatchIdentity Batch, ErrorCode Error) earlier)
-                && (earlier.Batch.ProducerId, earlier.Batch.ProducerEpoch) == (batch.ProducerId, batch.ProducerEpoch)
-                && earlier.Batch.Precedes(batch.ProducerEpoch, batch.BaseSequence);
-
-            // Kafka gives the storage error to both. Some other retriable errors are permanent for librdkafka.
-            return !isBehind ? ErrorCode.None
-                : earlier.Error == ErrorCode.KafkaStorageError ? ErrorCode.KafkaStorageError : ErrorCode.NotLeaderOrFollower;
+            return _refused.Remove(partition, out BatchIdentity earlier)
+                && (earlier.ProducerId, earlier.ProducerEpoch) == (batch.ProducerId, batch.ProducerEpoch)
+                && earlier.Precedes(batch.ProducerEpoch, batch.BaseSequence);
         }
     }
 }

@@ -114,7 +114,7 @@ internal static class WriteErrors
         // As after a real retriable error, the producer's next pipelined batch must not overtake the retry of this one.
         if (request.Error.IsRetriable() && partition.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
         {
-            (request.Context.Session.RefusedBatches ??= new()).Add(new(topic.Name, topic.TopicId, partition.Index), batch, request.Error);
+            (request.Context.Session.RefusedBatches ??= new()).Add(new(topic.Name, topic.TopicId, partition.Index), batch);
         }
 
         return new() { Index = partition.Index, ErrorCode = request.Error, BaseOffset = -1 };

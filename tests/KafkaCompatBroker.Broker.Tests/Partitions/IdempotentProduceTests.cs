@@ -68,7 +68,7 @@ public sealed class IdempotentProduceTests : OneBrokerTests
 
     // On OUT_OF_ORDER_SEQUENCE_NUMBER librdkafka raises its epoch, and sends its unacknowledged batches again as new ones.
     [Fact]
-    public async Task A_batch_behind_one_that_met_a_full_disk_gets_the_same_error_and_is_not_out_of_order()
+    public async Task A_batch_behind_one_that_met_a_full_disk_gets_a_retriable_error_and_is_not_out_of_order()
     {
         await using KafkaBroker broker = await KafkaBroker.StartAsync(new KafkaBrokerOptions { Topics = { new() { Name = "t" } } });
         Client.Dispose();
@@ -78,7 +78,9 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         broker.FillDisk();
         for (int attempt = 0; attempt < 2; attempt++)
         {
-            for (int sequence = 1; sequence < 4; sequence++) Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(sequence));
+            Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(1));
+            Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(2));
+            Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(3));
         }
 
         broker.FreeDisk();
@@ -88,9 +90,9 @@ public sealed class IdempotentProduceTests : OneBrokerTests
         // The producer runs out of retries for 4 and 5, so the gap is real.
         broker.FillDisk();
         Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(4));
-        Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(5));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(5));
         broker.FreeDisk();
-        Assert.Equal((ErrorCode.KafkaStorageError, -1), await ProduceAsync(6));
+        Assert.Equal((ErrorCode.NotLeaderOrFollower, -1), await ProduceAsync(6));
         Assert.Equal((ErrorCode.OutOfOrderSequenceNumber, -1), await ProduceAsync(6));
     }
 

@@ -60,7 +60,7 @@ internal struct ProduceAppends(
         _hasError = true;
         if (response.ErrorCode.IsRetriable() && data.Records is { } records && BatchIdentity.Of(records.Span) is { } batch)
         {
-            (context.Session.RefusedBatches ??= new()).Add(named, batch, response.ErrorCode);
+            (context.Session.RefusedBatches ??= new()).Add(named, batch);
         }
 
         return response;
@@ -69,21 +69,22 @@ internal struct ProduceAppends(
     // The log checks the sequences only of a producer that it knows.
     private void AppendInOrder(in ProducedPartition named, Partition partition, ReadOnlyMemory<byte> sent, PartitionResponse response)
     {
-        ErrorCode whileBehind = ErrorCode.None;
-        if (context.Session.RefusedBatches is { } refused && BatchIdentity.Of(sent.Span) is { } batch)
+        if (context.Session.RefusedBatches is not { } refused || BatchIdentity.Of(sent.Span) is not { } batch
+            || !refused.TakeEarlier(named, batch))
         {
-            whileBehind = refused.TakeErrorFor(named, batch);
-            if (whileBehind != ErrorCode.None && !partition.Log.Producers.Knows(batch.ProducerId))
-            {
-                response.ErrorCode = whileBehind;
-                return;
-            }
+            Append(partition, sent, isBehindRefused: false, response);
         }
-
-        Append(partition, sent, whileBehind, response);
+        else if (partition.Log.Producers.Knows(batch.ProducerId))
+        {
+            Append(partition, sent, isBehindRefused: true, response);
+        }
+        else
+        {
+            response.ErrorCode = ErrorCode.NotLeaderOrFollower;
+        }
     }
 
-    private void Append(Partition partition, ReadOnlyMemory<byte> sent, ErrorCode whileBehind, PartitionResponse response)
+    private void Append(Partition partition, ReadOnlyMemory<byte> sent, bool isBehindRefused, PartitionResponse response)
     {
         bool allowsZstd = ProduceChecks.AllowsZstd(context.ApiVersion);
         if (ProduceChecks.OfAcks(request.Acks) is not ErrorCode.None and var refusal)
@@ -104,9 +105,9 @@ internal struct ProduceAppends(
         AppendOutcome outcome = context.ClientId == ConditionalAppend.ClientId && ConditionalAppend.Take(ref records) is { } endOffset
             ? partition.AppendAt(endOffset, records, request.Acks, context.NowMs, out PartitionView view)
             : partition.Append(records, request.Acks, context.NowMs, allowsZstd, out view, guard);
-        if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber && whileBehind != ErrorCode.None)
+        if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber && isBehindRefused)
         {
-            response.ErrorCode = whileBehind;
+            response.ErrorCode = ErrorCode.NotLeaderOrFollower;
             return;
         }
 
