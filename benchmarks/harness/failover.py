@@ -63,9 +63,9 @@ class Timeouts:
 
 # Those of docs/reference/nodes.md.
 SHORT_TIMEOUTS = Timeouts(
-    brokers=("broker.session.timeout.ms=800", "broker.heartbeat.interval.ms=150", "controller.quorum.fetch.timeout.ms=500"),
+    brokers=("broker.session.timeout.ms=700", "broker.heartbeat.interval.ms=100", "controller.quorum.fetch.timeout.ms=800"),
     java=("request.timeout.ms=500", "socket.connection.setup.timeout.ms=200", "socket.connection.setup.timeout.max.ms=200"),
-    librdkafka=("socket.timeout.ms=500", "socket.connection.setup.timeout.ms=1000"))
+    librdkafka=("enable.idempotence=true", "socket.timeout.ms=500", "socket.connection.setup.timeout.ms=1000"))
 
 
 class Producer:
