@@ -24,7 +24,7 @@ def _seconds(field: str) -> Callable[[Figure], str]:
 
 # The words may name {rate}, the fixed rate of the row.
 LINES: list[tuple[str, str, Callable[[Figure], str]]] = [
-    ("Throughput of one node, with p99 below 50 ms", "capacity-1", _throughput),
+    ("Throughput of one node for 5 s, with p99 below 50 ms", "capacity-1", _throughput),
     ("The same with three replicas", "capacity-3", _throughput),
     ("p99.9 from producer to consumer, one node, {rate:,.0f} records/s", "keyed-1-100", _tail),
     ("p99.9 with three replicas, {rate:,.0f} records/s", "keyed-3-100", _tail),

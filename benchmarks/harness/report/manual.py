@@ -15,7 +15,7 @@ SUMMARY = {
     **{f"keyed-{name}-100": ("brokerCpuUsPerRequest", "p50Us", "p999Us", "floorP999Us") for name in ("1", "3", "sync")},
     "capacity-1": ("recordsPerSecond",), "capacity-3": ("recordsPerSecond",),
     "failover": ("SIGKILL, gap of the Java producer", "SIGTERM, gap of the Java producer"),
-    "vanish": ("vanishing, gap of the Java producer",), "vanish-short": ("vanishing, gap of the Java producer",),
+    "vanish": ("vanishing, gap of the Java producer",),
     "start": ("readyMs", "residentMib")}
 SUMMARY_COLUMNS = 6
 

@@ -36,7 +36,7 @@ def cells(row: RowResult) -> list[list[str]]:
         names = ["", ""] if lines else [row.name, f"{row.title}; {row.client}"]
         lines.append([
             *names, metric.unit, _figure(row, "kafka", metric), _figure(row, "ours", metric),
-            ratio_text(ratio.median) if ratio else "", f"{ratio_text(ratio.low)} to {ratio_text(ratio.high)}" if ratio else "",
+            ratio_text(ratio.median) if ratio else "", _spread(ratio),
             _median(row.limit(metric)), _median(row.ratio_to_limit(metric))])
     return lines
 
@@ -69,6 +69,11 @@ def markdown(rows: Sequence[RowResult]) -> str:
 def _figure(row: RowResult, side: Side, metric: Metric) -> str:
     values = row.values(side, metric.field)
     return f"{sum(values):,.0f}" if metric.counts_events and values else _median(row.figure(side, metric.field))
+
+
+def _spread(ratio: Spread | None) -> str:
+    """A single pair has none."""
+    return f"{ratio_text(ratio.low)} to {ratio_text(ratio.high)}" if ratio and ratio.low != ratio.high else ""
 
 
 def _median(figure: Spread | None) -> str:

@@ -29,6 +29,11 @@ class TableTests(unittest.TestCase):
     def test_figures_ratio_spread_and_limit_have_columns_of_their_own(self) -> None:
         self.assertEqual(["1,000", "400", "0.40", "0.30 to 0.50", "200", "2.00"], text.cells(row())[0][3:])
 
+    def test_a_single_pair_has_no_spread(self) -> None:
+        single = row()
+        single.samples = {"kafka": [sample(1000)], "ours": [sample(300)]}
+        self.assertEqual(["0.30", ""], text.cells(single)[0][5:7])
+
     def test_a_rare_event_is_not_hidden_by_the_median(self) -> None:
         counted = row()
         counted.metrics = [Metric("elections", "elections", counts_events=True)]
