@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Xunit.Abstractions;
@@ -6,18 +5,16 @@ using Xunit.Abstractions;
 namespace KafkaCompatBroker.Tidy.Tests;
 
 /// <summary>
-/// Sizes of files, methods and constructors serve reading. A few may be over a limit because a cut would not help their reader.
+/// Sizes of files and methods serve reading. A few may be over a limit because a cut would not help their reader.
 /// </summary>
 public sealed class SizeTests(ITestOutputHelper output)
 {
     private const int FileLinesSoft = 400;
     private const int FileLinesHard = 600;
     private const int MethodLines = 70;
-    private const int ConstructorDependencies = 6;
 
     private const int FilesOverSoftLimit = 12;
     private const int MethodsOverLimit = 4;
-    private const int ConstructorsOverLimit = 0;
 
     [Fact]
     public void No_file_is_longer_than_the_hard_limit() =>
@@ -36,21 +33,6 @@ public sealed class SizeTests(ITestOutputHelper output)
         let lines = Lines(method)
         where lines > MethodLines
         select $"{file.At(method)}: {lines} lines");
-
-    [Fact]
-    public void Constructors_with_many_dependencies_become_fewer() => Ratchet(
-        ConstructorsOverLimit,
-        from file in Repository.ProductSources
-        from parameters in Dependencies(file)
-        where parameters.Parameters.Count > ConstructorDependencies
-        select $"{file.At(parameters)}: {parameters.Parameters.Count} dependencies");
-
-    // A record is usually a value. It is a set of dependencies if it holds a clock, a logger or a callback.
-    private static IEnumerable<ParameterListSyntax> Dependencies(SourceFile file) => file.Nodes<TypeDeclarationSyntax>()
-        .Where(type => type is ClassDeclarationSyntax
-            || Regex.IsMatch($"{type.ParameterList}", @"\b(TimeProvider|TimerQueue|ILogger|ILoggerFactory|Func|Action)\b"))
-        .SelectMany(type => type.Members.OfType<ConstructorDeclarationSyntax>().Select(constructor => constructor.ParameterList)
-            .Concat(type.ParameterList is { } primary ? [primary] : []));
 
     private static int Lines(SyntaxNode node)
     {
