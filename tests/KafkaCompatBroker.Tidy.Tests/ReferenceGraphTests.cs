@@ -94,8 +94,7 @@ public sealed class ReferenceGraphTests
         string targets = Repository.Read("Directory.Build.targets");
         Assert.Contains("Microsoft.CodeAnalysis.BannedApiAnalyzers", targets, StringComparison.Ordinal);
         Assert.Contains("src/BannedSymbols.txt", targets, StringComparison.Ordinal);
-        Assert.Contains(
-            "<TreatWarningsAsErrors>true</TreatWarningsAsErrors>", Repository.Read("Directory.Build.props"), StringComparison.Ordinal);
+        Assert.Contains("export TreatWarningsAsErrors=true", Repository.Read(".ci/run"), StringComparison.Ordinal);
         IEnumerable<string> switchedOff = Repository.ProductSources
             .Where(file => file.Path.StartsWith($"src/KafkaCompatBroker.{project}/", StringComparison.Ordinal))
             .Where(file => file.Text.Contains("#pragma warning disable RS0030", StringComparison.Ordinal))
