@@ -7,6 +7,7 @@ using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client;
 
@@ -198,8 +199,9 @@ public sealed class ServerConnection : IDisposable
                 try
                 {
                     // A loopback connection succeeds or fails at once; a remote host may never respond.
-                    using Timer? limit = IPAddress.IsLoopback(pAddress) ? null
-                        : new Timer(_ => socket.Dispose(), null, timeoutMs, Timeout.Infinite);
+                    using ITimer? limit = IPAddress.IsLoopback(pAddress) ? null
+                        : Supervisor.Current.StartTimer(
+                TimeProvider.System, socket.Dispose, TimeSpan.FromMilliseconds(timeoutMs), Timeout.InfiniteTimeSpan);
                     socket.Connect(pAddress, address.Port);
                     return socket;
                 }

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Host.Idle;
 using KafkaCompatBroker.Host.Logging;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Host;
@@ -42,12 +43,8 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         using var export = otlp.IsOn ? new OtlpExport(otlp, config, log) : null;
         var logger = log.CreateLogger("kafka.server.KafkaRaftServer");
         if (otlp.Problem is { } problem) HostLog.ExportRefused(logger, problem);
-        AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
-        {
-            HostLog.Crashed(logger, (Exception)crash.ExceptionObject);
-            log.FlushAsync().Wait(ConsoleLog.ExitTimeout);
-        };
-        _ = ExitIfShortAsync(signals, log, logger);
+        FailureExit.Install(log, logger);
+        ExitIfShortAsync(signals, log, logger).LogFailure("wait for file descriptors");
         foreach (var warning in findings.Warnings.Concat(IgnoredProperties.Warnings(properties))) HostLog.Ignored(logger, warning);
 
         await using (var server = await StartAsync(config, log, signals, topics, logger))
@@ -67,7 +64,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             using var idle = IdleHeap.Watch(time);
             ResidentCode.Watch(time);
             using var running = new CancellationTokenSource();
-            if (config.IsBroker) _ = topics.RetryAsync(server.CreateTopicsAsync, logger, time, running.Token);
+            if (config.IsBroker) topics.RetryAsync(server.CreateTopicsAsync, logger, time, running.Token).LogFailure("initial topics");
             await Task.WhenAny(signals.First, server.Failure);
             await running.CancelAsync();
             if (server.Failure.IsCompleted)

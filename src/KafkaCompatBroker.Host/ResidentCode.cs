@@ -32,7 +32,8 @@ internal sealed partial class ResidentCode
         if (!OperatingSystem.IsLinux() || GC.GetGCMemoryInfo().TotalAvailableMemoryBytes < HeapBytesMin) return;
 
         // Without a free descriptor the mappings cannot be read, and a later round retries.
-        RepeatedWork.Every(Interval, new ResidentCode().KeepIfBusy, report: static _ => { }, time).Start(Interval);
+        RepeatedWork.Every(new("resident code"), Interval, new ResidentCode().KeepIfBusy, report: static _ => { }, time)
+            .Start(Interval);
     }
 
     /// <summary>The read-only mappings of the files that have code, from the lines of /proc/self/maps.</summary>

@@ -32,6 +32,9 @@ internal sealed partial class StandardStream(int descriptor, bool ignoresErrors)
     /// <summary>False for a pipe, a socket or a terminal.</summary>
     public bool IsFile => lseek(descriptor, 0, FromCurrent) >= 0;
 
+    /// <summary>Whether a write would block, because nobody reads the pipe.</summary>
+    public bool WouldWait => Poll(Writable, timeoutMs: 0) == 0;
+
     /// <summary>Whether the reader of a pipe has ended. Nothing is written to find that out.</summary>
     public bool HasLostReader() => (Poll(Writable, timeoutMs: 0) & ErrorOrHangUp) != 0;
 

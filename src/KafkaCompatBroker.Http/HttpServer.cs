@@ -72,7 +72,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
             };
             input.AdvanceTo(bytes.End);
             parser = new();
-            _ = RespondAsync(connection, slot, request, head.KeepsAlive, sent);
+            RespondAsync(connection, slot, request, head.KeepsAlive, sent).OnFailure(connection.Fail);
             // Waiting for the send stops a client that pipelines requests and reads no responses.
             await sent.Task.WithoutHostPool();
         }
@@ -90,7 +90,7 @@ public sealed class HttpServer(IReadOnlyList<HttpRoute> routes, TimeProvider tim
         {
             response = HttpResponse.Of(503, "The request has timed out.\n");
         }
-        catch (Exception cause) when (cause is not OutOfMemoryException)
+        catch (Exception cause)
         {
             // A handler's failure costs its own request only.
             HttpLog.RequestFailed(logger, cause, request.Path);

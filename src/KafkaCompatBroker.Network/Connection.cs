@@ -159,6 +159,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
         _responses.CloseWhenDrained(reason);
     }
 
+    /// <summary>Logs an unexpected failure of work for this connection, and closes it.</summary>
+    public void Fail(Exception cause) => _reader.Fail(cause);
+
     void ITransportEvents.OnReadable() => _reader.OnReadable();
 
     void ITransportEvents.OnSent(int bytes, TransferStatus status) => _responses.OnSent(bytes, status);

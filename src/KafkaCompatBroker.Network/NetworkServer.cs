@@ -46,7 +46,7 @@ public sealed class NetworkServer : IAsyncDisposable
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
-        _timer = time.CreateTimer(static server => ((NetworkServer)server!).CheckConnections(), this, interval, interval);
+        _timer = Supervisor.Current.StartTimer(time, CheckConnections, interval, interval);
 
         MemoryBudget NewBudget() => new(options.RequestMemoryBytesMax, options.RequestReserveBytes);
     }

@@ -78,7 +78,8 @@ internal sealed class BrokerRole
         CoordinatorContext context = new(cluster, host, node.Timers, node.Time, node.Logger);
         ShareServices shares = new(context, peers, creation);
         GroupCoordinator coordinator = new(
-            cluster, (runtime, partition, request) => _ = new ShareStateInitializer(shares.States, runtime).RunAsync(partition, request));
+            cluster, (runtime, partition, request) => new ShareStateInitializer(shares.States, runtime).RunAsync(partition, request)
+                .LogFailure("initialization of share state"));
         CoordinatorRuntime<GroupShard> groups = coordinator.CreateRuntime(
             host, node.Timers, node.Time, node.Loggers.CreateLogger<GroupCoordinator>());
         new ShareHandlers(shares, groups, cluster, host).AddToBroker(brokers);
@@ -227,7 +228,7 @@ internal sealed class BrokerRole
         LogStore logs = _directories.Logs;
         foreach (LogDirectory directory in logs.Directories)
         {
-            yield return Periodic("log housekeeping", LogKeeper.IntervalMs, new LogKeeper(logs, directory, _host).Run);
+            yield return Periodic("log housekeeping", LogKeeper.IntervalMs, new LogKeeper(logs, directory, _host).Run, directory.Path);
         }
 
         TombstoneHolds holds = new(_host, _node.Config);
@@ -254,11 +255,11 @@ internal sealed class BrokerRole
         ];
     }
 
-    private NodeService Periodic(string name, long intervalMs, Action<long> run)
+    private NodeService Periodic(string name, long intervalMs, Action<long> run, string subject = "")
     {
         TimeSpan interval = Deadlines.Wait(intervalMs);
         RepeatedWork work = RepeatedWork.Every(
-            interval, () => run(_node.Time.GetUtcNow().ToUnixTimeMilliseconds()),
+            new(name, subject), interval, () => run(_node.Time.GetUtcNow().ToUnixTimeMilliseconds()),
             cause => BrokerLog.PeriodicWorkFailed(_node.Logger, cause, name), _node.Time);
         return new(name, () => work.Start(interval), work.StopAsync);
     }

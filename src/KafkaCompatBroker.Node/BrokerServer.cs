@@ -49,7 +49,8 @@ public sealed class BrokerServer : IAsyncDisposable
     private readonly MetadataPublisher _publisher;
     private readonly PublishingLane _publishing;
     private readonly NodeProtection _protection;
-    private readonly NodeServices _services = new();
+    private readonly NodeServices _services;
+    private readonly Completion _stopped = new();
     private readonly NodeObservation _observation;
     private readonly RecentWarnings _warnings;
     private HandlerTable? _handlers;
@@ -61,8 +62,10 @@ public sealed class BrokerServer : IAsyncDisposable
     private BrokerRole? _broker;
     private int _isStopped;
 
-    private BrokerServer(BrokerConfig config, ILoggerFactory loggers, TimeProvider time, Func<S3Settings, IObjectStore>? openBucket)
+    private BrokerServer(
+        BrokerConfig config, NodeServices services, ILoggerFactory loggers, TimeProvider time, Func<S3Settings, IObjectStore>? openBucket)
     {
+        _services = services;
         _config = config;
         _openBucket = openBucket;
         foreach ((string name, LogLevel level) in config.Observation.Levels) _loggerLevels.Set(name, level);
@@ -105,8 +108,10 @@ public sealed class BrokerServer : IAsyncDisposable
     /// <summary>Whether the node has been stopped or killed, or is being stopped.</summary>
     public bool IsStopped => Volatile.Read(ref _isStopped) != 0;
 
-    /// <summary>Completes with the cause when the node has a fatal error and must be stopped.</summary>
+    /// <summary>Completes with the cause when the node has a fatal error. It then stops by itself.</summary>
     public Task<Exception> Failure => _services.Failure;
+
+    public Supervisor Supervisor => _services.Supervisor;
 
     /// <summary>Starts a node. It serves requests when the task completes.</summary>
     /// <param name="loggers">The logger factory for the node.</param>
@@ -121,10 +126,18 @@ public sealed class BrokerServer : IAsyncDisposable
         Func<BrokerServer, CancellationToken, Task>? beforeServing = null, Func<S3Settings, IObjectStore>? openBucket = null,
         CancellationToken token = default)
     {
-        BrokerServer server = new(config, loggers, time ?? Workers.Time, openBucket);
+        time ??= Workers.Time;
+        RepeatedFailures failures = new(time);
+        NodeServices services = new((work, cause) =>
+        {
+            if (!failures.ShouldLog(work, cause.GetType().Name)) return;
+            SupervisorLog.WorkFailed(loggers.CreateLogger(NodeContext.LogCategory), cause, work);
+        });
+        BrokerServer server = services.Supervisor.Enter(() => new BrokerServer(config, services, loggers, time, openBucket));
         try
         {
-            await server.StartUnlessFailedAsync(beforeServing, token).WithoutHostPool();
+            await services.Supervisor.Enter(() => server.StartUnlessFailedAsync(beforeServing, token)).WithoutHostPool();
+            server.Failure.Then(server.StopAfterFailure);
             return server;
         }
         catch
@@ -146,7 +159,7 @@ public sealed class BrokerServer : IAsyncDisposable
 
     /// <summary>Sends a CreateTopics request to the active controller, on behalf of the application that runs this node.</summary>
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token) =>
-        _controller!.CreateTopicsAsync(request, token);
+        Supervisor.Enter(() => _controller!.CreateTopicsAsync(request, token));
 
     public async ValueTask DisposeAsync() => await StopAsync().WithoutHostPool();
 
@@ -375,13 +388,30 @@ public sealed class BrokerServer : IAsyncDisposable
             listener.Advertise(Endpoints[listener.Name].Port)),
     ];
 
-    private async Task StopPartsAsync(bool isClean)
+    private void StopAfterFailure()
     {
-        if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
+        if (Supervisor.Failure is { } cause) SupervisorLog.NodeFailed(_logger, cause, NodeId);
+        StopAsync().IgnoreFailure();
+    }
 
-        _observation.State = NodeState.PendingShutdown;
-        NodeLog.Stopping(_logger, NodeId);
-        await _services.Stops.StopAsync(isClean, _logger).WithoutHostPool();
-        NodeLog.Stopped(_logger, NodeId);
+    // A second call waits for the first, because the files and ports are in use until then.
+    private Task StopPartsAsync(bool isClean) =>
+        Interlocked.Exchange(ref _isStopped, 1) == 0 ? Supervisor.Enter(() => StopOnceAsync(isClean)) : _stopped.Task;
+
+    private async Task StopOnceAsync(bool isClean)
+    {
+        try
+        {
+            Supervisor.BeginStop();
+            _observation.State = NodeState.PendingShutdown;
+            NodeLog.Stopping(_logger, NodeId);
+            await _services.Stops.StopAsync(isClean, _logger).WithoutHostPool();
+            NodeLog.Stopped(_logger, NodeId);
+        }
+        finally
+        {
+            Supervisor.EndStop();
+            _stopped.SetResult();
+        }
     }
 }

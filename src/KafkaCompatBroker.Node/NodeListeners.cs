@@ -65,7 +65,7 @@ internal sealed class NodeListeners(
     /// </summary>
     public void StartWithAcls(MetadataPublisher publisher, Uuid incarnationId)
     {
-        if (config.Listeners.Any(WaitsForAcls)) _ = StartAsync();
+        if (config.Listeners.Any(WaitsForAcls)) StartAsync().StopNodeOnFailure();
 
         async Task StartAsync()
         {

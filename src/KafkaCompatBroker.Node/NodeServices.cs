@@ -1,5 +1,8 @@
 using KafkaCompatBroker.Http;
 using KafkaCompatBroker.Metrics;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node;
@@ -13,8 +16,17 @@ internal sealed class NodeServices
     private readonly List<(StartPhase Phase, NodeService Service)> _services = [];
     private readonly Completion<Exception> _failure = new();
 
+    /// <param name="log">Logs an unexpected failure of the named work, which the node survives.</param>
+    public NodeServices(Action<string, Exception> log)
+    {
+        Supervisor = new(cause => _failure.TrySetResult(cause), log);
+        Stops = new(Supervisor);
+    }
+
+    public Supervisor Supervisor { get; }
+
     /// <summary>Stops the services that have started, and the resources that they use.</summary>
-    public StopOrder Stops { get; } = new();
+    public StopOrder Stops { get; }
 
     public IEnumerable<IMetricsSource> Metrics => _services.SelectMany(static entry => entry.Service.Metrics);
 
@@ -35,5 +47,15 @@ internal sealed class NodeServices
         }
     }
 
-    public void Fail(Exception cause) => _failure.TrySetResult(cause);
+    /// <summary>
+    /// Stops the node. If a disk or the stored metadata is the cause, its memory is intact, so it hands its leaderships over and closes
+    /// the healthy logs. After any other cause it stops as if it had been killed.
+    /// </summary>
+    public void Fail(Exception cause)
+    {
+        bool isForeseen = cause is IOException or UnauthorizedAccessException or TimeoutException or QuorumException or FormatException
+            or WireFormatException or RecordFormatException;
+        if (isForeseen) _failure.TrySetResult(cause);
+        else Supervisor.Fail(cause);
+    }
 }

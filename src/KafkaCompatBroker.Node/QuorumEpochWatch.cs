@@ -19,7 +19,8 @@ internal sealed class QuorumEpochWatch(NodeContext node, MetadataLog log, Quorum
 
     private readonly CancellationTokenSource _stopping = new();
 
-    public NodeService CreateService() => NodeService.Of("watch over the quorum's epoch", () => _ = RunAsync(_stopping.Token), Dispose);
+    public NodeService CreateService() =>
+        NodeService.Of("watch over the quorum's epoch", () => RunAsync(_stopping.Token).StopNodeOnFailure(), Dispose);
 
     public void Dispose()
     {

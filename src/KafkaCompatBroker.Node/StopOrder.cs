@@ -7,8 +7,11 @@ namespace KafkaCompatBroker.Node;
 /// <summary>
 /// Stops the parts of a node in the reverse order of their start. Each receives a flag that says whether the shutdown is clean.
 /// </summary>
-internal sealed class StopOrder
+internal sealed class StopOrder(Supervisor supervisor)
 {
+    // A part of a failed node may wait for work that will never end. The logs write nothing any more, so they can be closed under it.
+    private static readonly TimeSpan TimeoutAfterFailure = TimeSpan.FromSeconds(5);
+
     private readonly Stack<(string Part, Func<bool, Task> Stop)> _stops = new();
 
     public void Add(string part, Action<bool> stop) => Add(part, isClean =>
@@ -24,8 +27,12 @@ internal sealed class StopOrder
         while (_stops.TryPop(out (string Part, Func<bool, Task> Stop) stop))
         {
             // A part that fails to stop must not keep the others from closing their files.
-            Task stopping = RunAsync(stop.Stop, isClean);
-            await stopping.SuppressThrowing();
+            Task stopping = RunAsync(stop.Stop, isClean && supervisor.Failure is null).Observed();
+            do
+            {
+                await stopping.WaitAsync(TimeoutAfterFailure, Workers.Time).SuppressThrowing();
+            }
+            while (!stopping.IsCompleted && supervisor.Failure is null);
 
             // The part may have ended on a thread that a later part waits for, such as one of a log directory.
             if (!Workers.IsCurrent) await Workers.Switch();

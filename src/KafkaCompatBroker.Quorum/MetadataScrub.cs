@@ -3,6 +3,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Metadata;
 using KafkaCompatBroker.Storage.Policies;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Quorum;
@@ -37,6 +38,7 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
         _startedMs = nowMs;
         LogPosition newest = files.Snapshots.Ids.LastOrDefault();
         _pass = Task.Factory.StartNew(Scan, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _pass.StopNodeOnFailure();
 
         void Scan()
         {
@@ -63,7 +65,7 @@ internal sealed class MetadataScrub(ScrubOptions? options, MetadataLogFiles file
         {
             return MetadataLogScan.Scrub(files.Store, files.Log.DirectoryPath, pace, time, token);
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or OperationCanceledException)
+        catch (Exception failure)
         {
             if (!token.IsCancellationRequested) QuorumLog.ScrubFailed(logger, failure);
             return null;

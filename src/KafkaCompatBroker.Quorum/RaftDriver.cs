@@ -72,7 +72,7 @@ internal sealed class RaftDriver
         Measures = new QuorumMeasures(options.Raft.Local);
         _keeper = new SnapshotKeeper(options, files.Snapshots, files.Log, logger);
         _scrub = new MetadataScrub(options.Scrub, files, time, logger);
-        _thread = new Thread(Run) { Name = "raft-driver", IsBackground = true };
+        _thread = Supervisor.Current.NewThread("raft-driver", Run);
     }
 
     /// <summary>The connections to the other nodes; null if there are none.</summary>
@@ -192,13 +192,12 @@ internal sealed class RaftDriver
             _feed.FailProposed(new NotLeaderException("The node is stopping."));
             FailPendingRequests();
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or QuorumException or FormatException
-            or WireFormatException or RecordFormatException)
+        catch (Exception failure)
         {
-            // Partly completed work must not be acknowledged: the node restarts from its disk. A broken invariant ends the process.
-            QuorumLog.MetadataLogFailed(_logger, failure);
+            // Partly completed work must not be acknowledged: the node restarts from its disk.
             _isStopping = true;
             _failed(failure);
+            QuorumLog.MetadataLogFailed(_logger, failure);
             _feed.FailProposed(new NotLeaderException("The metadata log failed.", failure));
             FailPendingRequests();
             _started.TrySetException(failure);
@@ -256,7 +255,7 @@ internal sealed class RaftDriver
         {
             StartOverLater(full);
         }
-        if (_node is not null) Maintain(_node);
+        if (_node is not null && Supervisor.Current.Failure is null) Maintain(_node);
     }
 
     private void StartNode()
@@ -527,7 +526,7 @@ internal sealed class RaftDriver
     private void StartProbe(long nowMs)
     {
         _diskWaits.ProbeBegan(nowMs);
-        Thread thread = new(Probe) { Name = "raft-disk-probe", IsBackground = true };
+        Thread thread = Supervisor.Current.NewThread("raft-disk-probe", Probe);
         if (thread.TryStartDetached()) _probe = thread;
         else _diskWaits.ProbeEnded(nowMs);
 

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -52,7 +53,7 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
             _connections[address] = connection = Endpoints.Connect(request.Destination, address, $"raft-client-{nodeId}", "raft-client");
             connection.Traffic = Traffic;
         }
-        _ = SendAsync(connection, request, response);
+        SendAsync(connection, request, response).StopNodeOnFailure();
     }
 
     public void Dispose()
@@ -94,8 +95,10 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         {
             received = await CallAsync(connection, request).WithoutHostPool();
         }
-        catch (Exception cause) when (cause is IOException or TimeoutException or WireFormatException)
+        catch (Exception cause)
         {
+            if (!RequestFailures.IsNoResponse(cause)) Supervisor.Current.Log("request to the quorum", cause);
+
             // The core retries after its backoff. Close the connection, because a response to another request may still be in flight on it.
             connection.Dispose();
         }

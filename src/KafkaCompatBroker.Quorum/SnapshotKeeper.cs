@@ -13,6 +13,7 @@ namespace KafkaCompatBroker.Quorum;
 /// </summary>
 internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore snapshots, RaftLogAdapter log, ILogger logger)
 {
+    private readonly RetriedWork _retries = new("metadata snapshot");
     private (LogPosition? Id, long? TimestampMs) _oldest;
     private Task _writing = Task.CompletedTask;
     private long _lastMs = long.MinValue;
@@ -66,13 +67,16 @@ internal sealed class SnapshotKeeper(MetadataLogOptions options, SnapshotStore s
             try
             {
                 snapshots.Write(id, timestampMs, kraftVersion, voters, records);
+                _retries.Reset();
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            catch (Exception e)
             {
+                if (e is not (IOException or UnauthorizedAccessException)) _retries.Failed(e);
                 failure = e;
             }
             done(id, failure);
         });
+        _writing.StopNodeOnFailure();
     }
 
     /// <summary>Handles the outcome of writing a snapshot.</summary>

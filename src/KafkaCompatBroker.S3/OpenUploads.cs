@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Amazon.S3.Model;
 using KafkaCompatBroker.ObjectStorage.Objects;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.S3;
 
@@ -20,7 +21,7 @@ internal sealed class OpenUploads(S3Calls calls, string bucket)
 
     public void RetryAborts()
     {
-        if (!_failed.IsEmpty) _ = AbortFailedAsync();
+        if (!_failed.IsEmpty) AbortFailedAsync().LogFailure("abort of uploads");
     }
 
     /// <summary>Aborts the uploads of a key that the store lists. False if it does not list them.</summary>

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -16,6 +17,10 @@ namespace KafkaCompatBroker.Storage;
 /// <summary>What the logs of one log directory share.</summary>
 public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger? logger = null, long? reserveBytes = null)
 {
+    private readonly Supervisor _supervisor = Supervisor.Current;
+
+    // Created in advance, because the heap may be full when it is needed.
+    private readonly StorageException _halted = new(store.Root, "write", new IOException("The node has failed unexpectedly."));
     private StorageException? _failure;
     private GroupCommit? _logStartWrites;
     private int _logCount;
@@ -53,8 +58,10 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// <summary>Whether the logs are about to be closed, which flushes all of them together.</summary>
     internal bool IsClosing { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>What fenced the directory; null while it is healthy.</summary>
-    public StorageException? Failure => Volatile.Read(ref _failure);
+    /// <summary>What fenced the directory; null while it is healthy. All directories of a node that has failed are fenced.</summary>
+    public StorageException? Failure => Volatile.Read(ref _failure) ?? (_supervisor.Failure is null ? null : _halted);
+
+    internal FailingWork Failing => _supervisor.Failing;
 
     /// <summary>How many logs of partitions are open; that of the metadata is not counted.</summary>
     public int LogCount => Volatile.Read(ref _logCount);
@@ -123,6 +130,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         try
         {
             work(subject);
+            Failing.Forget(operation, log);
             return null;
         }
         catch (OperationCanceledException)
@@ -142,6 +150,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
             else if (cause is not ObjectDisposedException)
             {
                 StorageLog.WorkFailed(Logger, cause, operation, log);
+                Failing.Note(operation, log, cause);
             }
 
             return cause;
@@ -155,6 +164,7 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
     /// <exception cref="StorageException">The directory is fenced now.</exception>
     internal void CompleteOrFence(string operation, Action change)
     {
+        ThrowIfHalted();
         try
         {
             change();
@@ -163,18 +173,35 @@ public sealed class LogEnvironment(IFileStore store, IStorageLane lane, ILogger?
         {
             throw Fence(operation, cause);
         }
-        catch (OutOfMemoryException cause)
+        catch (Exception cause) when (cause is not (ObjectDisposedException or AbandonedWorkException))
         {
-            // The cleaner repeats a round that lacked memory, which it must not do after half a swap.
-            throw new InvalidOperationException($"The operation '{operation}' was left half done.", cause);
+            Interrupted(cause);
+            throw;
         }
+    }
+
+    /// <summary>
+    /// Called, under the locks of a change to a log, when an exception has interrupted it. Errors of files have their own handling. After
+    /// any other, memory and files may disagree: nothing more is acknowledged or checkpointed, and the node stops. It allocates nothing.
+    /// </summary>
+    internal void Interrupted(Exception cause)
+    {
+        if (FileErrors.IsFileFailure(cause)) return;
+        Interlocked.CompareExchange(ref _failure, _halted, null);
+        _supervisor.Fail(cause);
+    }
+
+    /// <summary>Refuses a change once memory cannot be trusted. A directory with a failed disk may still be truncated.</summary>
+    internal void ThrowIfHalted()
+    {
+        if (Failure == _halted) throw _halted;
     }
 
     /// <summary>Fences the directory: nothing on it is acknowledged any more.</summary>
     public StorageException Fence(string operation, Exception cause)
     {
         var failure = cause as StorageException ?? new StorageException(Store.Root, operation, cause);
-        if (Interlocked.CompareExchange(ref _failure, failure, null) is null)
+        if (Failure is null && Interlocked.CompareExchange(ref _failure, failure, null) is null)
         {
             StorageLog.DirectoryFailed(Logger, Store.Root, failure.Message);
             Failed?.Invoke(failure);

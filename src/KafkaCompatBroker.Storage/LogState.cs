@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Flushing;
 using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage;
 
@@ -222,6 +223,7 @@ internal sealed class LogState
         lock (Lock)
         {
             ObjectDisposedException.ThrowIf(IsClosed, this);
+            Environment.ThrowIfHalted();
             try
             {
                 change();
@@ -230,6 +232,11 @@ internal sealed class LogState
             catch (Exception cause) when (FileErrors.IsFileFailure(cause) && cause is not DiskFullException)
             {
                 throw Environment.Fence(operation, cause);
+            }
+            catch (Exception cause)
+            {
+                Environment.Interrupted(cause);
+                throw;
             }
         }
     });
@@ -246,6 +253,7 @@ internal sealed class LogState
         if (!IsClosed)
         {
             Environment.LogClosed(TopicPartition);
+            Environment.Failing.Forget(work: null, Directory);
         }
 
         IsClosed = true;
@@ -310,7 +318,7 @@ internal sealed class LogState
     /// <summary>Has a log start offset that has moved written to its checkpoint. Does not block.</summary>
     public void RecordStartSoon()
     {
-        if (IsReplica && RecordedStartOffset < LogStartOffset) _ = Environment.WriteLogStartsSoon();
+        if (IsReplica && RecordedStartOffset < LogStartOffset) Environment.WriteLogStartsSoon().IgnoreFailure();
     }
 
     // An append publishes its batch before its epoch, and moves the end of the log after both.

@@ -204,7 +204,7 @@ public sealed class LogStore : IDisposable
     {
         foreach (LogDirectory directory in Directories)
         {
-            if (!directory.LogStartOffsets.WasOwn) _ = directory.Environment.WriteLogStartsSoon();
+            if (!directory.LogStartOffsets.WasOwn) directory.Environment.WriteLogStartsSoon().IgnoreFailure();
         }
     }
 
@@ -260,7 +260,7 @@ public sealed class LogStore : IDisposable
             _logs[topicPartition] = log;
 
             // No checkpoint has the start of a log that was taken back.
-            if (log.LogStartOffset > 0) _ = log.Environment.WriteLogStartsSoon();
+            if (log.LogStartOffset > 0) log.Environment.WriteLogStartsSoon().IgnoreFailure();
             return log;
         }
     }

@@ -14,6 +14,7 @@ using KafkaCompatBroker.Storage.Reading;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Remote;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage;
 
@@ -167,6 +168,7 @@ public sealed class PartitionLog : IDisposable
     public AppendOutcome Append(ReadOnlyMemory<byte> records, in AppendContext context)
     {
         LogConfig config = Config;
+        FaultPoints.Pass("validation of a batch");
         if (!RecordAdmission.TryAdmit(
             records, _log.Rules, config.SegmentBytes, context, out BatchValidation admitted, out AppendOutcome refused))
         {

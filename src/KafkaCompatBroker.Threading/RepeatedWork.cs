@@ -2,7 +2,7 @@ namespace KafkaCompatBroker.Threading;
 
 /// <summary>Repeats asynchronous work for as long as it is needed. Rounds never overlap, and otherwise there is no timer.</summary>
 /// <param name="isNeeded">Asked before each round, under a lock. Call <see cref="Start"/> after it has become true.</param>
-/// <param name="roundAsync">Does one round and returns the pause before the next. Without <see cref="Failed"/>, it must not throw.</param>
+/// <param name="roundAsync">Does one round and returns the pause before the next. See <see cref="Failed"/> if it throws.</param>
 public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Task<TimeSpan>> roundAsync, TimeProvider time)
 {
     // A timer does not take much longer times.
@@ -20,27 +20,29 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
     /// <summary>Starts work in place of a worker. A simulation, which has one thread, makes it a later event.</summary>
     public Func<Func<Task>, Task>? Run { get; init; }
 
-    /// <summary>Takes the exception of a round, and returns the pause before the next.</summary>
+    /// <summary>Takes the exception of a round, and returns the pause before the next. Without it, the node stops.</summary>
     public Func<Exception, TimeSpan>? Failed { get; init; }
+
+    /// <summary>Is reset when a round succeeds or none is needed.</summary>
+    public RetriedWork? Retries { get; init; }
 
     /// <summary>Work that is always needed and may block. A failure is reported, and repeated failures back off.</summary>
     public static RepeatedWork Every(
-        TimeSpan interval, Action round, Action<Exception> report, TimeProvider time, Func<Func<Task>, Task>? run = null)
+        RetriedWork retries, TimeSpan interval, Action round, Action<Exception> report, TimeProvider time,
+        Func<Func<Task>, Task>? run = null)
     {
-        RetryPause backoff = new(TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
-        return new(static () => true, RoundAsync, time) { Failed = BackOff, Run = run };
+        return new(static () => true, RoundAsync, time) { Failed = BackOff, Retries = retries, Run = run };
 
         Task<TimeSpan> RoundAsync(CancellationToken _)
         {
             round();
-            backoff.Reset();
             return Task.FromResult(interval);
         }
 
         TimeSpan BackOff(Exception cause)
         {
             report(cause);
-            return TimeSpan.FromTicks(Math.Max(interval.Ticks, backoff.Next().Ticks));
+            return retries.Failed(cause, interval);
         }
     }
 
@@ -49,7 +51,9 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
     {
         lock (_lock)
         {
-            if (!_isStopped) _running ??= RunApart(() => RepeatAsync(firstPause, _stopping.Token));
+            if (_isStopped || _running is not null) return;
+            _running = RunApart(() => RepeatAsync(firstPause, _stopping.Token));
+            _running.StopNodeOnFailure();
         }
     }
 
@@ -79,6 +83,9 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
         await running.SuppressThrowing();
     }
 
+    /// <summary>As <see cref="StopAsync"/>, without waiting for the current round.</summary>
+    public void Stop() => StopAsync().IgnoreFailure();
+
     private Task RunApart(Func<Task> work) => Run?.Invoke(work) ?? Workers.Run(work);
 
     private async Task RepeatAsync(TimeSpan pause, CancellationToken token)
@@ -89,7 +96,9 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
             if (!BeginRound()) return;
             try
             {
+                FaultPoints.Pass(Failed is null ? "round" : "round of retried work");
                 pause = await roundAsync(token).WithoutHostPool();
+                Retries?.Reset();
             }
             catch (Exception cause) when (Failed is not null)
             {
@@ -113,6 +122,7 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
         {
             (_isHurried, _pauseEnd) = (false, new());
             if (!_isStopped && isNeeded()) return true;
+            Retries?.Reset();
             _running = null;
             return false;
         }

@@ -60,7 +60,7 @@ internal sealed class SocketWatcher
         Socket wakeup = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
         wakeup.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         wakeup.Connect(wakeup.LocalEndPoint!);
-        new Thread(() => Work(wakeup)) { IsBackground = true, Name = "kafka-sockets" }.StartDetached();
+        Workers.StartShared("kafka-sockets", () => Work(wakeup));
         return wakeup;
     }
 

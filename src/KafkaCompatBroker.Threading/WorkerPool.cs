@@ -15,7 +15,7 @@ internal sealed class WorkerPool : TaskScheduler
     private const string ThreadName = "kafka-worker";
 
     private readonly Lock _gate = new();
-    private readonly Queue<Action> _queue = new();
+    private readonly Queue<(Action Run, Supervisor Supervisor)> _queue = new();
 
     // The thread that became idle last is woken first, so that the others can end.
     private readonly List<ManualResetEventSlim> _idle = [];
@@ -31,7 +31,7 @@ internal sealed class WorkerPool : TaskScheduler
     {
         lock (_gate)
         {
-            _queue.Enqueue(work);
+            _queue.Enqueue((work, Supervisor.Current));
             WakeOne();
         }
     }
@@ -69,27 +69,41 @@ internal sealed class WorkerPool : TaskScheduler
         }
         else if (_threads < ThreadsMax)
         {
-            Start(new Thread(Work) { IsBackground = true, Name = ThreadName });
-            _threads++;
-            _isWaking = true;
+            try
+            {
+                Workers.StartShared(ThreadName, Work);
+                _threads++;
+                _isWaking = true;
+            }
+            catch (Exception cause) when (cause is OutOfMemoryException or ThreadStartException && _threads > 0)
+            {
+                // Another thread will get to the work.
+            }
         }
     }
 
     private void Work()
     {
         using ManualResetEventSlim woken = new(initialState: false, spinCount: 0);
-        do
+        try
         {
-            bool isWoken = true;
-            while (RunNext(woken, isWoken)) isWoken = false;
+            do
+            {
+                bool isWoken = true;
+                while (RunNext(woken, isWoken)) isWoken = false;
+            }
+            while (WaitForWork(woken));
         }
-        while (WaitForWork(woken));
+        finally
+        {
+            lock (_gate) _idle.Remove(woken);
+        }
     }
 
     /// <summary>Returns false if the queue is empty. The thread then counts as idle.</summary>
     private bool RunNext(ManualResetEventSlim woken, bool isWoken)
     {
-        Action? work;
+        (Action Run, Supervisor Supervisor) work;
         lock (_gate)
         {
             if (isWoken) _isWaking = false;
@@ -103,7 +117,7 @@ internal sealed class WorkerPool : TaskScheduler
             WakeOne();
         }
 
-        work();
+        work.Supervisor.Run(work.Run);
         ExecutionContext.Restore(Context);
         return true;
     }

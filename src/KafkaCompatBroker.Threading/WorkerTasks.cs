@@ -21,9 +21,13 @@ public static class WorkerTasks
         return relay.Task.Observed();
     }
 
-    /// <summary>Runs work on a worker when the task has ended, in whatever way.</summary>
+    /// <summary>Runs work on a worker when the task has ended, in whatever way. If the work throws, the node stops.</summary>
     public static void Then(this Task task, Action work) => _ = task.ContinueWith(
-        static (_, work) => ((Action)work!)(), work, CancellationToken.None, TaskContinuationOptions.HideScheduler, Workers.Scheduler);
+        RunSupervised, work, CancellationToken.None, TaskContinuationOptions.HideScheduler, Workers.Scheduler);
+
+    /// <summary>As <see cref="Then"/>, but on the thread that ends the task.</summary>
+    public static void ThenInline(this Task task, Action work) => _ = task.ContinueWith(
+        RunSupervised, work, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     /// <summary>
     /// For a task whose caller may stop waiting for it. If it then fails, .NET does not raise the process's UnobservedTaskException.
@@ -47,6 +51,8 @@ public static class WorkerTasks
     /// <summary>Returns false after the timeout.</summary>
     public static Task<bool> EnterAsync(this SemaphoreSlim semaphore, TimeSpan timeout, CancellationToken token) =>
         Workers.UsesRuntimePool ? semaphore.WaitAsync(timeout, token) : EnterOnWorkerAsync(semaphore, timeout, token);
+
+    private static void RunSupervised(Task ended, object? work) => Supervisor.Current.Run((Action)work!);
 
     private static async Task<bool> EnterOnWorkerAsync(SemaphoreSlim semaphore, TimeSpan timeout, CancellationToken token)
     {

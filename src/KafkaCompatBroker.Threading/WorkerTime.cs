@@ -31,7 +31,7 @@ internal sealed class WorkerTime : TimeProvider
             timer.DueMs = NowMs + (long)Math.Ceiling(dueTime.TotalMilliseconds) + 1;
             timer.PeriodMs = (long)period.TotalMilliseconds;
             _timers.Add(timer);
-            if (!_hasThread) new Thread(Work) { IsBackground = true, Name = "kafka-timers" }.StartDetached();
+            if (!_hasThread) Workers.StartShared("kafka-timers", Work);
             else if (timer.DueMs < _wakesAtMs) Monitor.Pulse(_timers);
             _hasThread = true;
             return true;
@@ -59,8 +59,8 @@ internal sealed class WorkerTime : TimeProvider
         while (_timers.Min is { } timer)
         {
             if (timer.DueMs > nowMs) return timer.DueMs;
-            _timers.Remove(timer);
             Workers.Queue(timer);
+            _timers.Remove(timer);
             if (timer.PeriodMs <= 0) continue;
             timer.DueMs = nowMs + timer.PeriodMs;
             _timers.Add(timer);

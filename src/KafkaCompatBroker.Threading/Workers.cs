@@ -22,7 +22,10 @@ public static class Workers
     /// <summary>Whether the calling thread is a worker.</summary>
     public static bool IsCurrent => Pool is null ? Thread.CurrentThread.IsThreadPoolThread : WorkerPool.IsCurrent;
 
-    /// <summary>Queues work without the caller's execution context. The work must not throw.</summary>
+    /// <inheritdoc cref="WorkerPool.Context"/>
+    internal static ExecutionContext? HostContext => Pool?.Context;
+
+    /// <summary>Queues work without the caller's execution context. If it throws, the node stops.</summary>
     public static void Queue(IThreadPoolWorkItem work)
     {
         if (Pool is null) ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
@@ -112,6 +115,27 @@ public static class Workers
         catch (Exception cause) when (cause is OutOfMemoryException or ThreadStartException)
         {
             return false;
+        }
+    }
+
+    /// <summary>Starts a thread that all nodes of a process share. Its work must be able to begin again at any allocation.</summary>
+    internal static void StartShared(string name, Action work) =>
+        Supervisor.None.NewThread(name, () => RetryWithoutMemory(static work => work(), work)).StartDetached();
+
+    /// <summary>The heap of a host may be full for reasons of its own, which must not end it. The executable exits instead.</summary>
+    internal static void RetryWithoutMemory<T>(Action<T> work, T argument)
+    {
+        while (true)
+        {
+            try
+            {
+                work(argument);
+                return;
+            }
+            catch (OutOfMemoryException) when (Pool is not null)
+            {
+                Thread.Sleep(100);
+            }
         }
     }
 }

@@ -46,7 +46,8 @@ public sealed class TieredStorage : IAsyncDisposable
         _unownedSearch = new(context, "search for objects of unknown topics", all, _unowned.RunAsync);
         TimeSpan tick = TimeSpan.FromMilliseconds(Math.Min(context.Options.IntervalMs, TickMsMax));
         _rounds = RepeatedWork.Every(
-            tick, Tick, cause => TieringLog.Unexpected(context.Logger, cause, "start tasks", all), context.Time, context.Run);
+            new("tiered storage"), tick, Tick, cause => TieringLog.Unexpected(context.Logger, cause, "start tasks", all), context.Time,
+            context.Run);
     }
 
     public RemoteReads Reads { get; }
@@ -123,7 +124,7 @@ public sealed class TieredStorage : IAsyncDisposable
         IHostedReplica[] replicas = [.. _context.Host.TieredReplicas];
         foreach (IHostedReplica gone in _partitions.Keys.Except(replicas).OrderBy(static replica => replica.Log.TopicPartition.Partition))
         {
-            if (_partitions.TryRemove(gone, out TieredPartition? partition)) _ = partition.StopAsync();
+            if (_partitions.TryRemove(gone, out TieredPartition? partition)) partition.StopAsync().IgnoreFailure();
         }
 
         _inOrder = replicas.ToArray(replica => _partitions.GetOrAdd(replica, added => new TieredPartition(_services, added)));

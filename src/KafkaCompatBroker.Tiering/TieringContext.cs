@@ -32,6 +32,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     internal void Failed(string work, TopicPartition partition, Exception cause)
     {
         if (cause is OperationCanceledException or MetadataUnavailableException { IsBrief: true }) return;
+        if (!IsExpected(cause)) Supervisor.Current.Failing.Note(work, $"{partition}", cause);
         if (!Failures.ShouldLog(work, $"{cause.GetType()} {(cause as ObjectStoreException)?.Error}", partition)) return;
         if (IsExpected(cause)) TieringLog.Failed(Logger, work, partition, cause.Message);
         else TieringLog.Unexpected(Logger, cause, work, partition);
@@ -39,6 +40,7 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
 
     internal void Succeeded(string work, TopicPartition partition)
     {
+        Supervisor.Current.Failing.Forget(work, $"{partition}");
         if (Failures.Forget(partition, work)) TieringLog.Recovered(Logger, work);
     }
 
@@ -64,7 +66,8 @@ public sealed record TieringContext(ITieringHost Host, IRemoteSegmentStore Store
     {
         if (delayMs <= 0) return;
         TaskCompletionSource elapsed = new();
-        using ITimer timer = Time.CreateTimer(_ => elapsed.SetResult(), null, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
+        using ITimer timer =
+            Supervisor.Current.StartTimer(Time, elapsed.SetResult, TimeSpan.FromMilliseconds(delayMs), Timeout.InfiniteTimeSpan);
         await elapsed.Task.WaitAsync(cancellation).WithoutHostPool();
     }
 }

@@ -185,7 +185,7 @@ internal sealed class ConsoleRoutes(IConsoleNode node, IOwnRegistry? ownRegistry
         }
 
         // Nearly every page needs the overview next, so it is made while the browser loads the page.
-        _ = session.Cache.GetOverviewAsync();
+        session.Cache.GetOverviewAsync().IgnoreFailure();
         return response;
     }
 

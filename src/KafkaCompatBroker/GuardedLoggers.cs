@@ -15,7 +15,7 @@ internal sealed class GuardedLoggers(ILoggerFactory loggers) : ILoggerFactory
         {
             return new GuardedLogger(loggers.CreateLogger(categoryName));
         }
-        catch (Exception cause) when (cause is not OutOfMemoryException)
+        catch (Exception)
         {
             return NullLogger.Instance;
         }
@@ -39,7 +39,7 @@ internal sealed class GuardedLoggers(ILoggerFactory loggers) : ILoggerFactory
             {
                 return logger.IsEnabled(logLevel);
             }
-            catch (Exception cause) when (cause is not OutOfMemoryException)
+            catch (Exception)
             {
                 return false;
             }
@@ -52,7 +52,7 @@ internal sealed class GuardedLoggers(ILoggerFactory loggers) : ILoggerFactory
             {
                 logger.Log(logLevel, eventId, state, exception, formatter);
             }
-            catch (Exception cause) when (cause is not OutOfMemoryException)
+            catch (Exception)
             {
                 // There is no other place to report it.
             }

@@ -44,7 +44,7 @@ public sealed class KafkaBroker : EmbeddedKafka, IAsyncDisposable, IDisposable
     /// <summary>The directory with the broker's data.</summary>
     public string DataDirectory => _node.Directory;
 
-    /// <summary>Completes with the cause when the broker has a fatal error, for example a failed disk.</summary>
+    /// <summary>Completes with the cause when the broker has a fatal error, for example a failed disk. It then stops by itself.</summary>
     public Task<Exception> Failure => Server.Failure;
 
     /// <summary>Whether the broker is running: it has started, and has not stopped, been killed or failed.</summary>

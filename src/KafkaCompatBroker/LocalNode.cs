@@ -17,7 +17,6 @@ internal sealed class LocalNode : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private readonly bool _isTemporary;
     private readonly PortReservation _reservation = new();
-    private readonly List<Task> _stops = [];
 
     // The disposal cancels a start, and waits for it.
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -166,18 +165,7 @@ internal sealed class LocalNode : IAsyncDisposable
         }
     }
 
-    // A second call waits for the first: the files and ports are in use until then.
-    private Task StopServerAsync(bool isClean)
-    {
-        if (Server is not { } server) return Task.CompletedTask;
-        Task stopping = isClean ? server.StopAsync() : server.KillAsync();
-        lock (_stops)
-        {
-            _stops.RemoveAll(static stop => stop.IsCompleted);
-            _stops.Add(stopping);
-            return Task.WhenAll(_stops);
-        }
-    }
+    private Task StopServerAsync(bool isClean) => (isClean ? Server?.StopAsync() : Server?.KillAsync()) ?? Task.CompletedTask;
 
     private void ReservePorts()
     {

@@ -45,7 +45,8 @@ public sealed class RepeatedWorkTests
     {
         List<Exception> reported = [];
         RepeatedWork work = RepeatedWork.Every(
-            TimeSpan.FromMilliseconds(1), () => Assert.NotEqual(1, Interlocked.Increment(ref _rounds)), reported.Add, TimeProvider.System);
+            new("test"), TimeSpan.FromMilliseconds(1), () => Assert.NotEqual(1, Interlocked.Increment(ref _rounds)), reported.Add,
+            TimeProvider.System);
         work.Start();
         await UntilAsync(() => Volatile.Read(ref _rounds) > 1);
         await work.StopAsync();

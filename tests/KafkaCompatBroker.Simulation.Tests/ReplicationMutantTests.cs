@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Simulation.Replication;
+using KafkaCompatBroker.Threading;
 using Xunit.Abstractions;
 
 namespace KafkaCompatBroker.Simulation.Tests;
@@ -96,8 +97,8 @@ public sealed class ReplicationMutantTests(ITestOutputHelper output)
             new("overlooks_a_replaced_metadata_log", "Metadata/MetadataRunFile.cs", "Differs(_logBirth, _logPath)", "false"),
             new("keeps_refusing_when_there_is_room", "Disks/DiskReserve.cs", "freeBytes >= _resumeAtFreeBytes", "false"),
             new("syncs_under_the_lock_of_the_files", "Flushing/LogFilesLock.cs", "sync();", "lock (_lock) sync();"),
-            new("syncs_on_the_housekeeping_thread", "Directories/Housekeeping.cs", "_ = directory.Environment.WriteLogStartsSoon();",
-                "WriteLogStarts(directory);"),
+            new("syncs_on_the_housekeeping_thread", "Directories/Housekeeping.cs",
+                "directory.Environment.WriteLogStartsSoon().IgnoreFailure();", "WriteLogStarts(directory);"),
             new("takes_a_full_disk_for_a_broken_one", "Flushing/LogFlusher.cs", " && cause is not DiskFullException", ""),
         ]),
         .. Mutant.In("Broker",

@@ -7,6 +7,7 @@ public sealed class ReferenceGraphTests
     /// <summary>The projects that each project may reference. References go one way, and siblings never reference each other.</summary>
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
+        ["Analyzers"] = [],
         ["Protocol.Generator"] = [],
         ["Protocol"] = ["Protocol.Generator"],
         ["Threading"] = [],
@@ -106,7 +107,8 @@ public sealed class ReferenceGraphTests
     [Fact]
     public void The_package_names_every_package_that_its_assemblies_need()
     {
-        IEnumerable<string> inside = Allowed.Keys.Except(["Protocol.Generator", "Host", "Tools", "S3", "Aspire", "KafkaCompatBroker"]);
+        IEnumerable<string> inside =
+            Allowed.Keys.Except(["Analyzers", "Protocol.Generator", "Host", "Tools", "S3", "Aspire", "KafkaCompatBroker"]);
 
         Assert.Empty(
             inside.SelectMany(project => Items(project, "PackageReference")).Except(Items("KafkaCompatBroker", "PackageReference")));

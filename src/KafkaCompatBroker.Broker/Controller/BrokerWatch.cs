@@ -35,7 +35,7 @@ public sealed class BrokerWatch(
         _isWatching = true;
         publisher.Subscribe(
             image => WatchVoters(image, image.Brokers.Keys), (_, after, changes) => WatchVoters(after, changes.ChangedBrokers));
-        _ = FollowLeadershipAsync();
+        FollowLeadershipAsync().StopNodeOnFailure();
     }
 
     public void Stop() => _isWatching = false;
@@ -55,7 +55,7 @@ public sealed class BrokerWatch(
             watched.Closed = closed;
         }
 
-        closed.Register(() => _ = SuspectAsync(watched));
+        closed.Register(() => SuspectAsync(watched).LogFailure("early fencing"));
     }
 
     // Watches voters without waiting for a heartbeat: a broker that dies with the active controller never sends one to the next.
@@ -124,7 +124,7 @@ public sealed class BrokerWatch(
             Task change = endpoints.LeaderChange;
             Watched[] suspects;
             lock (_lock) suspects = endpoints.LeaderId == nodeId ? [.. _watched.Values] : [];
-            foreach (Watched watched in suspects) _ = SuspectAsync(watched);
+            foreach (Watched watched in suspects) SuspectAsync(watched).LogFailure("early fencing");
             await change.WithoutHostPool();
         }
     }

@@ -17,7 +17,7 @@ internal sealed class ControllerActivation(
     public void LeadershipChanged(Leadership leadership)
     {
         controller?.Deactivate();
-        if (controller is not null && leadership.LeaderId == nodeId) _ = ActivateAsync(controller, leadership.Epoch);
+        if (controller is not null && leadership.LeaderId == nodeId) ActivateAsync(controller, leadership.Epoch).StopNodeOnFailure();
 
         // This comes last, so that the calls it wakes queue behind the activation and are not rejected.
         endpoints.LeaderIs(leadership.LeaderId);

@@ -26,7 +26,7 @@ internal sealed class ControllerRegistration(IActiveController controller, Clust
     /// <param name="incarnationId">A random id of this process start.</param>
     /// <param name="endpoints">Advertised listeners.</param>
     public void Start(Uuid incarnationId, IReadOnlyList<NodeEndpoint> endpoints) =>
-        _ = RegisterAsync(Describe(incarnationId, endpoints), _stopping.Token);
+        RegisterAsync(Describe(incarnationId, endpoints), _stopping.Token).StopNodeOnFailure();
 
     public void Dispose()
     {

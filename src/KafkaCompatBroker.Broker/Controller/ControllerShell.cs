@@ -71,6 +71,7 @@ public sealed class ControllerShell(MetadataController controller, IMetadataLog 
                 if (epoch == NotActive) throw new NotLeaderException("This node is not the active controller.");
                 long turnTicks = Stopwatch.GetTimestamp();
                 before = controller.Image;
+                FaultPoints.Pass("command of the controller");
                 decision = controller.DecideFor(client?.Principal, () => command(controller, _clock.NowMs));
                 reasons = controller.TakeRecoveryReasons();
                 Times.Decided(arrivedTicks, turnTicks);

@@ -17,7 +17,7 @@ internal sealed class ForwardedEntry<TResponse>(ApiKey key, ControllerChannel co
     public Func<RequestContext, TResponse?>? Refuse { get; init; }
 
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body) =>
-        RespondLater(exchange, CallAsync(exchange.Context, body));
+        RespondLaterAsync(exchange, CallAsync(exchange.Context, body)).IgnoreFailure();
 
     public override ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body) =>
         Refuse?.Invoke(context) is { } refusal ? new(refusal) : new(ForwardAsync(context, body));

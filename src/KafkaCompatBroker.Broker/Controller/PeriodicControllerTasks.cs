@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
@@ -25,13 +26,13 @@ internal sealed class PeriodicControllerTasks
     public PeriodicControllerTasks(ControllerShell controller, TimeProvider time, ConfigValues values, ILogger logger)
     {
         // Brokers whose session has expired are fenced, one at a time.
-        Add(Math.Max(1, values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / ChecksInSession),
+        Add("fencing of brokers", Math.Max(1, values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / ChecksInSession),
             static (active, nowMs) => active.FenceExpiredBroker(nowMs));
         if (values.Get(ControllerDefinitions.MetadataMaxIdleIntervalMs) is > 0 and var idleMs)
         {
             // A NoOpRecord shows followers and tools that an idle quorum still works (KIP-835).
             long lastOffset = -1;
-            Add(idleMs, (active, _) =>
+            Add("NoOpRecord", idleMs, (active, _) =>
             {
                 bool isIdle = active.Image.Offset == lastOffset;
                 lastOffset = active.Image.Offset + (isIdle ? 1 : 0);
@@ -42,18 +43,19 @@ internal sealed class PeriodicControllerTasks
         if (values.Get(ControllerDefinitions.AutoLeaderRebalanceEnable))
         {
             long seconds = Math.Min(values.Get(ControllerDefinitions.LeaderImbalanceCheckIntervalSeconds), int.MaxValue);
-            Add(seconds * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
+            Add("preferred leader election", seconds * 1000, static (active, _) => active.BalanceLeaders(ElectionsMax));
         }
 
-        Add(values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), (active, _) =>
+        Add("expiry of delegation tokens", values.Get(SecurityDefinitions.DelegationTokenExpiryCheckIntervalMs), (active, _) =>
             active.RemoveExpiredTokens(time.GetUtcNow().ToUnixTimeMilliseconds()));
-        Add(values.Get(ControllerDefinitions.UncleanLeaderElectionIntervalMs), static (active, _) =>
+        Add("unclean leader election", values.Get(ControllerDefinitions.UncleanLeaderElectionIntervalMs), static (active, _) =>
             active.ElectUncleanLeaders(ElectionsMax));
 
-        void Add(long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, int writesMax = WritesMax)
+        void Add(string name, long intervalMs, Func<MetadataController, long, IReadOnlyList<IMessage>> due, int writesMax = WritesMax)
         {
             TimeSpan interval = Deadlines.Wait(intervalMs);
-            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time) { Failed = Report }, interval));
+            RetriedWork retries = new(name);
+            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time) { Failed = Report, Retries = retries }, interval));
 
             async Task<TimeSpan> RunAsync(CancellationToken stopping)
             {
@@ -69,7 +71,7 @@ internal sealed class PeriodicControllerTasks
             {
                 // Leadership was lost, or the error is unexpected. The next run retries.
                 BrokerLog.ControllerTaskFailed(logger, cause.Message);
-                return interval;
+                return cause is NotLeaderException ? interval : retries.Failed(cause, interval);
             }
         }
     }
@@ -82,7 +84,7 @@ internal sealed class PeriodicControllerTasks
     // A write may wait for a quorum that is gone, so nothing waits for it.
     public void Stop()
     {
-        foreach ((RepeatedWork work, _) in _tasks) _ = work.StopAsync();
+        foreach ((RepeatedWork work, _) in _tasks) work.Stop();
     }
 
     /// <summary>Writes the records that are due, possibly in several batches. False if there are none.</summary>

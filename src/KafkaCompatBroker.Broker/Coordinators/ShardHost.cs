@@ -30,6 +30,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
     private ShardTerm<TShard>? _term;
     private volatile MetadataImage _image = MetadataImage.Empty;
     private volatile CommittedReads<TShard>? _reads;
+    private RetriedWork? _retries;
     private long _reloadAtMs = long.MaxValue;
     private long _armedMs = long.MaxValue;
     private volatile object? _loading;
@@ -200,11 +201,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
         Partition partition = _partition!;
         int leaderEpoch = _leaderEpoch;
         Task<TShard?> shard = Workers.Run(() => LoadAsync(partition, leaderEpoch, loading));
-        _ = shard.ContinueWith(
-            done => Post(() => Loaded(done, partition, loading)),
-            CancellationToken.None,
-            TaskContinuationOptions.ExecuteSynchronously,
-            TaskScheduler.Default);
+        shard.ThenInline(() => Post(() => Loaded(shard, partition, loading)));
     }
 
     /// <summary>Loads the log into a new shard; null if the load was cancelled.</summary>
@@ -216,6 +213,7 @@ internal sealed class ShardHost<TShard> : TimerEntry
             long startedMs = _context.Timers.NowMs;
             TShard shard = _context.Create(_index, leaderEpoch);
             ShardLoader loader = new(partition.Log, _context.Options.Log, shard, _context.Options.LoadBufferBytes);
+            FaultPoints.Pass("load of a shard");
             if (!loader.Load(() => _loading != loading)) return null;
 
             if (loader.SizeBytes > 0)
@@ -241,18 +239,19 @@ internal sealed class ShardHost<TShard> : TimerEntry
         if (loaded.Exception?.InnerException is InvalidDataException)
         {
             // The repair logs the damage. Clients keep getting COORDINATOR_LOAD_IN_PROGRESS until it is done.
-            _reloadAtMs = _context.Timers.NowMs + ReloadDelayMs;
+            ReloadAfter(cause: null);
         }
         else if (loaded.Exception is { } failure)
         {
             BrokerLog.CoordinatorLoadFailed(_context.Logger, failure.InnerException ?? failure, partition.Name);
-            _unavailableError = ErrorCode.NotCoordinator;
+            ReloadAfter(failure.InnerException ?? failure);
         }
         else if (loaded.Result is { } shard)
         {
             _term = new ShardTerm<TShard>(_context, _mailbox, partition, _leaderEpoch, shard);
             _reads = new CommittedReads<TShard>(_context, partition, _index, _leaderEpoch);
             _term.Begin(_image);
+            _retries?.Reset();
         }
     }
 
@@ -262,7 +261,16 @@ internal sealed class ShardHost<TShard> : TimerEntry
         _unavailableError = ErrorCode.NotCoordinator;
         _context.Timers.Cancel(this);
         _armedMs = long.MaxValue;
+        _retries?.Reset();
         EndTerm();
+    }
+
+    private void ReloadAfter(Exception? cause)
+    {
+        TimeSpan pause = TimeSpan.FromMilliseconds(ReloadDelayMs);
+        if (cause is not null) pause = (_retries ??= new("load", $"{_context.Options.Topic}-{_index}")).Failed(cause, pause);
+        _unavailableError = ErrorCode.CoordinatorLoadInProgress;
+        _reloadAtMs = _context.Timers.NowMs + (long)pause.TotalMilliseconds;
     }
 
     private void EndTerm()
@@ -288,21 +296,16 @@ internal sealed class ShardHost<TShard> : TimerEntry
 
         // The state may be partly changed, so reload it from the log.
         BrokerLog.CoordinatorFailed(_context.Logger, cause, _context.Options.Topic, _index);
-        Drop();
+        Drop(cause);
     }
 
-    private void Drop()
+    private void Drop(Exception? cause = null)
     {
         ShardTerm<TShard>? term = _term;
         _reads = null;
         _term = null;
         term?.Abandon();
-        if (_isLed && _loading is null)
-        {
-            _unavailableError = ErrorCode.CoordinatorLoadInProgress;
-            _reloadAtMs = _context.Timers.NowMs + ReloadDelayMs;
-        }
-
+        if (_isLed && _loading is null) ReloadAfter(cause);
         Arm();
     }
 

@@ -85,8 +85,21 @@ internal sealed class ShardMailbox(Action ran, Action<Exception> failed, Func<Di
         }
         catch (Exception cause)
         {
-            // Top-level loop: a failure reloads one shard and never stops the broker.
-            failed(cause);
+            Recover(cause);
+        }
+    }
+
+    // A failure reloads one shard. If even that fails, the mailbox would never run again.
+    private void Recover(Exception failure)
+    {
+        try
+        {
+            failed(failure);
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
     }
 }

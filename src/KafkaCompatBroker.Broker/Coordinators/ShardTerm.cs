@@ -5,6 +5,7 @@ using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -89,6 +90,7 @@ internal sealed class ShardTerm<TShard>
     {
         ShardStep step = Start(reply);
         IsDeciding = true;
+        FaultPoints.Pass("command of a coordinator");
         command(_shard, step, reply);
         if (reply.Response is null) _deferredReplies.Add(reply);
         WriteStep(step, maySplit: false);

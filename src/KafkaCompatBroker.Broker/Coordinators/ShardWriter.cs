@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators;
 
@@ -67,6 +68,7 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
         for (int i = 0; i < encoded.Length; i++)
         {
             shard.Apply(step.Records[i], new RecordOrigin(batch.NextOffset, step.WallClockMs));
+            FaultPoints.Pass("gathered record of a coordinator");
             batch.Records.Append(step.WallClockMs, encoded[i].Key, encoded[i].Value);
         }
 
@@ -102,6 +104,7 @@ internal sealed class ShardWriter(CoordinatorOptions options, Partition partitio
 
         for (int i = from; i < to; i++)
         {
+            FaultPoints.Pass("record of a coordinator");
             shard.Apply(step.Records[i], new RecordOrigin(offset++, step.WallClockMs, step.ProducerId, step.ProducerEpoch));
         }
 

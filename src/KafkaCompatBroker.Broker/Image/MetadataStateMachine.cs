@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Raft;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Image;
 
@@ -26,6 +27,7 @@ internal sealed class MetadataStateMachine(
         var delta = new MetadataDelta(_image);
         foreach (IMessage record in records) delta.Apply(record);
         _image = delta.ToImage(offset, epoch);
+        FaultPoints.Pass("metadata record");
         if (delta.Changes.HasFeatureChanges) ThrowIfNewer();
         publish(_image, delta.Changes);
     }

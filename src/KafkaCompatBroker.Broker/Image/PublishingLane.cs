@@ -1,3 +1,6 @@
+using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Threading;
+
 namespace KafkaCompatBroker.Broker.Image;
 
 /// <summary>
@@ -10,66 +13,38 @@ internal sealed class PublishingLane(Action<Exception> failed) : IDisposable
     // Limits the queued images while a long log is replayed at startup.
     private const int WaitingMax = 1_000;
 
-    // Not a BlockingCollection, which spins and yields dozens of times before each wait.
-    private readonly Queue<Action> _waiting = new();
-    private bool _isDisposed;
-    private Thread? _thread;
+    private readonly DiskThreads _thread = new("metadata-images", threadsMax: 1, Timeout.Infinite);
+    private readonly SemaphoreSlim _room = new(WaitingMax);
+    private volatile bool _isDisposed;
+    private bool _hasFailed;
 
     /// <summary>Queues an image. Only one thread may call it.</summary>
     public void Post(Action publication)
     {
-        if (_thread is null)
-        {
-            _thread = new Thread(Run) { IsBackground = true, Name = "metadata-images" };
-            _thread.Start();
-        }
-
-        lock (_waiting)
-        {
-            ObjectDisposedException.ThrowIf(_isDisposed, this);
-            while (_waiting.Count >= WaitingMax) Monitor.Wait(_waiting);
-            _waiting.Enqueue(publication);
-            Monitor.PulseAll(_waiting);
-        }
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        _room.Wait();
+        _thread.Start(() => Publish(publication));
     }
 
     /// <summary>Waits for what was posted.</summary>
     public void Dispose()
     {
-        lock (_waiting)
-        {
-            _isDisposed = true;
-            Monitor.PulseAll(_waiting);
-        }
-
-        _thread?.Join();
+        _isDisposed = true;
+        _thread.Dispose();
     }
 
-    // Null when all is done.
-    private Action? Take()
+    private void Publish(Action publication)
     {
-        lock (_waiting)
+        _room.Release();
+        try
         {
-            while (_waiting.Count == 0 && !_isDisposed) Monitor.Wait(_waiting);
-            Monitor.PulseAll(_waiting);
-            return _waiting.TryDequeue(out Action? publication) ? publication : null;
+            FaultPoints.Pass("metadata image");
+            if (!_hasFailed) publication();
         }
-    }
-
-    private void Run()
-    {
-        bool hasFailed = false;
-        while (Take() is { } publication)
+        catch (Exception cause)
         {
-            try
-            {
-                if (!hasFailed) publication();
-            }
-            catch (Exception cause) when (cause is IOException or UnauthorizedAccessException or FormatException)
-            {
-                hasFailed = true;
-                failed(cause);
-            }
+            _hasFailed = true;
+            failed(cause);
         }
     }
 }

@@ -137,7 +137,7 @@ public sealed class BrokerLifecycle(
     }
 
     /// <summary>Keeps the broker's session alive until the broker shuts down.</summary>
-    public void KeepAlive(TimeSpan interval) => _heartbeats = KeepAliveAsync(interval, _stopping.Token);
+    public void KeepAlive(TimeSpan interval) => (_heartbeats = KeepAliveAsync(interval, _stopping.Token)).StopNodeOnFailure();
 
     /// <summary>
     /// Sends a heartbeat early in three cases: a new controller is active (it only watches brokers it has heard from), another broker's
@@ -211,6 +211,7 @@ public sealed class BrokerLifecycle(
             try
             {
                 await PauseAsync(interval, token).WithoutHostPool();
+                FaultPoints.Pass("heartbeat");
                 if (MustRegisterDirectories()) await controller.RegisterAsync(_registration!, token).WithoutHostPool();
                 BrokerHeartbeatResponse response = await SendHeartbeatAsync(wantsShutDown: false, token).WithoutHostPool();
                 if (response.ErrorCode != ErrorCode.None) LogHeartbeatFailure(response.ErrorCode.ToString());

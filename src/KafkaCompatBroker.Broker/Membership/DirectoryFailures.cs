@@ -46,8 +46,9 @@ public sealed class DirectoryFailures
     }
 
     /// <summary>Ids of the directories that failed; those that failed before they could be identified have none.</summary>
-    public IReadOnlyList<Uuid> Ids =>
-        _logs.Directories.Where(static directory => directory.IsOffline && directory.Id != Uuid.Zero)
+    /// <remarks>After an unexpected failure of the node all directories are fenced, although no disk has failed.</remarks>
+    public IReadOnlyList<Uuid> Ids => Supervisor.Current.Failure is not null ? []
+        : _logs.Directories.Where(static directory => directory.IsOffline && directory.Id != Uuid.Zero)
             .ToArray(static directory => directory.Id);
 
     /// <summary>Records the failed directories that the controller has acknowledged; null if the heartbeat failed.</summary>

@@ -36,6 +36,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             if (_isSending || _stopping.IsCancellationRequested) return;
             _isSending = true;
             _sending = Workers.Run(SendAsync, CancellationToken.None);
+            _sending.StopNodeOnFailure();
         }
     }
 
@@ -64,7 +65,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             {
                 return;
             }
-            catch (Exception cause) when (cause is not OutOfMemoryException)
+            catch (Exception cause)
             {
                 // Whatever the failure, the proposals stay pending until the controller has decided.
                 BrokerLog.ProposalsFailed(logger, cause, batch.Count);

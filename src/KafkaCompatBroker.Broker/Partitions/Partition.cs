@@ -285,18 +285,27 @@ public sealed class Partition
         IsrProposal? proposal;
         List<WaitingDeletionPart>? deletions = null;
         long lowWatermark = -1;
-        lock (_lock)
+        try
         {
-            error = _replica.FollowerFetched(fetch, out proposal);
-            _state.PublishLeaderOffsets();
-            highWatermark = _replica.HighWatermark;
-            ready = _replica.TakeReady();
-            if (!_deletions.IsEmpty) deletions = _deletions.Take(lowWatermark = _replica.LowWatermark(_context.IsAlive));
+            lock (_lock)
+            {
+                error = _replica.FollowerFetched(fetch, out proposal);
+                _state.PublishLeaderOffsets();
+                highWatermark = _replica.HighWatermark;
+                ready = _replica.TakeReady();
+                if (!_deletions.IsEmpty) deletions = _deletions.Take(lowWatermark = _replica.LowWatermark(_context.IsAlive));
+            }
+
+            ready.Complete();
+            DeletionWaits.Complete(deletions, ErrorCode.None, lowWatermark);
+            if (proposal is not null) _context.Propose(this, proposal);
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
 
-        ready.Complete();
-        DeletionWaits.Complete(deletions, ErrorCode.None, lowWatermark);
-        if (proposal is not null) _context.Propose(this, proposal);
         return error;
     }
 
@@ -307,16 +316,24 @@ public sealed class Partition
         Mirror.AbortSoon(nowMs);
         ReadyWaits ready;
         IsrProposal? proposal;
-        lock (_lock)
+        try
         {
-            if (_state.Abandoned != ErrorCode.None) return;
-            proposal = _replica.ProposeIsrShrink(_context.Time.MonotonicMs());
-            _state.PublishLeaderOffsets();
-            ready = _replica.TakeReady();
-        }
+            lock (_lock)
+            {
+                if (_state.Abandoned != ErrorCode.None) return;
+                proposal = _replica.ProposeIsrShrink(_context.Time.MonotonicMs());
+                _state.PublishLeaderOffsets();
+                ready = _replica.TakeReady();
+            }
 
-        ready.Complete();
-        if (proposal is not null) _context.Propose(this, proposal);
+            ready.Complete();
+            if (proposal is not null) _context.Propose(this, proposal);
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
+        }
     }
 
     /// <summary>Whether the high watermark waits for a follower that is about to join the ISR.</summary>

@@ -16,6 +16,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.Tiering;
 using Microsoft.Extensions.Logging;
 
@@ -263,7 +264,15 @@ public sealed class PartitionHost(
             bool isAllDeleted = _replicaLogs.DeleteLeftovers();
             foreach (Uuid id in _topicsWithOfflineReplicas.ToArray())
             {
-                if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic)) _topicsWithOfflineReplicas.Remove(id);
+                try
+                {
+                    if (_image.Topic(id) is { } topic && ApplyTopic(_image, topic)) _topicsWithOfflineReplicas.Remove(id);
+                }
+                catch (Exception cause) when (cause is not IOException)
+                {
+                    Supervisor.Current.Fail(cause);
+                    throw;
+                }
             }
 
             ReportFaults();

@@ -6,6 +6,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -66,13 +67,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                 outcome = phase == MirrorPhase.Copying
                     ? MirroredBatches.Append(log, records, Replica.LeaderEpoch, context.NowMs)
                     : log.Append(records, context with { LeaderEpoch = Replica.LeaderEpoch, DefersFlush = true, SharesBatch = isAwaited });
-                lock (state.Lock)
-                {
-                    needsSync = TakeOverLogEnd(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length);
-                    state.PublishOffsets();
-                    after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
-                    ready = Replica.TakeReady();
-                }
+                ready = TakeOverLeaderLog(outcome.RebuiltBytes > 0 ? outcome.RebuiltBytes : records.Length, out after, out needsSync);
             }
         }
 
@@ -121,7 +116,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         }
         finally
         {
-            if (needsSync) _ = RequestSync();
+            if (needsSync) RequestSync().IgnoreFailure();
             ready.Complete();
             ReportIfDiskFull(error);
         }
@@ -169,7 +164,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
             if (!RequireSyncIfDue() && !Replica.AwaitsSync) return;
         }
 
-        _ = RequestSync();
+        RequestSync().IgnoreFailure();
     }
 
     /// <summary>Holds the high watermark back if flush.messages requires a sync. Called under the lock of the state.</summary>
@@ -237,25 +232,53 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         return needsSync;
     }
 
+    private ReadyWaits TakeOverLeaderLog(int bytes, out PartitionView after, out bool needsSync)
+    {
+        lock (state.Lock)
+        {
+            try
+            {
+                FaultPoints.Pass("end of a leader's log");
+                needsSync = TakeOverLogEnd(bytes);
+                state.PublishOffsets();
+                after = state.View(ErrorCode.None, ReadLimit.HighWatermark);
+                return Replica.TakeReady();
+            }
+            catch (Exception cause)
+            {
+                Supervisor.Current.Fail(cause);
+                throw;
+            }
+        }
+    }
+
     private ReadyWaits TakeOverFollowerLog(int truncationsBefore, LeaderOffsets? leader, out bool needsSync)
     {
         PartitionLog log = state.Log;
         lock (state.Lock)
         {
-            if (log.Truncations != truncationsBefore || log.LogEndOffset < Replica.LogEndOffset)
+            try
             {
-                Replica.Truncated(log.LogStartOffset, log.LogEndOffset);
-                needsSync = RequireSyncIfDue() || Replica.AwaitsSync;
-            }
-            else
-            {
-                needsSync = TakeOverLogEnd(leader?.CopiedBytes ?? 0);
-            }
+                if (log.Truncations != truncationsBefore || log.LogEndOffset < Replica.LogEndOffset)
+                {
+                    Replica.Truncated(log.LogStartOffset, log.LogEndOffset);
+                    needsSync = RequireSyncIfDue() || Replica.AwaitsSync;
+                }
+                else
+                {
+                    needsSync = TakeOverLogEnd(leader?.CopiedBytes ?? 0);
+                }
 
-            if (leader is { } offsets) Replica.TakeLeaderHighWatermark(offsets.HighWatermark);
-            state.PublishOffsets();
-            Replica.MoveLogStart(log.LogStartOffset);
-            if (Math.Min(leader?.LogStartOffset ?? -1, Replica.HighWatermark) <= log.LogStartOffset) return Replica.TakeReady();
+                if (leader is { } offsets) Replica.TakeLeaderHighWatermark(offsets.HighWatermark);
+                state.PublishOffsets();
+                Replica.MoveLogStart(log.LogStartOffset);
+                if (Math.Min(leader?.LogStartOffset ?? -1, Replica.HighWatermark) <= log.LogStartOffset) return Replica.TakeReady();
+            }
+            catch (Exception cause)
+            {
+                Supervisor.Current.Fail(cause);
+                throw;
+            }
         }
 
         log.AdvanceLogStartOffset(Math.Min(leader!.Value.LogStartOffset, log.HighWatermark));

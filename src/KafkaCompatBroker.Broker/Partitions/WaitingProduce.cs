@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Replication;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Partitions;
 
@@ -32,13 +33,11 @@ public sealed class WaitingProduce(TimerQueue timers) : WaitingRequest(timers)
         AddPending();
 
         // Of several awaits of one task only the first continues on the thread that completes it; the others go through the thread pool.
-        _ = sync.ContinueWith(
-            synced =>
-            {
-                response.ErrorCode = synced.Result;
-                CompletePending();
-            },
-            CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        sync.ThenInline(() =>
+        {
+            response.ErrorCode = sync.Result;
+            CompletePending();
+        });
     }
 
     protected internal override void OnDue()

@@ -34,7 +34,7 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
     public abstract ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body);
 
     /// <summary>Completes a request whose handler did not finish synchronously. Like the dispatcher, it catches every exception.</summary>
-    protected static async void RespondLater<TResult>(RequestExchange exchange, ValueTask<TResult> response)
+    protected static async Task RespondLaterAsync<TResult>(RequestExchange exchange, ValueTask<TResult> response)
         where TResult : class?, IMessage?
     {
         exchange.Context.Quota?.Pause();
@@ -45,7 +45,20 @@ internal abstract class HandlerEntry(ApiKey key, ApiVersionRange versions, bool 
         }
         catch (Exception exception)
         {
-            exchange.Fail(exception);
+            FailOrStop(exchange, exception);
+        }
+    }
+
+    private static void FailOrStop(RequestExchange exchange, Exception failure)
+    {
+        try
+        {
+            exchange.Fail(failure);
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
     }
 }
@@ -62,7 +75,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
             ? ServeAsync(exchange.Context, Read(exchange.Context, body))
             : HandleActiveAsync(exchange.Context, Read(exchange.Context, body), refusal);
         if (response.IsCompletedSuccessfully) exchange.Respond(response.Result);
-        else RespondLater(exchange, response);
+        else RespondLaterAsync(exchange, response).IgnoreFailure();
     }
 
     // NotLeaderException propagates, so that the forwarding caller can look for another controller.

@@ -57,7 +57,7 @@ internal sealed class TimerShard(TimeProvider time, Action<long>? wakeIn) : IDis
             if (_isStopped) return;
             if (_thread is null && wakeIn is null)
             {
-                Thread thread = new(Run) { IsBackground = true, Name = "timers" };
+                Thread thread = Supervisor.Current.NewThread("timers", Run);
                 thread.StartDetached();
                 _thread = thread;
                 return;

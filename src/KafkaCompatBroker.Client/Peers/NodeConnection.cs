@@ -220,8 +220,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         IPAddress[] addresses = await SocketCalls.ResolveAsync(Address.Host, token).WithoutHostPool();
         _stage = ConnectionStage.Connecting;
         Completion<Stream> connected = new();
-        void Run() => _ = ConnectAndReceiveAsync(addresses, connected, token);
-        Thread? thread = HasThread ? new(Run) { IsBackground = true, Name = ThreadName } : null;
+        void Run() => ConnectAndReceiveAsync(addresses, connected, token).OnFailure(Break);
+        Thread? thread = HasThread ? Supervisor.Current.NewThread(ThreadName!, Run) : null;
         if (thread is null) Run();
         else if (!thread.TryStartDetached()) throw new IOException("The system refuses another thread.");
 

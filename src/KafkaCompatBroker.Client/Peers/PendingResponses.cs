@@ -56,7 +56,7 @@ internal sealed class PendingResponses
         if (deadlineMs >= _timerDueMs || _hasEnded) return;
 
         _timerDueMs = deadlineMs;
-        _timer ??= Workers.Time.CreateTimer(_ => FailOverdue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer ??= Supervisor.Current.StartTimer(Workers.Time, FailOverdue, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(TimeSpan.FromMilliseconds(Math.Max(0, deadlineMs - Workers.Time.MonotonicMs())), Timeout.InfiniteTimeSpan);
     }
 

@@ -13,7 +13,7 @@ public sealed class GuardedCounter(Instrument<long> instrument)
             (instrument as Counter<long>)?.Add(delta, tags);
             (instrument as UpDownCounter<long>)?.Add(delta, tags);
         }
-        catch (Exception cause) when (cause is not OutOfMemoryException)
+        catch (Exception)
         {
             // The listener's fault is the host's to find.
         }

@@ -243,7 +243,7 @@ internal sealed class ConnectionReader(
         _pipe = new(ResumeIfPossible);
         _pipe.Write(frames.Buffered);
         frames.Release();
-        _ = ServeStreamAsync(streamHandler, _pipe);
+        ServeStreamAsync(streamHandler, _pipe).OnFailure(Fail);
     }
 
     private async Task ServeStreamAsync(IStreamHandler streamHandler, RequestPipe pipe)
@@ -253,7 +253,7 @@ internal sealed class ConnectionReader(
             await streamHandler.ServeAsync(connection, pipe.Reader).WithoutHostPool();
             connection.CloseWhenDrained(CloseReason.ClosedByHandler);
         }
-        catch (Exception exception) when (exception is not OutOfMemoryException)
+        catch (Exception exception)
         {
             Fail(exception);
         }
@@ -262,7 +262,7 @@ internal sealed class ConnectionReader(
     }
 
     /// <summary>An exception from a handler closes its own connection and never ends the process.</summary>
-    private void Fail(Exception exception)
+    public void Fail(Exception exception)
     {
         services.Events.OnHandlerFailed(connection, exception);
         connection.Close(CloseReason.HandlerFailed);

@@ -57,7 +57,7 @@ internal sealed class RequestPipe
         ValueTask<FlushResult> flush = _pipe.Writer.FlushAsync();
         if (!flush.IsCompleted)
         {
-            _ = WaitForRoomAsync(flush);
+            WaitForRoomAsync(flush).LogFailure("read of an HTTP request");
             return false;
         }
 

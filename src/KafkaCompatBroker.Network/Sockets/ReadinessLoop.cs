@@ -119,7 +119,7 @@ internal sealed class ReadinessLoop
         return count;
     }
 
-    private Thread NewThread(ThreadStart run) => new(run) { IsBackground = true, Name = _name };
+    private Thread NewThread(Action run) => Supervisor.Current.NewThread(_name, run);
 
     private void Run()
     {

@@ -63,7 +63,7 @@ internal sealed class TlsTransport : ITransport
     {
         _events = events;
         _socket.Start();
-        _ = OpenAsync(events);
+        OpenAsync(events).LogFailure("TLS handshake");
     }
 
     public TransferStatus Receive(Span<byte> destination, out int bytes)
@@ -109,7 +109,7 @@ internal sealed class TlsTransport : ITransport
             _isDisposed = true;
         }
 
-        _ = EndAsync();
+        EndAsync().IgnoreFailure();
     }
 
     private async Task OpenAsync(ITransportEvents events)
@@ -138,6 +138,10 @@ internal sealed class TlsTransport : ITransport
         catch (Exception cause) when (IsEnd(cause))
         {
             // The client disconnected without a handshake, as health checks do.
+        }
+        catch (Exception cause)
+        {
+            _factory.Failed(_remote, $"{cause.GetType().Name}: {cause.Message}");
         }
 
         bool isWaitedFor;

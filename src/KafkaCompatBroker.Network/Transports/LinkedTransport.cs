@@ -35,7 +35,7 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
     {
         // The socket raises no new event for bytes that were left unread.
         if (!_wasReadingHeld) return inner.WaitReadable();
-        _ = ReadLaterAsync();
+        ReadLaterAsync().LogFailure("delayed read");
         return false;
     }
 
@@ -50,7 +50,7 @@ internal sealed class LinkedTransport(ITransport inner, NetworkLink link) : ITra
         if (!IsHeld) return inner.SendWaiting(piece, out bytes, out status);
         bytes = 0;
         status = TransferStatus.WouldBlock;
-        _ = SendLaterAsync(piece);
+        SendLaterAsync(piece).LogFailure("delayed send");
         return false;
     }
 

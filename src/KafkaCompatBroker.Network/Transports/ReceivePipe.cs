@@ -29,7 +29,7 @@ internal sealed class ReceivePipe(IAsyncSocket socket)
 
     /// <param name="events">Its authentication decides how much is read ahead.</param>
     /// <param name="isReadable">Whether the caller has already waited for the socket.</param>
-    public void Start(ITransportEvents events, bool isReadable) => _ = FillAsync(events, isReadable);
+    public void Start(ITransportEvents events, bool isReadable) => FillAsync(events, isReadable).OnFailure(_ => End());
 
     /// <summary>Whether <see cref="Read"/> finds bytes or the end of the stream. Not during <see cref="WaitReadableAsync"/>.</summary>
     public bool IsReadable() => !_unread.IsEmpty || _isCompleted || (_pipe.Reader.TryRead(out ReadResult result) && Take(result));
@@ -97,7 +97,12 @@ internal sealed class ReceivePipe(IAsyncSocket socket)
             else await writer.FlushAsync().WithoutHostPool();
         }
 
+        End();
+    }
+
+    private void End()
+    {
         _hasPeerClosed = true;
-        await writer.CompleteAsync().WithoutHostPool();
+        _pipe.Writer.Complete();
     }
 }

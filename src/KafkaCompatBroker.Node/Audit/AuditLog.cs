@@ -40,7 +40,7 @@ internal sealed partial class AuditLog : IAuditLog
         _writer = writer;
         _repeated = new(writer);
         _image = image;
-        _timer = time.CreateTimer(_ => OnMinute(), null, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1));
+        _timer = Supervisor.Current.StartTimer(time, OnMinute, TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1));
     }
 
     private IReadOnlyDictionary<string, string> Properties { get; init; } = new Dictionary<string, string>();

@@ -33,6 +33,7 @@ internal sealed class AuditWriter
         _time = time;
         _write = write;
         _writing = Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        _writing.StopNodeOnFailure();
     }
 
     public void Add(AuditLine line, long count = 1)

@@ -69,7 +69,7 @@ public sealed class DirectoryStore : IObjectStore
         catch
         {
             // Closing can block as well. If this fails, DeleteUnfinishedAsync removes the file later.
-            _ = _calls.RunAsync(operation, () => Discard(file, temporary), CancellationToken.None);
+            _calls.RunAsync(operation, () => Discard(file, temporary), CancellationToken.None).IgnoreFailure();
             throw;
         }
     }

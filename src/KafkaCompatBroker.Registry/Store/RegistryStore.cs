@@ -108,7 +108,7 @@ internal sealed class RegistryStore : IDisposable
     {
         if (snapshot.State.Overwritten.IsEmpty) return;
         if (Interlocked.Exchange(ref _restoredAtOffset, snapshot.EndOffset) == snapshot.EndOffset) return;
-        _ = RunAsync(new(Restore, Sender: ""), CancellationToken.None).Observed();
+        RunAsync(new(Restore, Sender: ""), CancellationToken.None).IgnoreFailure();
 
         static Outcome Restore(Catalog catalog) => new("", [.. catalog.State.Overwritten.Select(catalog.State.Restore)]);
     }

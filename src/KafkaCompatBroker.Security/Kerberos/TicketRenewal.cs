@@ -32,7 +32,8 @@ internal sealed class TicketRenewal
         _command = properties.OfFile.Text("sasl.kerberos.kinit.cmd", Mechanism) ?? "";
         _share = properties.Fraction("sasl.kerberos.ticket.renew.window.factor", Mechanism)
             + (properties.Fraction("sasl.kerberos.ticket.renew.jitter", Mechanism) * Random.Shared.NextDouble());
-        _ = RunAsync(new(this), DueInMs(), properties.Number("sasl.kerberos.min.time.before.relogin", Mechanism), time);
+        RunAsync(new(this), DueInMs(), properties.Number("sasl.kerberos.min.time.before.relogin", Mechanism), time)
+            .StopNodeOnFailure();
     }
 
     /// <exception cref="IOException">The cache has no valid ticket.</exception>
@@ -41,11 +42,22 @@ internal sealed class TicketRenewal
     // The owner is referenced weakly, so the loop ends with the node or client that owns the ticket.
     private static async Task RunAsync(WeakReference<TicketRenewal> owner, double firstMs, long pauseMs, TimeProvider time)
     {
+        const string Work = "renewal of the Kerberos ticket";
+        RetriedWork retries = new(Work);
         for (double waitMs = firstMs; ;)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(waitMs, PauseMsMin, int.MaxValue)), time).WithoutHostPool();
             if (Renew() is not { } renewed) return;
-            waitMs = Math.Max(pauseMs, await renewed.WithoutHostPool());
+            try
+            {
+                waitMs = Math.Max(pauseMs, await renewed.WithoutHostPool());
+                retries.Reset();
+            }
+            catch (Exception cause)
+            {
+                Supervisor.Current.Log(Work, cause);
+                waitMs = Math.Max(pauseMs, retries.Failed(cause).TotalMilliseconds);
+            }
         }
 
         Task<double>? Renew() => owner.TryGetTarget(out TicketRenewal? renewal) ? renewal.RenewAsync() : null;

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Security.Listeners;
 
@@ -83,7 +84,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     public IDisposable WatchCertificates()
     {
         LogWarnings();
-        return time.CreateTimer(_ => LogWarnings(), null, TimeSpan.FromDays(1), TimeSpan.FromDays(1));
+        return Supervisor.Current.StartTimer(time, LogWarnings, TimeSpan.FromDays(1), TimeSpan.FromDays(1));
 
         void LogWarnings()
         {

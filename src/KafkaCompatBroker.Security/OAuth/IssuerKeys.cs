@@ -21,6 +21,7 @@ internal sealed class IssuerKeys
     private readonly TimeProvider _time;
     private readonly Action<string> _failed;
     private readonly ITimer _timer;
+    private readonly RetriedWork _retries = new("refresh of an issuer's keys");
     private readonly Lock _gate = new();
     private volatile JwtKeys _keys = JwtKeys.None;
     private long _fetchedTicks;
@@ -42,7 +43,7 @@ internal sealed class IssuerKeys
         _refreshTime = TimeSpan.FromMilliseconds(Math.Clamp(
             properties.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms", Mechanism), RefetchBackoff.TotalMilliseconds, int.MaxValue));
         // The reference is weak, so that refreshing ends when no listener uses these keys any more.
-        _timer = time.CreateTimer(OnDue, new WeakReference<IssuerKeys>(this), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = Supervisor.Current.StartTimer(time, FetchWhileInUse(new(this)), Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Fetch();
     }
 
@@ -63,10 +64,10 @@ internal sealed class IssuerKeys
     /// <inheritdoc cref="JwtKeys.FindSignatureProblem"/>
     public string? FindSignatureProblem(JwtToken token) => _keys.FindSignatureProblem(token);
 
-    private static void OnDue(object? state)
+    private static Action FetchWhileInUse(WeakReference<IssuerKeys> owner) => () =>
     {
-        if (((WeakReference<IssuerKeys>)state!).TryGetTarget(out IssuerKeys? keys)) keys.Fetch();
-    }
+        if (owner.TryGetTarget(out IssuerKeys? keys)) keys.Fetch();
+    };
 
     private void Fetch()
     {
@@ -81,17 +82,24 @@ internal sealed class IssuerKeys
     private async Task FetchAsync()
     {
         bool hasSucceeded = false;
+        TimeSpan retryTime = RetryTime;
         try
         {
             Action<HttpRequestMessage>? authorize =
                 _bearer?.Read() is { } token ? request => request.Headers.Authorization = new("Bearer", token) : null;
             _keys = JwtKeys.Parse(await _endpoint.SendAsync(authorize).WithoutHostPool());
             hasSucceeded = _keys.HasUsableKey;
+            _retries.Reset();
             if (!hasSucceeded) _failed($"{_endpoint.Name}: no key of the set can verify signatures, so every token is refused.");
         }
         catch (Exception cause) when (OperatorInput.IsUnreadable(cause))
         {
             _failed($"{_endpoint.Name}: {cause.Message}");
+        }
+        catch (Exception cause)
+        {
+            _failed($"{_endpoint.Name}: {cause.GetType().Name}: {cause.Message}");
+            retryTime = _retries.Failed(cause, RetryTime);
         }
         finally
         {
@@ -99,7 +107,7 @@ internal sealed class IssuerKeys
             {
                 _isFetching = false;
                 _fetchedTicks = _time.GetTimestamp();
-                _timer.Change(hasSucceeded || _refreshTime < RetryTime ? _refreshTime : RetryTime, Timeout.InfiniteTimeSpan);
+                _timer.Change(hasSucceeded || _refreshTime < retryTime ? _refreshTime : retryTime, Timeout.InfiniteTimeSpan);
             }
         }
     }

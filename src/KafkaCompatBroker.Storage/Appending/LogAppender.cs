@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Producers;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Appending;
 
@@ -57,16 +58,25 @@ internal sealed class LogAppender
         long lastOffset = baseOffset + admitted.RecordCount - 1;
         Segment segment = RollIfNeeded(admitted.Bytes.Length, admitted.MaxTimestampMs, baseOffset, lastOffset, context.NowMs);
         long startedTicks = _log.Environment.Disk.StartTiming(ref _appendCount);
-        segment.Append(admitted, baseOffset, context.LeaderEpoch);
-        _log.Environment.Disk.EndTiming(startedTicks, admitted.Bytes.Length);
-        segment.LastUsedMs = context.NowMs;
-        _log.NoteEpoch(context.LeaderEpoch, baseOffset);
-        if (view.HasProducerId)
+        try
         {
-            lock (_log.MemoryLock) Track(segment, batch);
+            segment.Append(admitted, baseOffset, context.LeaderEpoch);
+            _log.Environment.Disk.EndTiming(startedTicks, admitted.Bytes.Length);
+            segment.LastUsedMs = context.NowMs;
+            _log.NoteEpoch(context.LeaderEpoch, baseOffset);
+            if (view.HasProducerId)
+            {
+                lock (_log.MemoryLock) Track(segment, batch);
+            }
+
+            Appended(segment, admitted.Bytes.Length, lastOffset, context.NowMs);
+        }
+        catch (Exception cause)
+        {
+            _log.Environment.Interrupted(cause);
+            throw;
         }
 
-        Appended(segment, admitted.Bytes.Length, lastOffset, context.NowMs);
         return new AppendOutcome(ErrorCode.None, null, [], baseOffset, lastOffset, appendTimeMs, _log.LogStartOffset, false);
     }
 
@@ -83,20 +93,29 @@ internal sealed class LogAppender
         _log.Environment.Reserve.AdmitAppend(_log.TopicPartition, bytes.Length, isMarker: !facts.HasRecords);
         if (facts.HasGaps) _log.Gaps.Set(_log.Directory);
         Segment segment = RollIfNeeded(bytes.Length, facts.MaxTimestampMs, facts.FirstOffset, facts.LastOffset, nowMs);
-        segment.Append(bytes);
-        segment.LastUsedMs = nowMs;
-        var cursor = new BatchCursor(bytes, 0);
-        while (cursor.MoveNext())
+        try
         {
-            _log.NoteEpoch(cursor.Current.PartitionLeaderEpoch, cursor.Current.BaseOffset);
-            if (cursor.Current.HasProducerId)
+            segment.Append(bytes);
+            segment.LastUsedMs = nowMs;
+            var cursor = new BatchCursor(bytes, 0);
+            while (cursor.MoveNext())
             {
-                ProducerBatch batch = ProducerFacts.Of(cursor.Current, cursor.Current.BaseOffset, appendTimeMs: -1);
-                lock (_log.MemoryLock) Track(segment, batch);
+                _log.NoteEpoch(cursor.Current.PartitionLeaderEpoch, cursor.Current.BaseOffset);
+                if (cursor.Current.HasProducerId)
+                {
+                    ProducerBatch batch = ProducerFacts.Of(cursor.Current, cursor.Current.BaseOffset, appendTimeMs: -1);
+                    lock (_log.MemoryLock) Track(segment, batch);
+                }
             }
+
+            Appended(segment, bytes.Length, facts.LastOffset, nowMs);
+        }
+        catch (Exception cause)
+        {
+            _log.Environment.Interrupted(cause);
+            throw;
         }
 
-        Appended(segment, bytes.Length, facts.LastOffset, nowMs);
         return new AppendOutcome(ErrorCode.None, null, [], facts.FirstOffset, facts.LastOffset, -1, _log.LogStartOffset, false);
     }
 
@@ -109,14 +128,22 @@ internal sealed class LogAppender
             return active;
         }
 
-        _log.Flusher.BeforeRoll();
-        Segment next = NewSegment(baseOffset, nowMs);
-        _log.Producers.States.AdvanceTo(baseOffset);
-        _log.Producers.TakeSnapshot();
-        _log.Segments.Add(next);
-        _log.NoteLastSegment();
-        _log.Flusher.FlushSoon(baseOffset);
-        return next;
+        try
+        {
+            _log.Flusher.BeforeRoll();
+            Segment next = NewSegment(baseOffset, nowMs);
+            _log.Producers.States.AdvanceTo(baseOffset);
+            _log.Producers.TakeSnapshot();
+            _log.Segments.Add(next);
+            _log.NoteLastSegment();
+            _log.Flusher.FlushSoon(baseOffset);
+            return next;
+        }
+        catch (Exception cause)
+        {
+            _log.Environment.Interrupted(cause);
+            throw;
+        }
     }
 
     public Segment NewSegment(long baseOffset, long nowMs)
@@ -174,6 +201,7 @@ internal sealed class LogAppender
 
     private void Track(Segment segment, in ProducerBatch batch)
     {
+        FaultPoints.Pass("producer state");
         if (_log.Producers.States.Apply(batch) is { } completed)
         {
             if (completed.IsAborted)

@@ -27,7 +27,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
     /// <summary>What the last round has kept only for other replicas; null if nothing.</summary>
     public HeldTombstones? Held { get; private set; }
 
-    public MemoryBackoff Backoff { get; } = new();
+    public FailureBackoff Backoff { get; } = new();
 
     /// <summary>What may be compacted now.</summary>
     public CompactionRange RangeAt(long nowMs)

@@ -17,7 +17,15 @@ internal static class RepairedProducers
         {
             if (log.IsClosed) return;
             log.RecoveryState.DeleteIfAbove(0);
-            lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
+            try
+            {
+                lock (log.MemoryLock) RedoLocked(log, baseOffset, nowMs);
+            }
+            catch (Exception cause)
+            {
+                log.Environment.Interrupted(cause);
+                throw;
+            }
         }
     });
 

@@ -186,8 +186,16 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         long[] snapshots;
         lock (log.Lock)
         {
-            removed = log.Segments.RemoveFirst(count);
-            snapshots = log.Producers.Forget(removed.Select(static segment => segment.BaseOffset));
+            try
+            {
+                removed = log.Segments.RemoveFirst(count);
+                snapshots = log.Producers.Forget(removed.Select(static segment => segment.BaseOffset));
+            }
+            catch (Exception cause)
+            {
+                log.Environment.Interrupted(cause);
+                throw;
+            }
         }
 
         log.Environment.CompleteOrFence("delete segments", () =>

@@ -31,7 +31,7 @@ internal sealed class CleanerLane : IDisposable
         _cleaner = cleaner;
         _nowMs = nowMs;
         _stopping = stopping;
-        _thread = new Thread(Work) { IsBackground = true, Name = "cleaner" };
+        _thread = Supervisor.Current.NewThread("cleaner", Work);
         _thread.Start();
     }
 
@@ -71,7 +71,7 @@ internal sealed class CleanerLane : IDisposable
         int threads = Math.Min(options.Threads, _cleaner.CountCompactedLogs());
         for (int count = CountRunningWorkers(); count < threads; count++)
         {
-            Thread worker = new(() => CleanAll(options)) { IsBackground = true, Name = "cleaner" };
+            Thread worker = Supervisor.Current.NewThread("cleaner", () => CleanAll(options));
             if (!worker.TryStartDetached()) break;
             _workers.Add(worker);
         }

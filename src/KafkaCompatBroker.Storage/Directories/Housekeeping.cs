@@ -4,6 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Directories;
 
@@ -76,7 +77,7 @@ internal sealed class Housekeeping(
             WriteHighWatermarks(directory);
         }
 
-        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, nowMs)) _ = directory.Environment.WriteLogStartsSoon();
+        if (IsDue(ref schedule.LogStartMs, options.LogStartCheckpointMs, nowMs)) directory.Environment.WriteLogStartsSoon().IgnoreFailure();
         if (IsDue(ref schedule.CheckpointMs, options.OffsetCheckpointMs, nowMs))
         {
             WriteSoon(ref schedule.RecoveryPointWrites, directory, WriteRecoveryPoints);
@@ -137,9 +138,9 @@ internal sealed class Housekeeping(
         if (!isWritten) throw directory.Failure ?? (IOException)new DiskFullException(directory.Path);
     }
 
-    private static void WriteSoon(ref GroupCommit? writes, LogDirectory directory, Func<LogDirectory, bool> write) => _ = LazyInitializer
+    private static void WriteSoon(ref GroupCommit? writes, LogDirectory directory, Func<LogDirectory, bool> write) => LazyInitializer
         .EnsureInitialized(ref writes, () => new(() => write(directory) ? ErrorCode.None : ErrorCode.KafkaStorageError))
-        .Request(directory.Disk);
+        .Request(directory.Disk).IgnoreFailure();
 
     // The new starts of all logs share one sync. What does not depend on that sync is deleted at once.
     private void MoveStarts(LogDirectory directory, Schedule schedule, long nowMs)

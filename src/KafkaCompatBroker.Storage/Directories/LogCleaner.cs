@@ -99,33 +99,32 @@ internal sealed class LogCleaner(
     private bool TryLook(PartitionLog log, long nowMs, out CompactionRange range)
     {
         CompactionRange found = default;
-        bool isGood = Attempt(log, () => found = log.Compactor.RangeAt(nowMs)) is null;
+        Exception? trouble = Attempt(log, "check for compaction", () => found = log.Compactor.RangeAt(nowMs));
+        if (IsUnexpected(trouble)) log.Compactor.Backoff.OnRoundEnded(hasFailed: true, nowMs);
         range = found;
-        return isGood;
+        return trouble is null;
     }
 
     // False when the round achieved nothing.
     private bool TryClean(PartitionLog log, CompactionRange range, CleanerOptions options, long nowMs)
     {
         bool isDone = false;
-        Exception? trouble = Attempt(log, () => isDone = Clean(log, range, options, nowMs));
-        log.Compactor.Backoff.OnRoundEnded(trouble is OutOfMemoryException, nowMs);
+        Exception? trouble = Attempt(log, "compaction", () => isDone = Clean(log, range, options, nowMs));
+        log.Compactor.Backoff.OnRoundEnded(IsUnexpected(trouble), nowMs);
         return trouble is null && isDone;
     }
 
-    private Exception? Attempt(PartitionLog log, Action work)
+    private static bool IsUnexpected(Exception? trouble) => trouble is not (null or ObjectDisposedException or DiskFullException);
+
+    private Exception? Attempt(PartitionLog log, string operation, Action work)
     {
-        Exception? trouble = log.Environment.Attempt("compaction", log.DirectoryPath, work);
+        Exception? trouble = log.Environment.Attempt(operation, log.DirectoryPath, work);
         if (trouble is DiskFullException)
         {
             lock (_lock)
             {
                 _backedOff.UnionWith(logs.Values.Where(other => other.LogDirectory == log.LogDirectory));
             }
-        }
-        else if (trouble is not (null or ObjectDisposedException or OutOfMemoryException))
-        {
-            log.Compactor.IsUncleanable = true;
         }
 
         return trouble;

@@ -5,7 +5,8 @@ namespace KafkaCompatBroker.Storage.Disks;
 /// <summary>
 /// Threads of one log directory for work that waits for its disk side by side: syncs of several logs, and appends while the disk is slow.
 /// They start when work finds none idle and end when they have been idle for a while, so a disk that hangs costs no thread of anything
-/// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work must not throw.
+/// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work that throws
+/// stops the node.
 /// </summary>
 /// <param name="name">The name of the threads.</param>
 /// <param name="threadsMax">By default about as many commands as a device takes at once; a journal commits waiting syncs together.</param>
@@ -14,6 +15,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
 {
     private const int RetryMs = 20;
 
+    private readonly Supervisor _supervisor = Supervisor.Current;
     private readonly Queue<Action> _queue = new();
     private int _threads;
     private int _idleThreads;
@@ -48,7 +50,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
             _threads++;
         }
 
-        while (!new Thread(Run) { IsBackground = true, Name = name }.TryStartDetached())
+        while (!_supervisor.NewThread(name, Run).TryStartDetached())
         {
             lock (_queue)
             {
@@ -86,7 +88,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
 
     private void Run()
     {
-        while (Take() is { } work) work();
+        while (Take() is { } work) _supervisor.Run(work);
     }
 
     private Action? Take()

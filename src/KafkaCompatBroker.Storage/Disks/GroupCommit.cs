@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Disks;
 
@@ -6,7 +7,7 @@ namespace KafkaCompatBroker.Storage.Disks;
 /// Runs the syncs of one log or checkpoint, one at a time, on the threads of its log directory. All changes that arrive during a sync
 /// share the next one. Thread-safe.
 /// </summary>
-/// <param name="sync">Makes the changes durable. It must not throw.</param>
+/// <param name="sync">Makes the changes durable. If it throws, the node stops.</param>
 public sealed class GroupCommit(Func<ErrorCode> sync)
 {
     private readonly Lock _lock = new();
@@ -34,6 +35,20 @@ public sealed class GroupCommit(Func<ErrorCode> sync)
 
     private void Start(DiskActivity disk) => disk.Start(() => Run(disk));
 
+    // The stop of the node waits for those who wait for this sync.
+    private ErrorCode SyncOrStop()
+    {
+        try
+        {
+            return sync();
+        }
+        catch (Exception cause) when (Supervisor.Current != Supervisor.None)
+        {
+            Supervisor.Current.Fail(cause);
+            return ErrorCode.KafkaStorageError;
+        }
+    }
+
     private void Run(DiskActivity disk)
     {
         TaskCompletionSource<ErrorCode> waiting;
@@ -43,7 +58,7 @@ public sealed class GroupCommit(Func<ErrorCode> sync)
             _next = null;
         }
 
-        waiting.SetResult(sync());
+        waiting.SetResult(SyncOrStop());
         lock (_lock)
         {
             _isRunning = _next is not null;

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
@@ -223,7 +224,10 @@ public sealed class LocalFileStore(string root) : IFileStore
     {
         try
         {
-            return FileShortage.Retry(OpenSegments, action);
+            FaultPoints.Pass("before a file call");
+            T result = FileShortage.Retry(OpenSegments, action);
+            FaultPoints.Pass("after a file call");
+            return result;
         }
         catch (Exception cause) when (FileErrors.IsFileFailure(cause))
         {

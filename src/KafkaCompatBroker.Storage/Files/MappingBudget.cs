@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
@@ -73,7 +74,7 @@ public sealed class MappingBudget(int countMax, long bytesMax, TimeProvider time
 
             Mapping mapping = new(address, start, length, this);
             _mappings.Add(mapping);
-            _timer ??= time.CreateTimer(_ => EvictIdle(), null, IdlePeriod, IdlePeriod);
+            _timer ??= Supervisor.None.StartTimer(time, EvictIdle, IdlePeriod, IdlePeriod);
             return mapping;
         }
     }

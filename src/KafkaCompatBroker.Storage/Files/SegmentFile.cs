@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Files;
@@ -45,7 +46,9 @@ internal sealed class SegmentFile : ISegmentFile
         using SegmentLease held = Hold(out SafeFileHandle file);
         try
         {
+            FaultPoints.Pass("before a write");
             NativeFile.Write(file, head, rest, position, Path);
+            FaultPoints.Pass("after a write");
             _cached.Written(position);
             Volatile.Write(ref _length, checked(position + head.Length + rest.Length));
         }
@@ -110,6 +113,7 @@ internal sealed class SegmentFile : ISegmentFile
     public void Flush()
     {
         using SegmentLease held = Hold(out SafeFileHandle file);
+        FaultPoints.Pass("sync");
         NativeFile.FlushData(file, Path);
     }
 

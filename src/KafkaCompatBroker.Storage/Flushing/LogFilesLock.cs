@@ -56,7 +56,7 @@ internal sealed class LogFilesLock(IFileStore store)
                 work(new(store, sync => RunUnlocked(sync, () => _rewrites == rewrites && isStillWanted?.Invoke() != false)));
                 return true;
             }
-            catch (AbandonedException)
+            catch (AbandonedWorkException)
             {
                 return false;
             }
@@ -82,9 +82,7 @@ internal sealed class LogFilesLock(IFileStore store)
         }
 
         // A missing file is a failure only if no change of ours can have removed it. An error of the device always is one.
-        if (!mayContinue() || (missing is not null && _changes != changes)) throw new AbandonedException();
+        if (!mayContinue() || (missing is not null && _changes != changes)) throw new AbandonedWorkException();
         missing?.Throw();
     }
-
-    private sealed class AbandonedException : Exception;
 }

@@ -41,7 +41,7 @@ public sealed class DirectoryScrub(LogStore logs, LogDirectory directory, ScrubO
     {
         if (directory.IsOffline || _thread is { IsAlive: true } || NowMs < Volatile.Read(ref _dueMs)) return;
 
-        Thread thread = new(Run) { IsBackground = true, Name = "scrub" };
+        Thread thread = Supervisor.Current.NewThread("scrub", Run);
         if (thread.TryStartDetached()) _thread = thread;
     }
 

@@ -164,11 +164,25 @@ internal sealed class MetadataFeed(TieringContext context, Uuid topicId, int ind
         try
         {
             IMessage message = RemoteLogRecords.Read(record.Value.ToArray());
-            lock (_lock) _catalog.Apply(message);
+            lock (_lock) ApplyOrStop(message);
         }
         catch (WireFormatException cause)
         {
             TieringLog.RecordSkipped(context.Logger, record.Offset, index, cause.Message);
+        }
+    }
+
+    // What the catalog lacks or has twice decides which segments are deleted.
+    private void ApplyOrStop(IMessage message)
+    {
+        try
+        {
+            _catalog.Apply(message);
+        }
+        catch (Exception cause) when (cause is not WireFormatException)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
                 if (!TryAdd(entry, isPrefetch: true)) return;
             }
 
-            _ = DownloadAsync(source.Key, entry);
+            DownloadAsync(source.Key, entry).StopNodeOnFailure();
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class DownloadCache(TieringContext context, CancellationToken st
             await released.WaitAsync(cancellation).WithoutHostPool();
         }
 
-        if (isNew) _ = DownloadAsync(key, entry);
+        if (isNew) DownloadAsync(key, entry).StopNodeOnFailure();
         try
         {
             await entry.Loaded.Task.WaitAsync(cancellation).WithoutHostPool();

@@ -42,7 +42,7 @@ internal sealed class TieredPartition
         {
             _seen = (log, role, config is not null, config?.IsCopyDisabled == true);
             _leader = role.IsLeader ? new Leadership(_replica, log, role.LeaderEpoch) : null;
-            _ = StopAsync();
+            StopAsync().IgnoreFailure();
             _copying.Request();
             _expiring.Request();
         }
@@ -63,6 +63,7 @@ internal sealed class TieredPartition
         _copying.Cancel();
         _expiring.Cancel();
         _services.Context.Failures.Forget(Name);
+        Supervisor.Current.Failing.Forget(work: null, $"{Name}");
         return Task.WhenAll(_copying.Running, _expiring.Running);
     }
 

@@ -30,6 +30,7 @@ internal sealed class TieringTask(TieringContext context, string name, TopicPart
         if (!Running.IsCompleted || (Interlocked.Exchange(ref _isRequested, 0) == 0 && context.MonotonicMs < _dueMs)) return;
         _cancellation = new CancellationTokenSource();
         Running = RunAsync(_cancellation.Token);
+        Running.StopNodeOnFailure();
     }
 
     private async Task RunAsync(CancellationToken cancellation)

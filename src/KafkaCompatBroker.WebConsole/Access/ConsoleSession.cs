@@ -79,7 +79,7 @@ internal sealed class ConsoleSession : IDisposable
             _login = login;
             _tokenEndsAtMs = tokenEndsAtMs;
             if (Ended.IsCancellationRequested || login.Principal == Principal) return;
-            _ = CloseAfterCallsAsync(Link);
+            CloseAfterCallsAsync(Link).LogFailure("end of a console session");
             Connect(login.Principal);
         }
     }

@@ -107,7 +107,11 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
 
         (string key, ConsoleSession session) = Begin(access, login, caller);
         session.Continue(login, first.EndsAtMs);
-        _ = RefreshAsync();
+        RefreshAsync().OnFailure(cause =>
+        {
+            Supervisor.Current.Log("refresh of a console session", cause);
+            End(key);
+        });
         return key;
 
         async Task<Login> CheckAsync(IssuedTokens tokens)
@@ -184,7 +188,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
 
         _sessions[key] = session;
         TimeSpan interval = TimeSpan.FromMilliseconds(Trend.StepMs);
-        _timer ??= node.Time.CreateTimer(_ => Refresh(), null, interval, interval);
+        _timer ??= Supervisor.Current.StartTimer(node.Time, Refresh, interval, interval);
     }
 
     /// <summary>Continues the history of recently used sessions, and ends the others.</summary>
@@ -195,7 +199,7 @@ internal sealed class ConsoleSessions(IConsoleNode node, string? signOnListener)
         foreach ((string key, ConsoleSession session) in sessions)
         {
             if (node.MonotonicMs - session.UsedAtMs >= Trend.SpanMs || session.HasEnded()) End(key);
-            else _ = session.Cache.GetOverviewAsync();
+            else session.Cache.GetOverviewAsync().IgnoreFailure();
         }
     }
 

@@ -2,6 +2,7 @@ using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.WebConsole.Access;
 
@@ -39,7 +40,7 @@ internal sealed record Login(Principal Principal, SaslListener Sasl, Func<ISaslC
             for (byte[]? message = client.First(); message is not null && message.Length <= sasl.MessageBytesMax;)
             {
                 // A first log-in has waited for the keys of the issuer. A renewal fetches an unknown key for the next attempt.
-                _ = sasl.PrepareFor(client.Mechanism, message);
+                sasl.PrepareFor(client.Mechanism, message).IgnoreFailure();
                 SaslStep step = exchange.Evaluate(message);
                 if (step.Cause is { } cause) refused?.Invoke(cause);
                 if (step.Identity is not null || step.ErrorMessage is not null) return step.Identity;

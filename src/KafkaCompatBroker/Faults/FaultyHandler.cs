@@ -22,7 +22,7 @@ internal sealed class FaultyHandler(HandlerEntry handler, RequestFaults faults, 
 
         ValueTask<IMessage?> response = ServeAsync(new InterceptedRequest(handler, exchange.Context, body, faults, metadata));
         if (response.IsCompletedSuccessfully) exchange.Respond(response.Result);
-        else RespondLater(exchange, response);
+        else RespondLaterAsync(exchange, response).IgnoreFailure();
     }
 
     public override ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body) => handler.CallAsync(context, body);

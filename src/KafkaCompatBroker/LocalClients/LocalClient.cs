@@ -82,8 +82,8 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
         try
         {
             // On a thread of its own, so that the timeout also ends a handler that blocks.
-            byte[] response = await Workers.Run(() => HandleAsync(handler, context, request)).WaitAsync(RequestTimeout, Workers.Time)
-                .WithoutHostPool();
+            byte[] response = await server.Supervisor.Enter(() => Workers.Run(() => HandleAsync(handler, context, request)))
+                .WaitAsync(RequestTimeout, Workers.Time).WithoutHostPool();
             return ForwardedRequest.Decode<TResponse>(response, context);
         }
         catch (Exception cause) when (cause is TimeoutException or CloseConnectionException or IOException || server.IsStopped)

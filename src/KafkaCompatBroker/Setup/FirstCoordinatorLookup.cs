@@ -16,7 +16,7 @@ internal sealed class FirstCoordinatorLookup(HandlerEntry handler)
         handler.Key == ApiKey.FindCoordinator ? new FirstCoordinatorLookup(handler) : handler;
 
     public override void Start(RequestExchange exchange, ReadOnlyMemory<byte> body) =>
-        RespondLater(exchange, CallAsync(exchange.Context, body));
+        RespondLaterAsync(exchange, CallAsync(exchange.Context, body)).IgnoreFailure();
 
     public override async ValueTask<IMessage?> CallAsync(RequestContext context, ReadOnlyMemory<byte> body)
     {

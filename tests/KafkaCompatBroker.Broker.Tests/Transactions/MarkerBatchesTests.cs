@@ -20,6 +20,13 @@ public sealed class MarkerBatchesTests
         _scheduled.Enqueue);
 
     [Fact]
+    public async Task Markers_for_a_broker_that_has_left_the_metadata_fail_and_do_not_wait()
+    {
+        MarkerBatches batches = new(static _ => throw new IOException("The broker is not known."), static send => send());
+        await Assert.ThrowsAsync<IOException>(() => batches.SendAsync(new()).WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task Concurrent_markers_share_a_request_and_none_waits_for_an_earlier_response()
     {
         Task<WritableTxnMarkerResult?>[] first = [.. new long[] { 1, 2, 2, 3 }.Select(Send)];

@@ -82,7 +82,7 @@ public sealed class GroupCoordinator(
         IReadOnlyDictionary<string, IReadOnlySet<string>> found = resolution.Run();
         return runtime.ExecuteAsync<TopicResolution>(
             partition, (shard, step, reply) => shard.TopicsResolved(step, resolution, found, reply)).ToTask();
-    });
+    }).LogFailure("resolution of a regular expression");
 
     /// <summary>The current settings, parsed once for each configuration change.</summary>
     private GroupSettings Settings()

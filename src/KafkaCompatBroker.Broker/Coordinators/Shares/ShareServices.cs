@@ -75,6 +75,7 @@ public sealed class ShareServices : CoordinatorServices<ShareStateShard>
     private static void Prune(PartitionHost host, int index, PruneShareState prune)
     {
         host.Find(TopicName.ShareGroupState, index, out Partition? partition);
-        if (partition?.Log.LogStartOffset < prune.Offset) Workers.Run(() => partition.DeleteRecordsBefore(prune.Offset, out _, out _));
+        if (partition is null || partition.Log.LogStartOffset >= prune.Offset) return;
+        Workers.Run(() => partition.DeleteRecordsBefore(prune.Offset, out _, out _)).LogFailure("pruning of share state");
     }
 }

@@ -48,13 +48,16 @@ internal sealed class MarkerBatches(Func<WriteTxnMarkersRequest, Task<WriteTxnMa
             _isScheduled = hasMore = _waiting.Count > 0;
         }
 
-        _ = SendAsync(batch);
+        SendAsync(batch).StopNodeOnFailure();
         if (hasMore) schedule(SendNext);
     }
 
+    // A broker that has left the metadata fails the call before there is a task.
+    private async Task<WriteTxnMarkersResponse> CallAsync(WriteTxnMarkersRequest request) => await send(request).WithoutHostPool();
+
     private async Task SendAsync(Dictionary<long, Waiting> batch)
     {
-        Task<WriteTxnMarkersResponse> call = send(new() { Markers = batch.Values.ToArray(static waiting => waiting.Marker) });
+        Task<WriteTxnMarkersResponse> call = CallAsync(new() { Markers = batch.Values.ToArray(static waiting => waiting.Marker) });
         await call.SuppressThrowing();
         foreach (WriteTxnMarkersResponse.WritableTxnMarkerResult result in call.IsCompletedSuccessfully ? call.Result.Markers : [])
         {

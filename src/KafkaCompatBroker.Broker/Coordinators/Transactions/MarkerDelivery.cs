@@ -32,7 +32,7 @@ public sealed class MarkerDelivery(
     /// <summary>Starts writing the markers of a transaction, unless that is already in progress.</summary>
     public void Deliver(int shardPartition, WriteMarkers markers)
     {
-        if (_active.TryAdd(KeyOf(markers), true)) _ = DeliverAsync(shardPartition, markers);
+        if (_active.TryAdd(KeyOf(markers), true)) DeliverAsync(shardPartition, markers).StopNodeOnFailure();
     }
 
     /// <summary>Cancels all deliveries at shutdown.</summary>
@@ -150,7 +150,7 @@ public sealed class MarkerDelivery(
         };
         MarkerBatches batches = _batches.GetOrAdd(brokerId, id => new MarkerBatches(
             request => peers.CallAsync(id, request, CallTimeout),
-            static send => Workers.Run(send)));
+            static send => Workers.Run(send).StopNodeOnFailure()));
         try
         {
             WriteTxnMarkersResponse.WritableTxnMarkerResult? result = await batches.SendAsync(marker)

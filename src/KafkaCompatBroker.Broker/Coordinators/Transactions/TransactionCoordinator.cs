@@ -83,11 +83,11 @@ public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> 
         if (response.Error != ErrorCode.None) return response.Error;
 
         // Resume the requests that wait for the completion now, not at the next deadline.
-        _ = runtime.ExecuteAsync<ProducerResult>(shardPartition, (shard, step, reply) =>
+        runtime.ExecuteAsync<ProducerResult>(shardPartition, (shard, step, reply) =>
         {
             if (shard.DeadlineMs <= step.NowMs) shard.Tick(step);
             step.Respond(reply, new ProducerResult(ErrorCode.None));
-        }).ToTask();
+        }).ToTask().IgnoreFailure();
         return ErrorCode.None;
     }
 

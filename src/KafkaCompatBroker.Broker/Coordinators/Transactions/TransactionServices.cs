@@ -7,6 +7,7 @@ using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -63,7 +64,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
         }
         else
         {
-            _ = Coordinator.AbortOverdueAsync(partition, (AbortWithNewId)effect);
+            Coordinator.AbortOverdueAsync(partition, (AbortWithNewId)effect).LogFailure("abort of an overdue transaction");
         }
     }
 

@@ -24,13 +24,15 @@ internal sealed class BalanceLoop
     public BalanceLoop(ClusterView cluster, Func<CancellationToken, Task<TimeSpan>> runAsync, TimeProvider time, ILogger logger)
     {
         _cluster = cluster;
-        _rounds = new RepeatedWork(() => _isInUse, token => runAsync(token).WaitAsync(token), time) { Failed = Report };
+        RetriedWork retries = new("balancer");
+        _rounds = new(() => _isInUse, token => runAsync(token).WaitAsync(token), time) { Failed = Report, Retries = retries };
 
         TimeSpan Report(Exception cause)
         {
             // A change of the active controller is expected; the next round finds the new one.
-            if (cause is not (NotLeaderException or TimeoutException or OperationCanceledException)) BalancerLog.RoundFailed(logger, cause);
-            return FailurePause;
+            if (cause is NotLeaderException or TimeoutException or OperationCanceledException) return FailurePause;
+            BalancerLog.RoundFailed(logger, cause);
+            return retries.Failed(cause, FailurePause);
         }
     }
 

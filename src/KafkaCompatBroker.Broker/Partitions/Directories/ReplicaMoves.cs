@@ -3,6 +3,7 @@ using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Directories;
@@ -59,7 +60,7 @@ public sealed class ReplicaMoves(
             foreach (Route route in logs.Futures.All.Select(RouteOf))
             {
                 if (_threads.ContainsKey(route) || _stopping.WaitOne(0)) continue;
-                (_threads[route] = new Thread(() => Run(route)) { IsBackground = true, Name = "replica moves" }).Start();
+                (_threads[route] = Supervisor.Current.NewThread("replica moves", () => Run(route))).Start();
             }
         }
     }

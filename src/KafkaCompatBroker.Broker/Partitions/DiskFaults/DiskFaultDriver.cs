@@ -83,9 +83,9 @@ internal sealed class DiskFaultDriver : IDisposable
 
     public void Dispose()
     {
-        _ = _reports.StopAsync();
-        _ = _assignments.StopAsync();
-        foreach ((RepeatedWork work, _) in _afterFaults) _ = work.StopAsync();
+        _reports.Stop();
+        _assignments.Stop();
+        foreach ((RepeatedWork work, _) in _afterFaults) work.Stop();
     }
 
     private void OnFaults(IReadOnlyList<TopicIdPartition> decided)

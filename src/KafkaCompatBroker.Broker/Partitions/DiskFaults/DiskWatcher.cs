@@ -40,7 +40,7 @@ internal sealed class DiskWatcher : IDisposable
         _network = network;
         _stalls = stalls;
         foreach (LogDirectory directory in directories) directory.Disk.IsWatched = true;
-        _thread = new Thread(Run) { IsBackground = true, Name = "disk watcher" };
+        _thread = Supervisor.Current.NewThread("disk watcher", Run);
         _thread.Start();
     }
 

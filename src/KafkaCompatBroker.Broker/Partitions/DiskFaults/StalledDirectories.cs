@@ -66,7 +66,7 @@ internal sealed class StalledDirectories
 
     private void OnHandedOver(Partition partition)
     {
-        if (partition.Log.Disk.IsStalled && Interlocked.Increment(ref _disconnectionsWanted) == 1) _ = DisconnectAsync();
+        if (partition.Log.Disk.IsStalled && Interlocked.Increment(ref _disconnectionsWanted) == 1) DisconnectAsync().StopNodeOnFailure();
     }
 
     // A blocked write cannot be cancelled and responses are sent in order, so its client would wait for request.timeout.ms.

@@ -73,8 +73,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         _remoteReads?.Cancel();
         foreach (ColdRead left in _reads.Values)
         {
-            _ = left.Load!.ContinueWith(
-                _ => left.Read.Clear(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+            left.Load!.ThenInline(() => left.Read.Clear());
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             if (_isStopped) return;
             _fetches.Follow(follower);
             FetchAgain();
-            if (!follower.Partition.IsReadyToFetch) _ = FetchWhenReadyAsync(follower.Partition);
+            if (!follower.Partition.IsReadyToFetch) FetchWhenReadyAsync(follower.Partition).StopNodeOnFailure();
             if (_isRunning) return;
             _isRunning = true;
             Task before = _running;
@@ -46,6 +46,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                 await before.WithoutHostPool();
                 await RunAsync().WithoutHostPool();
             });
+            _running.StopNodeOnFailure();
         }
     }
 
@@ -75,7 +76,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private void FetchAgain()
     {
         _changed.TrySetResult();
-        if (_isWaiting) _ = Workers.Run(InterruptAsync);
+        if (_isWaiting) Workers.Run(InterruptAsync).IgnoreFailure();
         _isWaiting = false;
     }
 
@@ -144,7 +145,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
             lock (_lock)
             {
                 _isWaiting = !changed.IsCompleted;
-                if (!_isWaiting) _ = Workers.Run(InterruptAsync);
+                if (!_isWaiting) Workers.Run(InterruptAsync).IgnoreFailure();
             }
 
             await call.SuppressThrowing();
@@ -196,7 +197,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             // The store may be slow, and the other partitions of this fetcher must not wait for it.
             lock (_lock) _fetches.BackOff(follower, context.NowMs);
-            _ = RestoreAsync(follower);
+            RestoreAsync(follower).LogFailure("restore of a tiered replica");
             return;
         }
 

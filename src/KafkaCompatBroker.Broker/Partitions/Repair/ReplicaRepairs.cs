@@ -4,6 +4,7 @@ using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
@@ -57,7 +58,7 @@ internal sealed class ReplicaRepairs(
         {
             _hasNewDamage = true;
             if (_thread is not null || _isStopped) return;
-            _thread = new Thread(Work) { IsBackground = true, Name = "repair" };
+            _thread = Supervisor.Current.NewThread("repair", Work);
             _thread.Start();
         }
     }

@@ -181,7 +181,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
         ResponseSlot slot = connection.OpenSlot();
         byte[] message = token.ToArray();
         slot.ReleaseFrame();
-        _ = EvaluateAsync();
+        EvaluateAsync().OnFailure(connection.Fail);
 
         // No other frame is processed while the slot is open.
         async Task EvaluateAsync()
@@ -191,7 +191,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
             {
                 step = await EvaluateInQueueAsync(connection, message).WithoutHostPool();
             }
-            catch (Exception cause) when (cause is not OutOfMemoryException)
+            catch (Exception cause)
             {
                 // This task is not awaited, so the failure of a mechanism must close the connection here.
                 _stage = Stage.Refused;
@@ -238,7 +238,7 @@ internal sealed class SaslServerAuthenticator(SaslListener listener, TimeProvide
             _stage = Stage.Refused;
             SaslAuthenticateResponse refusal = new() { ErrorCode = ErrorCode.SaslAuthenticationFailed, ErrorMessage = reason };
             Audit(connection, _exchange?.ClaimedUser is { } user ? new(Principal.UserType, user) : null, step.Cause ?? reason);
-            _ = RefuseLaterAsync(slot, head is null ? null : Frame(refusal, head.Value), step.Cause ?? reason);
+            RefuseLaterAsync(slot, head is null ? null : Frame(refusal, head.Value), step.Cause ?? reason).OnFailure(connection.Fail);
             return;
         }
 

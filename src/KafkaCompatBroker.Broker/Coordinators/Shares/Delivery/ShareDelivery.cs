@@ -192,7 +192,7 @@ public sealed class ShareDelivery(CoordinatorContext context, ShareStates states
             group.Partitions[(key.TopicId, key.Partition)] = shared;
         }
 
-        _ = shared.LoadAsync();
+        shared.LoadAsync().OnFailure(shared.Discard);
         return shared;
     }
 

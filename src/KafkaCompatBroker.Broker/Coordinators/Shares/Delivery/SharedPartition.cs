@@ -126,7 +126,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             _unwritten.Add(new(outcome.Change, written));
         }
 
-        _ = WriteAllAsync();
+        WriteAllAsync().StopNodeOnFailure();
         ErrorCode error = await written.Task.WithoutHostPool();
         return (error, error == ErrorCode.None ? null : error.Text());
     }
@@ -162,6 +162,13 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             _unwritten.Clear();
             foreach (ShareFetchOperation fetch in _waiting) fetch.WakeOnPool();
         }
+    }
+
+    /// <summary>Drops the partition after an unexpected failure. The next fetch loads it from the share coordinator.</summary>
+    public void Discard(Exception cause)
+    {
+        Supervisor.Current.Log("share partition", cause);
+        delivery.Forget(this);
     }
 
     protected internal override void OnDue() => Workers.Queue(
@@ -213,7 +220,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
     private void WriteInBackground(DeliveryChange change)
     {
         _unwritten.Add(new(change, null));
-        _ = Workers.Run(WriteAllAsync);
+        Workers.Run(WriteAllAsync).StopNodeOnFailure();
     }
 
     /// <summary>Changes the window at once and persists the change. If that write is lost, the next leader only repeats work.</summary>
@@ -224,7 +231,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             if (_window is not null && change(_window) is { IsEmpty: false } changed) _unwritten.Add(new(changed, null));
         }
 
-        _ = WriteAllAsync();
+        WriteAllAsync().StopNodeOnFailure();
         OnWindowChanged();
     }
 
@@ -240,7 +247,7 @@ internal sealed class SharedPartition(SharePartitionKey key, SharedLog log, Shar
             {
                 _isArchiving = true;
                 List<DeadLetter> letters = _window.DeadLetters(DeadLettersAtOnce, Limits);
-                _ = Workers.Run(() => ArchiveAsync(letters));
+                Workers.Run(() => ArchiveAsync(letters)).OnFailure(Discard);
             }
         }
 

@@ -2,12 +2,12 @@ using KafkaCompatBroker.Storage.Compaction;
 
 namespace KafkaCompatBroker.Storage.Tests;
 
-public class MemoryBackoffTests
+public class FailureBackoffTests
 {
     [Fact]
     public void Rounds_that_run_out_of_memory_become_rarer_until_one_succeeds()
     {
-        var backoff = new MemoryBackoff();
+        var backoff = new FailureBackoff();
         int[] rounds = [.. Enumerable.Range(0, 190).Where(Runs)];
 
         Assert.Equal([0, 1, 2, 4, 8, 16, 32, 64, 124, 184, 185, 186, 187, 188, 189], rounds);
@@ -16,7 +16,7 @@ public class MemoryBackoffTests
         {
             if (backoff.IsWaiting(minute * 60_000L)) return false;
 
-            backoff.OnRoundEnded(isOutOfMemory: minute < 180, minute * 60_000L);
+            backoff.OnRoundEnded(hasFailed: minute < 180, minute * 60_000L);
             return true;
         }
     }

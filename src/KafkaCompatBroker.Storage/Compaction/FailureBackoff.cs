@@ -1,10 +1,10 @@
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Spaces out the rounds of a log that run out of memory. The first failure may be chance, but a round that needs more than the heap has
+/// Spaces out the rounds of a log that fail unexpectedly. The first failure may be chance, but a round that needs more than the heap has
 /// would fail again and again, and endanger the rest of the node each time.
 /// </summary>
-internal sealed class MemoryBackoff
+internal sealed class FailureBackoff
 {
     private const long DelayMsMin = 60_000;
     private const long DelayMsMax = 3_600_000;
@@ -15,9 +15,9 @@ internal sealed class MemoryBackoff
     /// <summary>A clock that steps back ends the delay.</summary>
     public bool IsWaiting(long nowMs) => nowMs >= _failedAtMs && nowMs < _failedAtMs + _delayMs;
 
-    public void OnRoundEnded(bool isOutOfMemory, long nowMs)
+    public void OnRoundEnded(bool hasFailed, long nowMs)
     {
-        _delayMs = isOutOfMemory && _failedAtMs is not null ? Math.Clamp(2 * _delayMs, DelayMsMin, DelayMsMax) : 0;
-        _failedAtMs = isOutOfMemory ? nowMs : null;
+        _delayMs = hasFailed && _failedAtMs is not null ? Math.Clamp(2 * _delayMs, DelayMsMin, DelayMsMax) : 0;
+        _failedAtMs = hasFailed ? nowMs : null;
     }
 }
