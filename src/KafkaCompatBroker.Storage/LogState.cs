@@ -11,8 +11,8 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Storage;
 
 /// <summary>
-/// What the parts of one log share. Offsets and properties are published for readers without a lock; everything is changed under <see
-/// cref="Lock"/>.
+/// What the parts of one log share. Offsets and properties are published for readers without a lock; they change only through the methods
+/// here, which check the lock that they need.
 /// </summary>
 internal sealed class LogState
 {
@@ -30,9 +30,10 @@ internal sealed class LogState
     private long _notedSegment = -1;
     private bool _isChanged;
 
+    /// <param name="cleanedAtStart">The cleaner's checkpoint for a log that the broker found at its start; null for any other.</param>
     public LogState(
         LogEnvironment environment, TopicPartition topicPartition, string directory, LogConfig config, LoadedLog loaded,
-        Action deleteObsoleteSegments)
+        long? cleanedAtStart, Action deleteObsoleteSegments)
     {
         Environment = environment;
         TopicPartition = topicPartition;
@@ -41,10 +42,12 @@ internal sealed class LogState
         Producers = loaded.Producers;
         Epochs = loaded.Epochs;
         FilesLock = new(environment.Store);
-        Flusher = new(environment, topicPartition, directory, loaded, FilesLock, Lock) { DeleteObsoleteSegments = deleteObsoleteSegments };
+        Flusher = new(environment, topicPartition, directory, loaded, FilesLock, Lock, deleteObsoleteSegments);
         RecoveryState = loaded.RecoveryState;
         Verdict = loaded.Verdict;
         Gaps = new GapMark(environment.Store, Verdict.HasGapMark);
+        _cleanedUpTo = cleanedAtStart ?? 0;
+        LoadedEndOffset = cleanedAtStart is null ? -1 : Verdict.LogEndOffset;
         _config = config;
         _rules = config.ToValidationRules();
         _logStartOffset = _recordedStartOffset = Verdict.LogStartOffset;
@@ -75,7 +78,7 @@ internal sealed class LogState
 
     public TopicPartition TopicPartition { get; }
 
-    public string Directory { get; set; }
+    public string Directory { get; private set; }
 
     public SegmentList Segments { get; }
 
@@ -91,16 +94,7 @@ internal sealed class LogState
 
     public LogVerdict Verdict { get; }
 
-    public LogConfig Config
-    {
-        get => Volatile.Read(ref _config);
-        set
-        {
-            Volatile.Write(ref _rules, value.ToValidationRules());
-            if (value.Tiering is null && _config.Tiering is not null) DropRemotePart();
-            Volatile.Write(ref _config, value);
-        }
-    }
+    public LogConfig Config => Volatile.Read(ref _config);
 
     /// <summary>
     /// Below the last stable offset every transaction is decided and replicated. Records of an open transaction below the log start offset
@@ -117,37 +111,23 @@ internal sealed class LogState
     }
 
     /// <summary>Everything below went through a round of compaction; 0 before the first.</summary>
-    public long CleanedUpTo
-    {
-        get => Volatile.Read(ref _cleanedUpTo);
-        set => Volatile.Write(ref _cleanedUpTo, value);
-    }
+    public long CleanedUpTo => Volatile.Read(ref _cleanedUpTo);
 
-    /// <summary>
-    /// How often the end of the log was cut: what was read of it before may not be true any more. Changed under all three locks.
-    /// </summary>
-    public int Truncations { get; set; }
+    /// <summary>How often the end of the log was cut: what was read of it before may not be true any more.</summary>
+    public int Truncations { get; private set; }
 
-    /// <summary>Whether the segments were disposed of. Changed under <see cref="FilesLock"/> and <see cref="Lock"/>.</summary>
+    /// <summary>Whether the segments were disposed of.</summary>
     public bool IsClosed { get; private set; }
 
     public ValidationRules Rules => Volatile.Read(ref _rules);
 
-    public long LogStartOffset
-    {
-        get => Volatile.Read(ref _logStartOffset);
-        set => Volatile.Write(ref _logStartOffset, value);
-    }
+    public long LogStartOffset => Volatile.Read(ref _logStartOffset);
 
     /// <summary>The log start offset that a crash would leave. It follows <see cref="LogStartOffset"/> within one sync.</summary>
     public long RecordedStartOffset => Math.Min(Volatile.Read(ref _recordedStartOffset), LogStartOffset);
 
     /// <summary>The start for the checkpoint. It is ahead of <see cref="LogStartOffset"/> just before the log starts over there.</summary>
-    public long PlannedStartOffset
-    {
-        get => Math.Max(Volatile.Read(ref _plannedStartOffset), LogStartOffset);
-        set => Volatile.Write(ref _plannedStartOffset, value);
-    }
+    public long PlannedStartOffset => Math.Max(Volatile.Read(ref _plannedStartOffset), LogStartOffset);
 
     /// <summary>Whether the checkpoints have this log. They lack the metadata log, and the copy of a log that is being moved.</summary>
     public bool IsReplica =>
@@ -156,45 +136,107 @@ internal sealed class LogState
     /// <summary>The first offset on this disk. It is above the log start offset only if older records are in the remote store.</summary>
     public long LocalStartOffset => Config.Tiering is null ? LogStartOffset : Math.Max(LogStartOffset, Segments.First.BaseOffset);
 
-    /// <summary>
-    /// Local records below it are in the remote store too; 0 while that is not known. Set under <see cref="MemoryLock"/>.
-    /// </summary>
-    public long CopiedEndOffset
-    {
-        get => Volatile.Read(ref _copiedEndOffset);
-        set => Volatile.Write(ref _copiedEndOffset, value);
-    }
+    /// <summary>Local records below it are in the remote store too; 0 while that is not known.</summary>
+    public long CopiedEndOffset => Volatile.Read(ref _copiedEndOffset);
 
-    /// <summary>The copies of local records below it were checked when those were due for deletion. Set like the copied end.</summary>
-    public long ProvedEndOffset { get; set; }
+    /// <summary>The copies of local records below it were checked when those were due for deletion.</summary>
+    public long ProvedEndOffset { get; private set; }
 
     /// <summary>Where the log ended when it was found empty or shorter than its checkpoints, or when it was last emptied.</summary>
-    public long DoubtfulEndOffset
-    {
-        get => Volatile.Read(ref _doubtfulEndOffset);
-        set => Volatile.Write(ref _doubtfulEndOffset, value);
-    }
+    public long DoubtfulEndOffset => Volatile.Read(ref _doubtfulEndOffset);
 
     /// <summary>Where the log ended at the start of the broker; -1 if it was created or moved since.</summary>
-    public long LoadedEndOffset { get; set; } = -1;
+    public long LoadedEndOffset { get; }
 
     /// <summary>Whether a tiered log was loaded without its oldest segments, and it is not known yet that the store has them all.</summary>
-    public bool MayLackLocalSegments { get; set; }
+    public bool MayLackLocalSegments { get; private set; }
 
-    public long LogEndOffset
-    {
-        get => Volatile.Read(ref _logEndOffset);
-        set => Change(ref _logEndOffset, value);
-    }
+    public long LogEndOffset => Volatile.Read(ref _logEndOffset);
 
-    public long HighWatermark
-    {
-        get => Volatile.Read(ref _highWatermark);
-        set => Change(ref _highWatermark, Math.Clamp(value, LogStartOffset, LogEndOffset));
-    }
+    public long HighWatermark => Volatile.Read(ref _highWatermark);
 
     /// <summary>First offset of an undecided or unreplicated transaction; -1 without any.</summary>
     public long FirstUnstableOffset => Volatile.Read(ref _firstUnstableOffset);
+
+    public void Configure(LogConfig config)
+    {
+        Volatile.Write(ref _rules, config.ToValidationRules());
+        if (config.Tiering is null && _config.Tiering is not null) DropRemotePart();
+        Volatile.Write(ref _config, config);
+    }
+
+    public void AdvanceEnd(long offset)
+    {
+        RequireHeld(Lock.IsHeldByCurrentThread);
+        Change(ref _logEndOffset, offset);
+    }
+
+    /// <summary>The high watermark stays between the start and the end of the log.</summary>
+    public void MoveHighWatermark(long offset)
+    {
+        RequireHeld(MemoryLock.IsHeldByCurrentThread);
+        Change(ref _highWatermark, Math.Clamp(offset, LogStartOffset, LogEndOffset));
+    }
+
+    /// <summary>The records from this offset on are gone. <see cref="FinishTruncation"/> follows.</summary>
+    public void CutEnd(long offset)
+    {
+        RequireAllLocks();
+        Change(ref _logEndOffset, offset);
+        Volatile.Write(ref _logStartOffset, Math.Min(offset, LogStartOffset));
+    }
+
+    /// <summary>All records are gone. <see cref="FinishTruncation"/> follows.</summary>
+    public void RestartEmptyAt(long offset)
+    {
+        RequireAllLocks();
+        Volatile.Write(ref _doubtfulEndOffset, offset);
+        Volatile.Write(ref _logStartOffset, offset);
+        Change(ref _logEndOffset, offset);
+    }
+
+    /// <summary>Takes back what was known about the records beyond the new end of the log.</summary>
+    public void FinishTruncation()
+    {
+        RequireAllLocks();
+        NoteCleanedUpTo(Math.Min(CleanedUpTo, LogEndOffset));
+        NoteUploads(copiedEndOffset: 0, ProvedEndOffset);
+        Truncations++;
+        ForgetHigherRecordedStart();
+        NoteLastSegment();
+        MoveHighWatermark(HighWatermark);
+        Producers.States.HighWatermarkMovedTo(HighWatermark);
+        PublishUnstable();
+    }
+
+    public void NoteCleanedUpTo(long offset)
+    {
+        RequireHeld(Lock.IsHeldByCurrentThread);
+        Volatile.Write(ref _cleanedUpTo, offset);
+    }
+
+    public void NoteUploads(long copiedEndOffset, long provedEndOffset)
+    {
+        RequireHeld(MemoryLock.IsHeldByCurrentThread);
+        ProvedEndOffset = provedEndOffset;
+        Volatile.Write(ref _copiedEndOffset, copiedEndOffset);
+    }
+
+    public void NoteRenamed(string directory)
+    {
+        RequireHeld(FilesLock.IsHeldByCurrentThread);
+        Directory = directory;
+    }
+
+    /// <summary>Sets <see cref="PlannedStartOffset"/>; 0 ends the plan.</summary>
+    public void PlanStart(long offset)
+    {
+        lock (MemoryLock) Volatile.Write(ref _plannedStartOffset, offset);
+    }
+
+    public void NoteLoadedWithoutOldestSegments() => MayLackLocalSegments = true;
+
+    public void NoteRemoteEndChecked() => MayLackLocalSegments = false;
 
     /// <summary>Called under all locks after a load, a truncation or a deletion.</summary>
     public void CheckSegments()
@@ -250,6 +292,7 @@ internal sealed class LogState
     /// <summary>The segments are being disposed of.</summary>
     public void Close()
     {
+        RequireHeld(FilesLock.IsHeldByCurrentThread && Lock.IsHeldByCurrentThread);
         if (!IsClosed)
         {
             Environment.LogClosed(TopicPartition);
@@ -294,7 +337,7 @@ internal sealed class LogState
         lock (MemoryLock)
         {
             if (offset <= LogStartOffset) return;
-            LogStartOffset = offset;
+            Volatile.Write(ref _logStartOffset, offset);
             Epochs.Changed(Epochs.History.TruncateFromStart(offset));
         }
     }
@@ -321,6 +364,14 @@ internal sealed class LogState
         if (IsReplica && RecordedStartOffset < LogStartOffset) Environment.WriteLogStartsSoon().IgnoreFailure();
     }
 
+    private static void RequireHeld(bool isHeld)
+    {
+        if (!isHeld) throw new SynchronizationLockException("The state of a log was changed without its lock.");
+    }
+
+    private void RequireAllLocks() =>
+        RequireHeld(FilesLock.IsHeldByCurrentThread && Lock.IsHeldByCurrentThread && MemoryLock.IsHeldByCurrentThread);
+
     // An append publishes its batch before its epoch, and moves the end of the log after both.
     private int KnownEpochOf(long offset) => offset < LogEndOffset ? Epochs.History.EpochOf(offset) : -1;
 
@@ -328,7 +379,7 @@ internal sealed class LogState
     {
         MoveStart(Segments.First.BaseOffset);
         RecordStartSoon();
-        lock (MemoryLock) CopiedEndOffset = 0;
+        lock (MemoryLock) NoteUploads(copiedEndOffset: 0, ProvedEndOffset);
     }
 
     private void Change(ref long offset, long value)

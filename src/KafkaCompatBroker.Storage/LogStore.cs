@@ -463,11 +463,8 @@ public sealed class LogStore : IDisposable
         var key = (topic, partition);
         LogCheckpoint checkpoint = directory.CheckpointOf(key);
         LoadedLog loaded = directory.LoaderOf(path, topicPartition, config, NowMs).Load(checkpoint);
-        var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded)
-        {
-            CleanedUpTo = directory.CleanedOffsets.AtStart.GetValueOrDefault(key),
-            LoadedEndOffset = loaded.Verdict.LogEndOffset,
-        };
+        long cleanedUpTo = directory.CleanedOffsets.AtStart.GetValueOrDefault(key);
+        var log = new PartitionLog(directory.Environment, topicPartition, topicId, path, config, loaded, cleanedUpTo);
 
         // A power loss erased the topic id before anything was flushed, so the records may belong to a deleted topic of the same name.
         bool hasLostTopicId = topicId == Uuid.Zero && log.LogEndOffset > 0 && !directory.WasCleanShutdown && checkpoint.RecoveryPoint == 0

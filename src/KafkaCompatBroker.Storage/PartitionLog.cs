@@ -34,10 +34,11 @@ public sealed class PartitionLog : IDisposable
     private bool _lacksOldestSegments;
 
     internal PartitionLog(
-        LogEnvironment environment, TopicPartition topicPartition, Uuid topicId, string directory, LogConfig config, LoadedLog loaded)
+        LogEnvironment environment, TopicPartition topicPartition, Uuid topicId, string directory, LogConfig config, LoadedLog loaded,
+        long? cleanedAtStart = null)
     {
         TopicId = topicId;
-        _log = new LogState(environment, topicPartition, directory, config, loaded, () => _trimmer!.DeleteUnsyncedBelowStart());
+        _log = new(environment, topicPartition, directory, config, loaded, cleanedAtStart, () => _trimmer!.DeleteUnsyncedBelowStart());
         var missing = new MissingBatches(_log);
         foreach ((long baseOffset, long offset) in Verdict.Missing) missing.NoteMissingFrom(baseOffset, offset);
         _reader = new LogReader(_log.Segments, missing, _log.Environment.HeapReads);
@@ -73,7 +74,7 @@ public sealed class PartitionLog : IDisposable
     public LogConfig Config
     {
         get => _log.Config;
-        set => _log.Config = value;
+        set => _log.Configure(value);
     }
 
     public long LogStartOffset => _log.LogStartOffset;
@@ -124,10 +125,7 @@ public sealed class PartitionLog : IDisposable
     public IReadOnlyList<EpochStart> Epochs => _log.Epochs.History.Entries;
 
     /// <summary>Everything below went through a round of compaction; 0 before the first.</summary>
-    public long CleanedUpTo { get => _log.CleanedUpTo; internal init => _log.CleanedUpTo = value; }
-
-    /// <inheritdoc cref="LogState.LoadedEndOffset"/>
-    internal long LoadedEndOffset { init => _log.LoadedEndOffset = value; }
+    public long CleanedUpTo => _log.CleanedUpTo;
 
     /// <summary>How often the log was truncated since it was opened.</summary>
     public int Truncations => _log.Truncations;
@@ -156,7 +154,7 @@ public sealed class PartitionLog : IDisposable
             _log.MoveStart(Segments.First.BaseOffset);
         }
 
-        _log.MayLackLocalSegments |= _lacksOldestSegments && config.Tiering is not null;
+        if (_lacksOldestSegments && config.Tiering is not null) _log.NoteLoadedWithoutOldestSegments();
         _lacksOldestSegments = false;
         Config = config;
     }
@@ -289,7 +287,7 @@ public sealed class PartitionLog : IDisposable
     {
         lock (_log.MemoryLock)
         {
-            _log.HighWatermark = highWatermark;
+            _log.MoveHighWatermark(highWatermark);
             _log.Producers.States.HighWatermarkMovedTo(HighWatermark);
             _log.PublishUnstable();
             _log.CheckOffsets();
@@ -338,13 +336,13 @@ public sealed class PartitionLog : IDisposable
         bool isRecordedFirst = _log.IsReplica && offset > LogStartOffset && (LogEndOffset > 0 || LatestEpoch >= 0);
         try
         {
-            _log.PlannedStartOffset = isRecordedFirst ? offset : 0;
+            _log.PlanStart(isRecordedFirst ? offset : 0);
             if (isRecordedFirst && Environment.TryWriteLogStarts() != ErrorCode.None) throw Environment.Failure!;
             Truncate(() => _trimmer.Restart(offset, nowMs, kept));
         }
         finally
         {
-            _log.PlannedStartOffset = 0;
+            _log.PlanStart(0);
             _log.ForgetHigherRecordedStart();
             if (isRecordedFirst && LogStartOffset < offset) Environment.TryWriteLogStarts();
         }
@@ -471,7 +469,7 @@ public sealed class PartitionLog : IDisposable
     {
         DisposeSegments();
         _log.Environment.Store.Rename(DirectoryPath, path);
-        _log.Directory = path;
+        _log.NoteRenamed(path);
     });
 
     private void UndoRoll(long nowMs) => Environment.Attempt("truncate", DirectoryPath, () => TruncateTo(LogEndOffset, nowMs));

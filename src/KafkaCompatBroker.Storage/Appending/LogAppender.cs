@@ -192,7 +192,7 @@ internal sealed class LogAppender
         _log.Producers.States.AdvanceTo(lastOffset + 1);
         _log.Flusher.Appended(nowMs);
         _appendedMs = nowMs;
-        _log.LogEndOffset = lastOffset + 1;
+        _log.AdvanceEnd(lastOffset + 1);
         _log.NoteLastSegment();
 
         // Behind the sync of a full segment, the write-back would wait for the device while it locks this file against appends.

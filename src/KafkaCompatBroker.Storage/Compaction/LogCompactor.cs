@@ -78,7 +78,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
         lock (log.Lock)
         {
             if (log.Truncations != truncations) return false;
-            log.CleanedUpTo = endOffset;
+            log.NoteCleanedUpTo(endOffset);
         }
 
         Held = cleaner.Held;

@@ -130,7 +130,7 @@ internal sealed class SegmentRewrite(LogState log, LogAppender appender, Segment
         {
             // The other replica may have had records that compaction has removed here. A tombstone below this offset would expire
             // without removing them.
-            log.CleanedUpTo = Math.Min(log.CleanedUpTo, old.BaseOffset);
+            lock (log.Lock) log.NoteCleanedUpTo(Math.Min(log.CleanedUpTo, old.BaseOffset));
             if (log.Config.IsCompacted) log.Environment.OnCleanedOffsetLowered();
 
             // The other replica may have compacted further, or may have lost a segment without knowing it.

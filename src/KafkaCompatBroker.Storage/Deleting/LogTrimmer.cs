@@ -61,9 +61,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         {
             log.Producers.RemoveAll(offset);
             log.Epochs.Changed(log.Epochs.History.Clear());
-            log.DoubtfulEndOffset = offset;
-            log.LogStartOffset = offset;
-            log.LogEndOffset = offset;
+            log.RestartEmptyAt(offset);
             log.Flusher.TruncatedTo(offset);
             SettleAfterTruncation(offset);
             Drop(old);
@@ -95,10 +93,10 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
         log.Environment.CompleteOrFence("truncate", () =>
         {
-            log.LogEndOffset = head.NextOffset;
+            log.AdvanceEnd(head.NextOffset);
             log.Epochs.History.Load(head.Epochs);
             log.MoveStart(Math.Min(head.LogStartOffset, head.NextOffset));
-            log.HighWatermark = head.NextOffset;
+            log.MoveHighWatermark(head.NextOffset);
             log.Producers.Found([head.NextOffset]);
             ProducerReplay.Rebuild(
                 log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, head.NextOffset, log.Config, nowMs);
@@ -275,8 +273,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
     private void EndAt(long offset, long nowMs)
     {
-        log.LogEndOffset = offset;
-        log.LogStartOffset = Math.Min(offset, log.LogStartOffset);
+        log.CutEnd(offset);
         log.Epochs.Changed(log.Epochs.History.TruncateFromEnd(offset));
         log.Flusher.TruncatedTo(offset);
         ProducerReplay.Rebuild(log.Producers, log.Segments, log.LogStartOffset, log.HighWatermark, offset, log.Config, nowMs);
@@ -285,14 +282,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
 
     private void SettleAfterTruncation(long offset)
     {
-        log.CleanedUpTo = Math.Min(log.CleanedUpTo, offset);
-        log.CopiedEndOffset = 0;
-        log.Truncations++;
-        log.ForgetHigherRecordedStart();
-        log.NoteLastSegment();
-        log.HighWatermark = Math.Min(log.HighWatermark, offset);
-        log.Producers.States.HighWatermarkMovedTo(log.HighWatermark);
-        log.PublishUnstable();
+        log.FinishTruncation();
         if (log.Flusher.UnflushedEnds.Remove(end => end > offset || end <= log.Segments.First.BaseOffset))
         {
             log.Environment.Store.SyncDirectory(log.Directory);

@@ -14,8 +14,10 @@ namespace KafkaCompatBroker.Storage.Flushing;
 /// recovery point, unless the log was truncated or closed or the segment deleted meanwhile. The recovery point moves only after records,
 /// indexes of full segments, producer snapshots, epochs and names are on the device.
 /// </summary>
+/// <param name="deleteObsoleteSegments">Called before each step, to delete the unsynced segments that nobody can read any more.</param>
 internal sealed class LogFlusher(
-    LogEnvironment environment, TopicPartition name, string directory, LoadedLog loaded, LogFilesLock files, Lock logLock)
+    LogEnvironment environment, TopicPartition name, string directory, LoadedLog loaded, LogFilesLock files, Lock logLock,
+    Action deleteObsoleteSegments)
 {
     private const long None = -1;
 
@@ -41,9 +43,6 @@ internal sealed class LogFlusher(
     private bool _isCheckpointBeyondEnd = loaded.Verdict.Checkpoint.RecoveryPoint > loaded.Verdict.LogEndOffset;
 
     public UnflushedEnds UnflushedEnds { get; } = loaded.UnflushedEnds;
-
-    /// <summary>Called before each step, to delete the unsynced segments that nobody can read any more.</summary>
-    public required Action DeleteObsoleteSegments { get; init; }
 
     public long RecoveryPoint => Volatile.Read(ref _recoveryPoint);
 
@@ -208,7 +207,7 @@ internal sealed class LogFlusher(
             isPublished = files.TryRun(
                 writes =>
                 {
-                    DeleteObsoleteSegments();
+                    deleteObsoleteSegments();
                     lock (logLock) _step = step = Choose(offset, isClosing);
                     Persist(step, durable ? writes : SyncedWrites.Unsynced(environment.Store), durable);
                 },

@@ -45,7 +45,7 @@ public readonly struct LogTier
     public void NoteRemoteEnd(long offset)
     {
         if (MayLackLocalSegments && offset < LocalStartOffset) _damage.NoteMissingStart(offset);
-        _log.MayLackLocalSegments = false;
+        _log.NoteRemoteEndChecked();
     }
 
     /// <summary>
@@ -93,8 +93,7 @@ public readonly struct LogTier
         lock (_log.MemoryLock)
         {
             if (_log.Truncations != truncations || _log.Config.Tiering is null) return;
-            _log.ProvedEndOffset = provedEndOffset;
-            _log.CopiedEndOffset = endOffset;
+            _log.NoteUploads(endOffset, provedEndOffset);
         }
     }
 
