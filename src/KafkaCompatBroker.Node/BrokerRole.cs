@@ -67,11 +67,12 @@ internal sealed class BrokerRole
             proposals.Dispose();
         });
         ReplicaFetchers fetchers = new(cluster, peers, () => lifecycle.BrokerEpoch, node.Time, replicaLogger);
-        PartitionHost host = _host = new(node.Config, directories.Logs, proposals.Submit, fetchers, node.Time, replicaLogger)
-        {
-            DoesControllerAcceptReports = () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
-            DoesControllerMovePastNumbers = () => cluster.Image.MovesPastUsedNumbers(cluster.ActiveControllerId),
-        };
+        ControllerAbilities abilities = new(
+            () => cluster.Image.AcceptsReplicaReports(cluster.ActiveControllerId),
+            () => cluster.Image.MovesPastUsedNumbers(cluster.ActiveControllerId));
+        PartitionHost host = _host = new(
+            node.Config, directories.Logs, proposals.Submit, fetchers, abilities,
+            replicas => TieringServices.Create(node, directories, replicas, cluster, creation, peers), node.Time, replicaLogger);
         _faults = new DiskFaultDriver(host, directories.Logs, controller, () => lifecycle.BrokerEpoch, node.Time);
         QueryPeersAfterFaults(cluster, peers);
         HangingTransactions = new(host, cluster, peers, node.Time);
@@ -107,7 +108,7 @@ internal sealed class BrokerRole
                 Metrics = [new FetchMetrics(sessions, node.Timers, fetchers, node.Time)],
             },
             .. RepairServices(peers, replicaLogger),
-            .. TieringServices.Compose(node, directories, host, cluster, creation, peers),
+            .. TieringServices.Compose(host.Tier, cluster),
             Periodic("ISR expiration", Math.Max(1, host.LagTimeMaxMs / 2), ShrinkIsrs),
             NodeService.Of("groups", () => groups.SubscribeTo(publisher), groups.Stop),
             NodeService.Of("share groups", () => shares.SubscribeTo(publisher), shares.Stop),

@@ -24,12 +24,12 @@ namespace KafkaCompatBroker.Node;
 /// <summary>Composes tiered storage.</summary>
 internal static class TieringServices
 {
-    /// <summary>Gives the partition host its tiered storage. Nothing is made if it is switched off.</summary>
-    public static NodeService[] Compose(
+    /// <summary>The tiered storage of a partition host; null if it is switched off.</summary>
+    public static TieredStorage? Create(
         NodeContext node, NodeDirectories directories, PartitionHost host, ClusterView cluster, TopicCreation creation,
             PeerListener listener)
     {
-        if (!node.Config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)) return [];
+        if (!node.Config.Values.Get(RemoteStorageDefinitions.RemoteLogStorageSystemEnable)) return null;
         TieringOptions options = TieringOptions.From(node.Config.Values, node.Config.Resolver.StaticConfigs);
         IRemoteSegmentStore store = RemoteStoreSettings.Read(node.Config.Resolver).Open(node.OpenBucket);
         PeerConnections peers = new(listener, $"broker-{host.BrokerId}-tiering", () => host.Image);
@@ -41,8 +41,12 @@ internal static class TieringServices
         TieringContext context = new(
             new TieringHost(host, cluster, creation, peers, node.Timers), store, options, node.Time,
                 node.Loggers.CreateLogger<TieredStorage>());
-        TieredStorage tier = host.Tier =
-            new(context, directories.Data.FirstOrDefault(static data => !data.IsOffline) ?? directories.Metadata);
+        return new(context, directories.Data.FirstOrDefault(static data => !data.IsOffline) ?? directories.Metadata);
+    }
+
+    public static NodeService[] Compose(TieredStorage? tier, ClusterView cluster)
+    {
+        if (tier is null) return [];
         return [new NodeService("tiered storage", Start, () => tier.DisposeAsync().AsTask()) { Metrics = [new TieringMetrics(tier)] }];
 
         void Start() =>

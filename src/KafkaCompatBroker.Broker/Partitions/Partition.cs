@@ -31,11 +31,17 @@ public sealed class Partition
     private readonly LeaderContext _context;
     private readonly DeletionWaits _deletions = new();
 
-    public Partition(
-        TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null,
-        MirrorSource? copiedFrom = null)
+    /// <summary>A replica outside a <see cref="PartitionHost"/>.</summary>
+    public Partition(TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext? leaderContext = null)
+        : this(name, topicId, localId, log, leaderContext ?? LeaderContext.Standalone, copiedFrom: null, new(), tier: null, catchUps: null)
     {
-        _context = leaderContext ?? LeaderContext.Standalone;
+    }
+
+    internal Partition(
+        TopicPartition name, Uuid topicId, int localId, PartitionLog log, LeaderContext leaderContext, MirrorSource? copiedFrom,
+        TopicCounts counts, TieredStorage? tier, CompactedCatchUps? catchUps)
+    {
+        (_context, Counts, Tier, CatchUps) = (leaderContext, counts, tier, catchUps);
         Name = name;
         TopicId = topicId;
         _replica = new LocalReplica(localId) { LagTimeMaxMs = _context.LagTimeMaxMs };
@@ -64,12 +70,12 @@ public sealed class Partition
     public PartitionLog Log => _state.Log;
 
     /// <summary>The topic's metrics on this broker.</summary>
-    public TopicCounts Counts { get; init; } = new();
+    public TopicCounts Counts { get; }
 
     /// <summary>The broker's tiered storage; null if it is switched off.</summary>
-    public TieredStorage? Tier { get; init; }
+    public TieredStorage? Tier { get; }
 
-    internal CompactedCatchUps? CatchUps { get; init; }
+    internal CompactedCatchUps? CatchUps { get; }
 
     internal RemoteEndWait RemoteEnd => new(_state, _writer);
 

@@ -26,50 +26,71 @@ namespace KafkaCompatBroker.Broker.Partitions;
 /// The replicas of this broker, like Kafka's ReplicaManager. Receives metadata images on the publisher's thread, and opens, assigns,
 /// configures and deletes replicas before clients can see the image. Requests look replicas up without a lock.
 /// </summary>
-public sealed class PartitionHost(
-    BrokerConfig config, LogStore logs, Action<Partition, IsrProposal> propose, ReplicaFetchers? fetchers, TimeProvider time,
-    ILogger logger)
+public sealed class PartitionHost
 {
     private readonly ConcurrentDictionary<string, HostedTopic> _byName = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<Uuid, HostedTopic> _byId = new();
-    private readonly int _brokerId = config.NodeId;
-    private readonly TopicSettingsSource _settings = new(config.Resolver, config.NodeId);
+    private readonly int _brokerId;
+    private readonly BrokerConfig _config;
+    private readonly LogStore _logs;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly LeaderContext _context;
+    private readonly TopicSettingsSource _settings;
     private readonly Lock _applying = new();
     private readonly Lock _counting = new();
     private readonly HashSet<Uuid> _topicsWithOfflineReplicas = [];
     private readonly HashSet<Uuid> _copiedTopics = [];
     private readonly UnsupportedTopics _tieredTopics = new();
-    private readonly ReplicaLogs _replicaLogs = new(config.NodeId, logs);
-    private readonly IncompleteReplicas _incomplete = new(config.NodeId, logs, logger);
-    private readonly FencedReplicas _fenced = new(config.NodeId, logs);
+    private readonly ReplicaLogs _replicaLogs;
+    private readonly IncompleteReplicas _incomplete;
+    private readonly FencedReplicas _fenced;
     private readonly List<(TopicIdPartition Id, ReplicaFaults Fault)> _unreportedFaults = [];
     private TopicTraffic _ofDeletedTopics;
     private volatile MetadataImage _image = MetadataImage.Empty;
-    private ReplicaMoves? _moves;
-    private ReplicaWithdrawals? _withdrawals;
-    private NumbersAhead? _ahead;
-    private LeaderContext? _context;
+
+    /// <param name="createTier">Tiered storage works on these replicas, so it is created with this object. It may return null.</param>
+    public PartitionHost(
+        BrokerConfig config, LogStore logs, Action<Partition, IsrProposal> propose, ReplicaFetchers? fetchers,
+        ControllerAbilities controller, Func<PartitionHost, TieredStorage?> createTier, TimeProvider time, ILogger logger)
+    {
+        (_config, _logs, _time, _logger, _brokerId) = (config, logs, time, logger, config.NodeId);
+        (Fetchers, Controller) = (fetchers, controller);
+        _settings = new(config.Resolver, _brokerId);
+        _replicaLogs = new(_brokerId, logs);
+        _incomplete = new(_brokerId, logs, logger);
+        _fenced = new(_brokerId, logs);
+        LagTimeMaxMs = config.Values.Get(ReplicationDefinitions.ReplicaLagTimeMaxMs);
+        PrefersNearbyReplicas =
+            config.Values.Get(ReplicationDefinitions.ReplicaSelectorClass) == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+        Directories = new(config, logs);
+        Throttles = new(config.Values, time);
+        Ahead = new(controller.MovesPastNumbers, time, logger);
+        Moves = new(logs, FindByName, Throttles.Moves, time, logger);
+        Withdrawals = new(this, time, logger);
+        CatchUps = new(this, config.Damage.TombstoneHoldMsMax, logger);
+        _context = new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead, Time = time };
+        Tier = createTier(this);
+
+        Partition? FindByName(TopicPartition name) => _byName.GetValueOrDefault(name.Topic)?.Find(name.Partition);
+    }
 
     /// <summary>How long a follower may lag and stay in the ISR.</summary>
-    public long LagTimeMaxMs { get; } = config.Values.Get(ReplicationDefinitions.ReplicaLagTimeMaxMs);
+    public long LagTimeMaxMs { get; }
 
     /// <summary>The replica fetchers; null if this broker does not replicate.</summary>
-    public ReplicaFetchers? Fetchers => fetchers;
+    public ReplicaFetchers? Fetchers { get; }
 
-    /// <summary>Null if tiered storage is switched off. It uses this object, so it is set afterwards, before the logs are loaded.</summary>
-    public TieredStorage? Tier { get; set; }
+    /// <summary>Null if tiered storage is switched off.</summary>
+    public TieredStorage? Tier { get; }
 
-    /// <summary>Whether the active controller is known to accept ReportReplicas.</summary>
-    public Func<bool> DoesControllerAcceptReports { get; init; } = static () => true;
-
-    /// <summary>Whether the active controller is known to move past the numbers of <see cref="Ahead"/>.</summary>
-    public Func<bool> DoesControllerMovePastNumbers { get; init; } = static () => true;
+    public ControllerAbilities Controller { get; }
 
     /// <summary>The leader epochs and producer ids that the logs have used ahead of the metadata.</summary>
-    public NumbersAhead Ahead => LazyInitializer.EnsureInitialized(ref _ahead, () => new(DoesControllerMovePastNumbers, time, logger));
+    public NumbersAhead Ahead { get; }
 
     /// <summary>How many replicas have lost records while the broker was down, and are not in sync again.</summary>
-    public int IncompleteCount => logs.Incomplete.FormerEnds.Count;
+    public int IncompleteCount => _logs.Incomplete.FormerEnds.Count;
 
     /// <inheritdoc cref="IncompleteReplicas.Lost"/>
     public IReadOnlyList<LostOffsets> LostOffsets => _incomplete.Lost;
@@ -78,36 +99,29 @@ public sealed class PartitionHost(
     public int BrokerId => _brokerId;
 
     /// <summary>Moves replicas between log directories.</summary>
-    public ReplicaMoves Moves => _moves ??= new ReplicaMoves(
-        logs,
-        name => Find(name.Topic, name.Partition, out Partition? partition) == ErrorCode.None ? partition : null,
-        Throttles.Moves,
-        time,
-        logger);
+    public ReplicaMoves Moves { get; }
 
     /// <summary>Replicas that give up leadership and leave the ISR while they have a fault.</summary>
-    public ReplicaWithdrawals Withdrawals => LazyInitializer.EnsureInitialized(ref _withdrawals, () => new(this, time, logger));
+    public ReplicaWithdrawals Withdrawals { get; }
 
-    internal CompactedCatchUps CatchUps =>
-        LazyInitializer.EnsureInitialized(ref field, () => new(this, config.Damage.TombstoneHoldMsMax, logger));
+    internal CompactedCatchUps CatchUps { get; }
 
     /// <summary>Chooses the log directory of new replicas.</summary>
-    public DirectoryChoice Directories { get; } = new(config, logs);
+    public DirectoryChoice Directories { get; }
 
     /// <summary>The replication throttles.</summary>
-    public ReplicationThrottles Throttles { get; } = new(config.Values, time);
+    public ReplicationThrottles Throttles { get; }
 
     /// <summary>
     /// Whether consumers get a preferred read replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.
     /// </summary>
-    public bool PrefersNearbyReplicas { get; } =
-        config.Values.Get(ReplicationDefinitions.ReplicaSelectorClass) == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
+    public bool PrefersNearbyReplicas { get; }
 
     /// <summary>The image whose replicas are open.</summary>
     public MetadataImage Image => _image;
 
     /// <summary>The directories that hold replicas. The metadata log may have a separate one.</summary>
-    public IReadOnlyList<string> DataDirectories => config.LogDirectories;
+    public IReadOnlyList<string> DataDirectories => _config.LogDirectories;
 
     /// <summary>Whether the disk of any log directory is slow now.</summary>
     public bool HasSlowDisk
@@ -115,9 +129,9 @@ public sealed class PartitionHost(
         get
         {
             // Indexed, to avoid allocating an enumerator for each produce.
-            for (int index = 0; index < logs.Directories.Count; index++)
+            for (int index = 0; index < _logs.Directories.Count; index++)
             {
-                if (logs.Directories[index].Disk.IsSlow) return true;
+                if (_logs.Directories[index].Disk.IsSlow) return true;
             }
 
             return false;
@@ -173,7 +187,7 @@ public sealed class PartitionHost(
         }
 
         partition.Counts.ProduceFailed();
-        BrokerLog.AppendFailed(logger, partition.Name, outcome.Error, outcome.Message ?? outcome.Error.Message());
+        BrokerLog.AppendFailed(_logger, partition.Name, outcome.Error, outcome.Message ?? outcome.Error.Message());
     }
 
     /// <summary>Finds a replica by topic name.</summary>
@@ -198,10 +212,10 @@ public sealed class PartitionHost(
     /// <summary>Keeps offsets of groups for a deleted topic, if the setting says so, in the directory of their coordinator's log.</summary>
     internal void KeepOffsets(int shard, TopicImage topic, MetadataImage before, DeletedTopicFile.OffsetData[] offsets)
     {
-        var keptAs = DeletedTopics.Describe(topic, before, _image, config.Resolver, time.GetUtcNow().ToUnixTimeMilliseconds());
-        if (keptAs is null || logs.Find(new(TopicName.GroupMetadata, shard)) is not { } log) return;
+        var keptAs = DeletedTopics.Describe(topic, before, _image, _config.Resolver, _time.GetUtcNow().ToUnixTimeMilliseconds());
+        if (keptAs is null || _logs.Find(new(TopicName.GroupMetadata, shard)) is not { } log) return;
         keptAs.Offsets = offsets;
-        log.Disk.Start(() => logs.DirectoryOf(log).KeepOffsets(keptAs));
+        log.Disk.Start(() => _logs.DirectoryOf(log).KeepOffsets(keptAs));
     }
 
     /// <summary>The metadata of a partition that other brokers host; null if it does not exist.</summary>
@@ -236,7 +250,7 @@ public sealed class PartitionHost(
     /// </summary>
     /// <remarks>For the same reason any log may be tiered. One that is not moves its start to its first segment when it is
     /// opened.</remarks>
-    public void Load(MetadataImage image) => logs.Load(name =>
+    public void Load(MetadataImage image) => _logs.Load(name =>
         _settings.Of(image, name.Topic).Log with { ProducerExpirationMs = long.MaxValue, Tiering = Tier is null ? null : new() });
 
     /// <summary>Opens every replica of the latest image and subscribes to metadata updates.</summary>
@@ -248,8 +262,8 @@ public sealed class PartitionHost(
             everything.ChangedTopics.UnionWith(image.TopicsById.Keys);
             everything.ChangedBrokers.UnionWith(image.Brokers.Keys);
             Apply(image, everything);
-            Ahead.FindProducerId(logs.Logs);
-            logs.RecordLogStarts();
+            Ahead.FindProducerId(_logs.Logs);
+            _logs.RecordLogStarts();
             ResizeFetchers(image);
             Moves.Resume();
         },
@@ -297,7 +311,7 @@ public sealed class PartitionHost(
             if (image.Topic(id) is { } topic) ApplyTopic(image, topic);
         }
 
-        foreach (Partition partition in stopped) partition.Mirror.EndStop(time.GetUtcNow().ToUnixTimeMilliseconds());
+        foreach (Partition partition in stopped) partition.Mirror.EndStop(_time.GetUtcNow().ToUnixTimeMilliseconds());
         if (changes.ChangedConfigs.Count > 0) ApplyConfigs(image, changes.ChangedConfigs);
         _image = image;
         if (changes.ChangedTopics.Count > 0 || changes.DeletedTopics.Count > 0) _incomplete.Update(image);
@@ -340,7 +354,7 @@ public sealed class PartitionHost(
         TopicSettings? settings = null;
         TopicCounts counts = hosted?.Counts ?? new();
         Partition?[] partitions = new Partition?[topic.Partitions.Length];
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
         for (int index = 0; index < partitions.Length; index++)
         {
             PartitionImage partition = topic.Partitions[index];
@@ -392,7 +406,7 @@ public sealed class PartitionHost(
     }
 
     private void ResizeFetchers(MetadataImage image) =>
-        Fetchers?.Resize(config.Resolver.BrokerValues(image.DynamicConfigsOf(_brokerId)).Get(ReplicationDefinitions.NumReplicaFetchers));
+        Fetchers?.Resize(_config.Resolver.BrokerValues(image.DynamicConfigsOf(_brokerId)).Get(ReplicationDefinitions.NumReplicaFetchers));
 
     private void Configure(MetadataImage image, HostedTopic topic)
     {
@@ -417,7 +431,7 @@ public sealed class PartitionHost(
 
         // A topic of the same name may exist again, with another id.
         _byName.TryRemove(new KeyValuePair<string, HostedTopic>(topic.Name, hosted));
-        var keptAs = DeletedTopics.Describe(topic, _image, image, config.Resolver, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var keptAs = DeletedTopics.Describe(topic, _image, image, _config.Resolver, _time.GetUtcNow().ToUnixTimeMilliseconds());
         foreach (Partition partition in hosted.Partitions.OfType<Partition>())
         {
             bool isKept = DeletedTopics.WasComplete(topic.Partition(partition.Name.Partition), _brokerId);
@@ -448,7 +462,7 @@ public sealed class PartitionHost(
     private Partition? Open(MetadataImage image, TopicImage topic, int index, TopicSettings settings, TopicCounts counts)
     {
         TopicPartition name = new(topic.Name, index);
-        if (Tier is null && _tieredTopics.MustStayOffline(_image, image, topic, logger)) return null;
+        if (Tier is null && _tieredTopics.MustStayOffline(_image, image, topic, _logger)) return null;
         try
         {
             if (_replicaLogs.Open(image, topic, index, settings.Log, Directories) is { } log)
@@ -462,28 +476,20 @@ public sealed class PartitionHost(
 
                 MirrorSource? copiedFrom = image.CopiedFrom(topic.Id);
                 if (copiedFrom is not null) _copiedTopics.Add(topic.Id);
-                return new Partition(name, topic.Id, _brokerId, log, Context, copiedFrom)
-                {
-                    Counts = counts,
-                    Tier = Tier,
-                    CatchUps = CatchUps,
-                };
+                return new Partition(name, topic.Id, _brokerId, log, _context, copiedFrom, counts, Tier, CatchUps);
             }
 
             _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskStalled));
-            if (_topicsWithOfflineReplicas.Add(topic.Id)) WithdrawalLog.CreationDelayed(logger, name);
+            if (_topicsWithOfflineReplicas.Add(topic.Id)) WithdrawalLog.CreationDelayed(_logger, name);
         }
         catch (Exception cause) when (cause is StorageException or DiskFullException)
         {
             if (cause is DiskFullException) _unreportedFaults.Add((new(topic.Id, index), ReplicaFaults.DiskFull));
-            if (_topicsWithOfflineReplicas.Add(topic.Id)) BrokerLog.PartitionOffline(logger, cause, name);
+            if (_topicsWithOfflineReplicas.Add(topic.Id)) BrokerLog.PartitionOffline(_logger, cause, name);
         }
 
         return null;
     }
-
-    private LeaderContext Context =>
-        _context ??= new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead, Time = time };
 
     // Replicas are added and removed shortly before the image is updated.
     private ErrorCode LookupError(TopicImage? topic, HostedTopic? hosted, int index)

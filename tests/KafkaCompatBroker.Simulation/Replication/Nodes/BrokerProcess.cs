@@ -59,8 +59,9 @@ internal sealed class BrokerProcess : Actor
         LogStoreOptions options = isTiered ? StoreOptions with { InitialTaskDelayMs = 0, RetentionCheckMs = 300 } : StoreOptions;
         Logs = LogStore.Open(options, machine.Clock, NullLogger.Instance, _ => machine.Disk.Mount(History.IsWindows), _ => Lane);
         Proposer = new IsrProposer(this);
-        Host = new(History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, machine.Clock, NullLogger.Instance);
-        if (isTiered) Host.Tier = new SimulatedTieringHost(this).Create();
+        Host = new(
+            History.Swarm.Settings.OfBroker(Id), Logs, Proposer.Submit, fetchers: null, ControllerAbilities.All,
+            _ => isTiered ? new SimulatedTieringHost(this).Create() : null, machine.Clock, NullLogger.Instance);
         if (Logs.Directories[0] is { Meta: null } unformatted)
         {
             unformatted.WriteMeta(new MetaProperties(ClusterSettings.ClusterId, Id, DirectoryId), default);
