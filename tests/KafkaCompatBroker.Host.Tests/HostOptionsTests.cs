@@ -29,6 +29,7 @@ public sealed class HostOptionsTests
     [InlineData("start", "file", "--override", "novalue")]
     [InlineData("start", "file", "--override", "=value")]
     [InlineData("start", "--unknown")]
+    [InlineData("start", "file", "--auto-format=false")]
     public void Unknown_arguments_are_refused(params string[] arguments) =>
         Assert.Throws<UsageException>(() => HostOptions.Parse(arguments));
 }

@@ -13,22 +13,22 @@ internal static class BalanceTool
     private const string Factor = "replication-factor";
     private const int DefaultDiskPercent = 80;
 
-    private static readonly OptionTable Options = new(
-        "kafka-broker balance evens out replicas, disks and leaders once, whatever balance.mode is.",
-        BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
-        new("dry-run", null, "Changes nothing, and prints the plan as JSON for kafka-reassign-partitions.sh. Also for Apache Kafka."),
-        new("topic", "PATTERN", "With --replication-factor: the topics, as a regular expression."),
-        new(Factor, "NUMBER", "Changes the replication factor of the topics instead of evening out."),
-        new("pause", null, "No new move starts until --resume. Moves in progress finish."),
-        new("resume", null, "Ends --pause."),
-        new("cancel", null, "Withdraws earlier balance commands, also for replication factors. Moves in progress finish."),
-        new("adopt", "PATTERN", "Lets the balancer move topics that were placed by hand."));
+    public static CommandGroup Commands { get; } = new(
+        "balance", "evens out replicas, disks and leaders once, whatever balance.mode is",
+        [
+            BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
+            new("dry-run", null, "Changes nothing, and prints the plan as JSON for kafka-reassign-partitions.sh. Also for Apache Kafka."),
+            new("topic", "PATTERN", "With --replication-factor: the topics, as a regular expression."),
+            new(Factor, "NUMBER", "Changes the replication factor of the topics instead of evening out."),
+            new("pause", null, "No new move starts until --resume. Moves in progress finish."),
+            new("resume", null, "Ends --pause."),
+            new("cancel", null, "Withdraws earlier balance commands, also for replication factors. Moves in progress finish."),
+            new("adopt", "PATTERN", "Lets the balancer move topics that were placed by hand."),
+        ],
+        Run);
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        (string[] words, string[] options) = NodesTool.Split(arguments, "topic", Factor, "adopt");
-        GivenOptions given = Options.Parse([.. options, "--"]);
-        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
         given.Exclude("cancel", "pause", "resume", "adopt", Factor, "dry-run");
         given.Exclude("pause", "resume", "adopt", Factor, "dry-run");
         given.Exclude("resume", "adopt", Factor, "dry-run");

@@ -14,68 +14,41 @@ internal static class NodesTool
 {
     private const int MovesShownMax = 20;
 
-    private static readonly string[] Commands = ["maintenance", "resume", "drain", "decommission", "add-voter"];
+    private static readonly Option[] Common = [BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout];
+    private static readonly Option Unavoidable = new("accept-unavoidable", null, "Also if a topic or the quorum has nothing to spare.");
 
-    private static readonly CommandGroup OnMachine =
-        new("nodes", NodeInstallation.Command, CertificateRenewal.Command, NodeRestart.RestartCommand, NodeRestart.StartCommand);
+    public static CommandGroup Commands { get; } = new(
+        "nodes",
+        ForCluster("", "each node, what moves, and what cannot", Print),
+        ForNode("maintenance", "moves its leaderships away; returns when it may be stopped", BeginMaintenance,
+            Unavoidable, new("until-restart", null, "It ends by itself when the broker has restarted.")),
+        ForNode("resume", "ends maintenance or a drain; returns when it is in sync and leads again",
+            static (context, client, id, _) => Resume(context, client, id)),
+        ForNode("drain", "moves all its replicas away",
+            static (context, client, id, given) => Drain(context, client, id, BalanceOperation.Drain, given)),
+        ForNode("decommission", "drains it, removes it from the quorum, and unregisters it once it has stopped",
+            static (context, client, id, given) => Drain(context, client, id, BalanceOperation.Decommission, given), Unavoidable),
+        ForNode("add-voter", "makes a running controller a voter, also in place of its own lost disk",
+            static (context, client, id, _) => ClusterGrowth.AddVoter(context, client, id)),
+        ForCluster("grow", "makes all running controllers voters, and gives every topic at least three replicas", ClusterGrowth.Run),
+        NodeInstallation.Command, CertificateRenewal.Command, NodeRestart.RestartCommand, NodeRestart.StartCommand);
 
-    private static readonly OptionTable Options = new(
-        $"""
-        kafka-broker nodes                  each node, what moves, and what cannot
-        kafka-broker nodes maintenance ID   moves its leaderships away; returns when it may be stopped
-        kafka-broker nodes resume ID        ends maintenance or a drain; returns when it is in sync and leads again
-        kafka-broker nodes drain ID         moves all its replicas away
-        kafka-broker nodes decommission ID  drains it, removes it from the quorum, and unregisters it once it has stopped
-        kafka-broker nodes add-voter ID     makes a running controller a voter, also in place of its own lost disk
-        kafka-broker nodes grow             makes all running controllers voters, and gives every topic at least three replicas
-        {OnMachine.Summary}
-        """,
-        BalanceClient.Server, Option.Config, BalanceClient.NoWait, BalanceClient.Timeout,
-        new("until-restart", null, "With maintenance: it ends by itself when the broker has restarted."),
-        new("accept-unavoidable", null, "With maintenance and decommission: also if a topic or the quorum has nothing to spare."));
-
-    public static int Run(ToolContext context, string[] arguments)
-    {
-        if (OnMachine.Has(arguments)) return OnMachine.Run(context, arguments);
-        (string[] words, string[] options) = Split(arguments);
-        GivenOptions given = Options.Parse([.. options, "--"]);
-        int id = -1;
-        if (words is not ([] or ["grow"]) && !(words is [_, var number] && Commands.Contains(words[0])
-            && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out id)))
+    private static GroupCommand ForCluster(string name, string help, Action<ToolContext, BalanceClient> run) =>
+        new(name, help, Common, (context, _, given) =>
         {
-            throw given.Refuse($"Expected grow, or one of {string.Join(", ", Commands)} and a broker id, not: {string.Join(' ', words)}");
-        }
+            using BalanceClient client = new(context, given);
+            run(context, client);
+        });
 
-        if ((given.Has("until-restart") && words is not ["maintenance", _])
-            || (given.Has("accept-unavoidable") && words is not ["maintenance" or "decommission", _]))
+    private static GroupCommand ForNode(
+        string name, string help, Action<ToolContext, BalanceClient, int, GivenOptions> run, params Option[] options) =>
+        new($"{name} ID", help, [.. Common, .. options], (context, operands, given) =>
         {
-            throw given.Refuse("--until-restart is an option of maintenance, and --accept-unavoidable of maintenance and decommission");
-        }
-
-        using BalanceClient client = new(context, given);
-        switch (words.FirstOrDefault())
-        {
-            case "maintenance": BeginMaintenance(context, client, id, given); break;
-            case "resume": Resume(context, client, id); break;
-            case "drain": Drain(context, client, id, BalanceOperation.Drain, given); break;
-            case "decommission": Drain(context, client, id, BalanceOperation.Decommission, given); break;
-            case "add-voter": ClusterGrowth.AddVoter(context, client, id); break;
-            case "grow": ClusterGrowth.Run(context, client); break;
-            default: Print(context, client); break;
-        }
-
-        return 0;
-    }
-
-    /// <summary>Separates the command from the options, which may come before or after it.</summary>
-    public static (string[] Words, string[] Options) Split(string[] arguments, params string[] alsoWithValue)
-    {
-        string[] withValue = [BalanceClient.Server.Name, Option.Config.Name, BalanceClient.Timeout.Name, .. alsoWithValue];
-        ILookup<bool, string> isOption = arguments.Index().ToLookup(
-            word => word.Item.StartsWith('-') || (word.Index > 0 && withValue.Contains(arguments[word.Index - 1].TrimStart('-'))),
-            static word => word.Item);
-        return ([.. isOption[false]], [.. isOption[true]]);
-    }
+            bool isId = int.TryParse(operands[0], NumberStyles.None, CultureInfo.InvariantCulture, out int id);
+            if (!isId) throw given.Refuse($"Expected the id of a node, not: {operands[0]}");
+            using BalanceClient client = new(context, given);
+            run(context, client, id, given);
+        });
 
     private static NodeData? Find(DescribeBalanceResponse status, int id) => Array.Find(status.Nodes, node => node.BrokerId == id);
 

@@ -10,5 +10,8 @@ internal sealed record Option(string Name, string? Value, string Help)
     public static readonly Option Config = new("command-config", "FILE", "Properties of the client, such as security.protocol.");
     public static readonly Option Property = new("command-property", "NAME=VALUE", "A property of the client, over those of the file.");
 
+    /// <summary>Whether a <see cref="CommandGroup"/> accepts an empty value.</summary>
+    public bool MayBeEmpty { get; init; }
+
     public bool MayLackValue => Value is null || Value[0] == '[';
 }

@@ -18,8 +18,7 @@ internal sealed class OptionTable(string about, params Option[] options)
     private const int Width = 120;
 
     // As with Apache Kafka, --name=false switches an option on. For these that would destroy what was meant to be kept.
-    private static readonly string[] Destructive =
-        ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics", "discard"];
+    private static readonly string[] Destructive = ["execute", "force", "delete", "remove", "reject", "delete-all-internal-topics"];
 
     // Without one of these a command changes more than was meant, so they are refused where they would not count as options.
     private static readonly string[] Limiting =

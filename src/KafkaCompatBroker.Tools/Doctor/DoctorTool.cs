@@ -15,18 +15,16 @@ internal static class DoctorTool
     // A cluster that is down is reported soon.
     private const string TimeoutMs = "10000";
 
-    private static readonly OptionTable Options = new(
+    public static CommandGroup Commands { get; } = new(
+        "doctor",
         """
-        kafka-broker doctor says what is wrong or unsafe in a running cluster, and how to cure it. It changes nothing.
+        says what is wrong or unsafe in a running cluster, and how to cure it. It changes nothing.
         It exits with 0 without findings, 1 with warnings, 2 with a critical finding, and 3 if it cannot examine the cluster.
         """,
-        BalanceClient.Server, Option.Config, new("json", null, "Prints one JSON object instead of text."));
+        [BalanceClient.Server, Option.Config, new("json", null, "Prints one JSON object instead of text.")], Run);
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        (string[] words, string[] options) = NodesTool.Split(arguments);
-        GivenOptions given = Options.Parse([.. options, "--"]);
-        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
         try
         {
             ClusterConnection connection = ClusterConnection.Choose(context, given);

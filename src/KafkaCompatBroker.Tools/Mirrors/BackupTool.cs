@@ -16,13 +16,6 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <summary>kafka-broker backup, with list, verify and forget-time.</summary>
 internal static class BackupTool
 {
-    private const string About = """
-        kafka-broker backup copies what is new in a running cluster, also of Apache Kafka, and adds a point to restore. Other commands:
-            list           shows the points
-            verify         reads and checks all of one point
-            forget-time    removes the time that --record-time has noted
-        """;
-
     private static readonly Option To = new("to", "STORE", "REQUIRED: a directory that exists, or s3://BUCKET/PREFIX.");
     private static readonly Option Keep =
         new("keep", "AGE", "Deletes points older than this, such as 14d, 36h or 90min, but never the newest.");
@@ -30,24 +23,21 @@ internal static class BackupTool
     private static readonly Option Force = new("force", null, "Adds a point although all topics of the previous one are gone.");
     private static readonly Option Record = new("record-time", null, "Notes the time of a complete backup in the cluster, for its metric.");
 
-    public static int Run(ToolContext context, string[] arguments) => arguments switch
-    {
-        ["list", .. var rest] => Inspect(
-            context, CopyOptions.Parse("kafka-broker backup list shows the points.", rest, CopyOptions.From, CopyOptions.StoreConfig),
-            (store, report, _) => List(context, store, report)),
-        ["verify", .. var rest] => Inspect(
-            context,
-            CopyOptions.Parse(
-                "kafka-broker backup verify checks every batch of the point that restore would take.", rest, CopyOptions.From,
-                CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate),
-            (store, report, given) => Verify(context, store, report, given)),
-        ["forget-time", .. var rest] => ForgetTime(
-            context,
-            CopyOptions.Parse("kafka-broker backup forget-time ends the metric and its alert.", rest, CopyOptions.Server, Option.Config)),
-        _ => BackUp(context, CopyOptions.Parse(
-            About, arguments, To, Keep, Expire, Force, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig,
-            CopyOptions.Topics, CopyOptions.DryRun, CopyOptions.Rate)),
-    };
+    public static CommandGroup Commands { get; } = new(
+        "backup",
+        new("", "copies what is new in a running cluster, also of Apache Kafka, and adds a point to restore",
+            [
+                To, Keep, Expire, Force, Record, CopyOptions.Server, Option.Config, CopyOptions.StoreConfig, CopyOptions.Topics,
+                CopyOptions.DryRun, CopyOptions.Rate,
+            ],
+            static (context, _, given) => BackUp(context, given)),
+        new("list", "shows the points", [CopyOptions.From, CopyOptions.StoreConfig],
+            static (context, _, given) => Inspect(context, given, (store, report) => List(context, store, report))),
+        new("verify", "checks every batch of the point that restore would take",
+            [CopyOptions.From, CopyOptions.StoreConfig, CopyOptions.At, CopyOptions.Topics, CopyOptions.Rate],
+            static (context, _, given) => Inspect(context, given, (store, report) => Verify(context, store, report, given))),
+        new("forget-time", "removes the time of --record-time, which ends the metric and its alert", [CopyOptions.Server, Option.Config],
+            static (context, _, given) => ForgetTime(context, given)));
 
     private static int BackUp(ToolContext context, GivenOptions given) => CopyOptions.Run(context, given, report =>
     {
@@ -93,12 +83,12 @@ internal static class BackupTool
         if (keepMs is not null) expiry.Run(context.NowMs - keepMs.Value, point.Selection, previous);
     });
 
-    private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, CopyReport, GivenOptions> command) =>
+    private static int Inspect(ToolContext context, GivenOptions given, Action<IBackupStore, CopyReport> command) =>
         CopyOptions.Run(context, given, report =>
         {
             using BackupStore store =
                 StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
-            command(store, report, given);
+            command(store, report);
         });
 
     private static void List(ToolContext context, IBackupStore store, CopyReport report)

@@ -23,15 +23,6 @@ internal static class CopyOptions
     public static readonly Option Override = new("config", "NAME=VALUE", "A property of the copied topics, in place of the source's.");
     public static readonly Option Factor = new("replication-factor", "NUMBER", "Of the topics that are created; by default the source's.");
 
-    /// <exception cref="UsageException">An option is unknown, or a word is no option.</exception>
-    public static GivenOptions Parse(string about, string[] arguments, params Option[] options)
-    {
-        (string[] words, string[] rest) =
-            NodesTool.Split(arguments, [.. options.Where(static option => option.Value is not null).Select(static option => option.Name)]);
-        GivenOptions given = new OptionTable(about, options).Parse([.. rest, "--"]);
-        return words is [var word, ..] ? throw given.Refuse($"Unexpected argument: {word}") : given;
-    }
-
     /// <summary>Runs a command that a test may end, and that a signal simply kills: every step of it can be repeated.</summary>
     public static int Run(ToolContext context, GivenOptions given, Action<CopyReport> command)
     {

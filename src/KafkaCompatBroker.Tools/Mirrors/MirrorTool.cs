@@ -15,18 +15,10 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <summary>kafka-broker mirror run, describe, verify, promote and stop.</summary>
 internal static class MirrorTool
 {
-    private const string About = """
-        kafka-broker mirror keeps a copy of another cluster's topics in this one, at the same offsets. Each command has its own --help:
-            run         copies until it is ended
-            describe    shows the copies, and when each was last complete
-            verify      compares the copies with the source
-            promote     waits until nothing uses the source, copies the rest, and makes the topics writable
-            stop        makes topics writable now, without the source
-        """;
-
     private static readonly Option Source =
         new("source", "FILE", "REQUIRED: a client's properties for the source, with bootstrap.servers.");
-    private static readonly Option Recover = new("recover", "TOPIC", "First deletes the copy of this failed topic, after asking.");
+    private static readonly Option Recover =
+        new("recover", "TOPIC", "First deletes the copy of this failed topic, after asking.") { MayBeEmpty = true };
     private static readonly Option Force = new("force", null, "With --recover: does not ask.");
     private static readonly Option Timeout = new("timeout", "SECONDS", "Exits with 1 if the source is still in use by then.");
     private static readonly Option Records = new("records", null, "Also reads and compares every record.");
@@ -34,27 +26,18 @@ internal static class MirrorTool
     private static readonly Option[] Copying =
         [.. Common, Source, CopyOptions.Override, CopyOptions.Factor, CopyOptions.DryRun, CopyOptions.Rate];
 
-    public static int Run(ToolContext context, string[] arguments)
-    {
-        // The command may follow the options that all commands share, as in an alias.
-        int at = 0;
-        while (at < arguments.Length && arguments[at].StartsWith('-')) at += arguments[at].Contains('=', StringComparison.Ordinal) ? 1 : 2;
-        string? command = arguments.ElementAtOrDefault(at);
-        string[] rest = [.. arguments.Where((_, index) => index != at)];
-        return command switch
-        {
-            "run" =>
-                Mirror(context, CopyOptions.Parse("kafka-broker mirror run copies until it is ended.", rest, [.. Copying, Recover, Force])),
-            "promote" =>
-                Promote(context, CopyOptions.Parse("kafka-broker mirror promote ends a mirror without loss.", rest, [.. Copying, Timeout])),
-            "verify" => Verify(
-                context, CopyOptions.Parse("kafka-broker mirror verify compares both clusters.", rest, [.. Common, Source, Records])),
-            "describe" => Describe(context, CopyOptions.Parse("kafka-broker mirror describe shows the copied topics.", rest, Common)),
-            "stop" => Stop(
-                context, CopyOptions.Parse("kafka-broker mirror stop makes topics writable now.", rest, [.. Common, CopyOptions.DryRun])),
-            _ => throw new UsageException(new(About, Common), command is null ? About : $"Unknown command {command}. {About}"),
-        };
-    }
+    public static CommandGroup Commands { get; } = new(
+        "mirror",
+        new("run", "copies another cluster's topics into this one, at the same offsets, until it is ended", [.. Copying, Recover, Force],
+            static (context, _, given) => Mirror(context, given)),
+        new("describe", "shows the copies, and when each was last complete", Common,
+            static (context, _, given) => Describe(context, given)),
+        new("verify", "compares the copies with the source", [.. Common, Source, Records],
+            static (context, _, given) => Verify(context, given)),
+        new("promote", "waits until nothing uses the source, copies the rest, and makes the topics writable", [.. Copying, Timeout],
+            static (context, _, given) => Promote(context, given)),
+        new("stop", "makes topics writable now, without the source", [.. Common, CopyOptions.DryRun],
+            static (context, _, given) => Stop(context, given)));
 
     private static int Mirror(ToolContext context, GivenOptions given)
     {

@@ -29,14 +29,16 @@ internal static class RestoreOptions
     public static readonly Option AcceptIncomplete =
         new("accept-incomplete", null, "With --from: takes an incomplete point, sets groups to the start, and exits with 1.");
 
+    public static readonly Option[] All =
+    [
+        CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At, CopyOptions.Topics,
+        CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config, CopyOptions.DryRun,
+        CopyOptions.Rate, AddGroups, AcceptLoss, AcceptIncomplete,
+    ];
+
     /// <exception cref="UsageException">The options do not fit together.</exception>
-    public static GivenOptions Parse(string[] arguments)
+    public static void Check(GivenOptions given)
     {
-        GivenOptions given = CopyOptions.Parse(
-            "kafka-broker restore creates the topics that the cluster lacks, with their records at their offsets.", arguments,
-            CopyOptions.From, Deleted, Stray, As, Exact, Id, Discard, DiscardRestored, Force, SkipGroups, CopyOptions.At,
-            CopyOptions.Topics, CopyOptions.StoreConfig, CopyOptions.Override, CopyOptions.Factor, CopyOptions.Server, Option.Config,
-            CopyOptions.DryRun, CopyOptions.Rate, AddGroups, AcceptLoss, AcceptIncomplete);
         if (((Option[])[CopyOptions.From, Deleted, Stray]).Count(source => given.Has(source.Name)) != 1)
         {
             throw given.Refuse("Exactly one of the following arguments is required: [from], [deleted], [stray]");
@@ -55,7 +57,9 @@ internal static class RestoreOptions
             throw given.Missing(CopyOptions.Topics.Name);
         }
 
-        return given.Value(As.Name) is { } name && TopicName.FindProblem(name) is { } problem
-            ? throw new ToolFailure($"--as {name}: {problem}") : given;
+        if (given.Value(As.Name) is { } name && TopicName.FindProblem(name) is { } problem)
+        {
+            throw new ToolFailure($"--as {name}: {problem}");
+        }
     }
 }

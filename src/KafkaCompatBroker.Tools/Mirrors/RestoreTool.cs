@@ -14,11 +14,14 @@ namespace KafkaCompatBroker.Tools.Mirrors;
 /// <summary>kafka-broker restore, from a backup or from deleted topics. <see cref="StrayRestore"/> has the stray logs.</summary>
 internal sealed class RestoreTool(ToolContext context, GivenOptions given, ClusterAccess cluster, CopyReport report, RestoreTarget target)
 {
+    public static CommandGroup Commands { get; } =
+        new("restore", "creates the topics that the cluster lacks, with their records at their offsets", RestoreOptions.All, Run);
+
     private RestoreTerms Terms => target.Terms;
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        GivenOptions given = RestoreOptions.Parse(arguments);
+        RestoreOptions.Check(given);
         return CopyOptions.Run(context, given, report =>
         {
             using ClusterAccess cluster = CopyOptions.Cluster(context, given);

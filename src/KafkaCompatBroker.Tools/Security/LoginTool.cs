@@ -4,7 +4,6 @@ using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.SignOn;
 using KafkaCompatBroker.Storage.Checkpoints;
-using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Security;
@@ -20,26 +19,28 @@ internal static class LoginTool
     private const string Jaas = "sasl.jaas.config";
     private const string TokenUrl = "sasl.oauthbearer.token.endpoint.url";
 
-    private static readonly OptionTable Options = new(
+    public static CommandGroup Commands { get; } = new(
+        "login",
         """
-        kafka-broker login logs you in at an OpenID Connect issuer, with a code that you confirm in any browser.
+        logs you in at an OpenID Connect issuer, with a code that you confirm in any browser.
         It writes the tokens, and client.properties for --command-config. The tools of this folder refresh the tokens.
         """,
-        new("issuer", "URL", "REQUIRED: the expected issuer of the cluster's listener."),
-        new("client-id", "ID", "REQUIRED: a public client of the issuer."),
-        new("browser", null, "Uses a browser on this machine instead of a code, for an issuer that blocks the device flow."),
-        new("redirect-uri", "URL", $"Implies --browser; by default {BrowserFlow.DefaultRedirectUri}. Without a port, a free one is used."),
-        new("scope", "SCOPES", $"Separated by blanks; by default {SignOnConfig.DefaultScope}."),
-        new("parameter", "NAME=VALUE", "A further parameter of the request, such as audience=kafka. May be repeated."),
-        new("issuer-ca", "FILE", "The authority of the issuer's certificate, in PEM; by default those of the system."),
-        new("directory", "DIRECTORY", "Where to write; by default .kafka-broker in your home directory."),
-        Option.Property with { Help = "A further property to write, such as a trust store. security.protocol is SASL_SSL by default." });
+        [
+            new("issuer", "URL", "REQUIRED: the expected issuer of the cluster's listener."),
+            new("client-id", "ID", "REQUIRED: a public client of the issuer."),
+            new("browser", null, "Uses a browser on this machine instead of a code, for an issuer that blocks the device flow."),
+            new("redirect-uri", "URL",
+                $"Implies --browser; by default {BrowserFlow.DefaultRedirectUri}. Without a port, a free one is used."),
+            new("scope", "SCOPES", $"Separated by blanks; by default {SignOnConfig.DefaultScope}.") { MayBeEmpty = true },
+            new("parameter", "NAME=VALUE", "A further parameter of the request, such as audience=kafka. May be repeated."),
+            new("issuer-ca", "FILE", "The authority of the issuer's certificate, in PEM; by default those of the system."),
+            new("directory", "DIRECTORY", "Where to write; by default .kafka-broker in your home directory."),
+            Option.Property with { Help = "A property to write, such as a trust store. security.protocol defaults to SASL_SSL." },
+        ],
+        Run);
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        GivenOptions given = Options.Parse(arguments);
-        (string[] words, _) = NodesTool.Split(arguments, [.. given.All.Select(static option => option.Key).Except(["browser"])]);
-        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
         string issuer = given.Required("issuer");
         if (!Uri.TryCreate(issuer, UriKind.Absolute, out Uri? url) || url.Scheme is not ("https" or "http"))
         {

@@ -1,6 +1,5 @@
 using KafkaCompatBroker.Security;
 using KafkaCompatBroker.Security.SignOn;
-using KafkaCompatBroker.Tools.Balance;
 using KafkaCompatBroker.Tools.CommandLine;
 
 namespace KafkaCompatBroker.Tools.Security;
@@ -8,15 +7,12 @@ namespace KafkaCompatBroker.Tools.Security;
 /// <summary>kafka-broker logout: ends what kafka-broker login has begun.</summary>
 internal static class LogoutTool
 {
-    private static readonly OptionTable Options = new(
-        "kafka-broker logout revokes the refresh token of kafka-broker login at the issuer, and deletes the tokens.",
-        new Option("directory", "DIRECTORY", "That of the log-in; by default .kafka-broker in your home directory."));
+    public static CommandGroup Commands { get; } = new(
+        "logout", "revokes the refresh token of kafka-broker login at the issuer, and deletes the tokens",
+        [new Option("directory", "DIRECTORY", "That of the log-in; by default .kafka-broker in your home directory.")], Run);
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        // Without any argument, the table would print the usage.
-        GivenOptions given = Options.Parse(arguments is [] ? ["--"] : arguments);
-        if (NodesTool.Split(arguments, ["directory"]) is ([var word, ..], _)) throw given.Refuse($"Unexpected argument: {word}");
         string directory = LoginTool.DirectoryOf(context, given);
         string tokenFile = Path.Combine(directory, LoginTool.TokenFileName);
         TokenFiles files = new(tokenFile, context.Time);

@@ -10,15 +10,12 @@ namespace KafkaCompatBroker.Tools.Security;
 /// <summary>kafka-broker whoami: what a broker takes the user for.</summary>
 internal static class WhoAmITool
 {
-    private static readonly OptionTable Options = new(
-        "kafka-broker whoami shows your principal and your groups as a broker sees them, and when the log-in ends.",
-        BalanceClient.Server, Option.Config);
+    public static CommandGroup Commands { get; } = new(
+        "whoami", "shows your principal and your groups as a broker sees them, and when the log-in ends",
+        [BalanceClient.Server, Option.Config], Run);
 
-    public static int Run(ToolContext context, string[] arguments)
+    private static int Run(ToolContext context, GivenOptions given)
     {
-        (string[] words, string[] options) = NodesTool.Split(arguments);
-        GivenOptions given = Options.Parse([.. options, "--"]);
-        if (words is [var word, ..]) throw given.Refuse($"Unexpected argument: {word}");
         using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
         DescribeIdentityResponse user = client.Retry("describeIdentity", () =>
             client.Any() is var server && server.Served.ApiKeys.Any(static api => api.ApiKey == (short)ApiKey.DescribeIdentity)

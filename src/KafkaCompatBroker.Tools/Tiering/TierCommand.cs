@@ -9,19 +9,21 @@ namespace KafkaCompatBroker.Tools.Tiering;
 /// <param name="openStore">Opens the store of the node that a properties file describes; null stands for the variables alone.</param>
 public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
 {
-    private static readonly OptionTable Options = new(
-        "kafka-broker tier rebuild: adds the segments in the remote store that __remote_log_metadata does not list.",
-        BalanceClient.Server,
-        Option.Config,
-        new("config", "FILE", "A broker's properties, which name the store. KAFKA_* variables apply as for a broker."),
-        new("dry-run", null, "Only shows what would be added."));
+    internal CommandGroup Commands => new("tier", new GroupCommand(
+        "rebuild", "adds the segments in the remote store that __remote_log_metadata does not list",
+        [
+            BalanceClient.Server, Option.Config,
+            new("config", "FILE", "A broker's properties, which name the store. KAFKA_* variables apply as for a broker."),
+            new("dry-run", null, "Only shows what would be added."),
+        ],
+        (context, _, given) => Rebuild(context, given)));
 
     /// <returns>The exit code: 1 if a segment could not be restored.</returns>
     public int Run(string[] arguments, ToolContext context)
     {
         try
         {
-            return Rebuild(context, arguments);
+            return Commands.Run(context, arguments);
         }
         catch (UsageException refusal)
         {
@@ -42,10 +44,8 @@ public sealed class TierCommand(Func<string?, IRemoteSegmentStore> openStore)
         return 1;
     }
 
-    private int Rebuild(ToolContext context, string[] arguments)
+    private int Rebuild(ToolContext context, GivenOptions given)
     {
-        GivenOptions given = Options.Parse(arguments is ["rebuild", .. var rest] ? [.. rest, "--"] : arguments);
-        if (arguments is not ["rebuild", ..]) throw given.Refuse("Expected the command rebuild.");
         using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
         using IRemoteSegmentStore store = openStore(given.Value("config"));
         MetadataRebuild rebuild = new(context, client, store, isDryRun: given.Has("dry-run"));
