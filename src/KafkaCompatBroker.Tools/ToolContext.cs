@@ -5,6 +5,7 @@ using KafkaCompatBroker.Client;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 using KafkaCompatBroker.Security.Sasl;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Tools;
 
@@ -12,6 +13,7 @@ namespace KafkaCompatBroker.Tools;
 public sealed class ToolContext : IDisposable
 {
     private const int BufferBytes = 16 * 1024;
+    private const int PollMs = 200;
 
     private readonly Lock _writing = new();
     private readonly QuietPipe _pipe;
@@ -117,6 +119,17 @@ public sealed class ToolContext : IDisposable
         {
             Log("ERROR", $"{heading}: {KafkaErrors.WithName(problem)}");
         }
+    }
+
+    /// <summary>Checks a condition at once, and then after each pause. Returns false if it has not held within the timeout.</summary>
+    internal bool Poll(Func<bool> holds, long timeoutMs = long.MaxValue)
+    {
+        for (long beganMs = Time.MonotonicMs(); !holds(); Thread.Sleep(PollMs))
+        {
+            if (Time.MonotonicMs() - beganMs >= timeoutMs) return false;
+        }
+
+        return true;
     }
 
     /// <summary>Writes what is still in memory; the streams stay open.</summary>

@@ -16,7 +16,6 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// </summary>
 internal sealed class Membership(ToolContext context, GivenOptions given, BrokerConfig node)
 {
-    private const int PollMs = 250;
     private const int ElectionMsMax = 15_000;
     private const int ReportMs = 20_000;
     private const string Journal = $"journalctl -u {ServiceUnit.Name} shows its log";
@@ -32,11 +31,9 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     /// <summary>Waits for the end of an election, if there may be one.</summary>
     public QuorumSurvey SurveyAfterElection(int waitMs = ElectionMsMax)
     {
-        for (long endMs = context.NowMs + waitMs; ; Thread.Sleep(PollMs))
-        {
-            QuorumSurvey survey = Survey();
-            if (survey is not { Leader: null, HasHadElection: true, IsMajorityUp: true } || context.NowMs >= endMs) return survey;
-        }
+        QuorumSurvey? survey = null;
+        context.Poll(() => (survey = Survey()) is not { Leader: null, HasHadElection: true, IsMajorityUp: true }, waitMs);
+        return survey!;
     }
 
     /// <exception cref="ToolFailure">The quorum has no leader.</exception>
@@ -55,21 +52,19 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     public bool Start(bool mayBeEarly)
     {
         using Process start = Machine.BeginStart();
+        long beganMs = context.NowMs;
+        long reportMs = ReportMs;
         try
         {
-            for (long beganMs = context.NowMs, reportMs = ReportMs; !start.WaitForExit(PollMs);)
+            if (!context.Poll(IsWaitOver, _timeoutMs))
             {
-                long waitedMs = context.NowMs - beganMs;
-                if (mayBeEarly && WaitsForVoters(waitedMs) && !start.HasExited)
-                {
-                    context.Say($"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}");
-                    return false;
-                }
+                throw new ToolFailure($"Stopped waiting. Node {node.NodeId} goes on starting; {Journal}.");
+            }
 
-                if (waitedMs >= _timeoutMs) throw new ToolFailure($"Stopped waiting. Node {node.NodeId} goes on starting; {Journal}.");
-                if (waitedMs < reportMs) continue;
-                context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {NodeHealth.Read(node)?.Text}");
-                reportMs *= 2;
+            if (!start.HasExited)
+            {
+                context.Say($"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}");
+                return false;
             }
 
             return start.ExitCode == 0 ? true
@@ -78,6 +73,16 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         finally
         {
             start.Kill();
+        }
+
+        bool IsWaitOver()
+        {
+            long waitedMs = context.NowMs - beganMs;
+            if (start.HasExited || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
+            if (waitedMs < reportMs) return false;
+            context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {NodeHealth.Read(node)?.Text}");
+            reportMs *= 2;
+            return false;
         }
     }
 

@@ -13,7 +13,7 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>kafka-broker recover: one command for each loss of disks or metadata, run on the node.</summary>
 internal sealed class RecoverTool
 {
-    private const int NoticeSecondsMax = 30;
+    private const int NoticeMsMax = 30_000;
     private const string StartAll = "run kafka-broker nodes start on every node.";
 
     private static readonly Option[] Asking = [RecoveryPlan.Yes, RecoveryPlan.DryRun];
@@ -69,16 +69,17 @@ internal sealed class RecoverTool
     {
         BrokerConfig node = new Machine(context).Unit.ReadConfig(context);
         if (new NodeDisks(node).FindMetadata() is null) throw new ToolFailure("This node has no metadata. Run this on the one that has.");
-        for (int seconds = 0; seconds < NoticeSecondsMax; seconds++, Thread.Sleep(TimeSpan.FromSeconds(1)))
-        {
-            NodeHealth health = NodeHealth.Read(node)
-                ?? throw new ToolFailure($"Node {node.NodeId} does not respond at its http.listener. Run kafka-broker nodes start.");
-            if (health is not { IsReady: false, Voters: { Length: > 0 } voters }) continue;
-            context.Say(voters);
-            return;
-        }
+        string? voters = null;
+        context.Poll(() => (voters = ReadVoters()) is not null, NoticeMsMax);
+        context.Say(voters ?? throw new ToolFailure(
+            $"Node {node.NodeId} has not lost its quorum. For a single lost disk, use kafka-broker recover disk."));
 
-        throw new ToolFailure($"Node {node.NodeId} has not lost its quorum. For a single lost disk, use kafka-broker recover disk.");
+        string? ReadVoters() => NodeHealth.Read(node) switch
+        {
+            null => throw new ToolFailure($"Node {node.NodeId} does not respond at its http.listener. Run kafka-broker nodes start."),
+            { IsReady: false, Voters: { Length: > 0 } named } => named,
+            _ => null,
+        };
     }
 
     private void ReplaceDisk()

@@ -12,8 +12,6 @@ namespace KafkaCompatBroker.Tools.Setup;
 /// <summary>kafka-broker cluster local: three nodes on loopback, without security, for learning.</summary>
 internal static class LocalCluster
 {
-    private const int PollMs = 100;
-
     private static readonly int[] Ids = [1, 2, 3];
 
     public static GroupCommand Command { get; } = new(
@@ -33,7 +31,7 @@ internal static class LocalCluster
         }
 
         Dictionary<int, Process> started = Ids.Where(id => IsStopped(directory, id)).ToDictionary(id => id, id => Start(directory, id));
-        while (!Ids.All(IsReady))
+        context.Poll(() =>
         {
             if (started.FirstOrDefault(static node => node.Value.HasExited) is (var failed, not null))
             {
@@ -44,8 +42,8 @@ internal static class LocalCluster
 
             // It was still shutting down.
             foreach (int id in Ids.Where(id => !started.ContainsKey(id) && IsStopped(directory, id))) started[id] = Start(directory, id);
-            Thread.Sleep(PollMs);
-        }
+            return Ids.All(IsReady);
+        });
 
         context.Say($"Three nodes run on {string.Join(',', Ids.Select(static id => $"localhost:{id}9092"))}.");
         context.Say($"The console is at http://localhost:19404, and the files are in {directory}. kafka-server-stop.sh stops the nodes.");

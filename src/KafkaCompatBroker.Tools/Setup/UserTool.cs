@@ -196,21 +196,24 @@ internal static class UserTool
     /// <returns>The servers, with the brokers that they have named.</returns>
     private static string LogIn(ToolContext context, ClientFiles files, bool isNew)
     {
-        for (long endMs = context.NowMs + SpreadMsMax; ;)
+        IEnumerable<string> servers = files.Servers.Split(',');
+        return context.Poll(LogsIn, SpreadMsMax) ? string.Join(',', servers)
+            : throw new ToolFailure($"A broker still refuses the new password of {files.User}. Run the doctor, and repeat this command.");
+
+        bool LogsIn()
         {
             using ClusterClient client = new(ClientProperties.Settings(context, files.Servers, JavaProperties.Parse(files.ForJava)));
             try
             {
                 var brokers = client.Metadata("listNodes", []).Brokers;
                 foreach (var broker in brokers) _ = client.BrokerIfReachable(broker.NodeId);
-                return string.Join(
-                    ',', files.Servers.Split(',').Union(brokers.Select(static broker => NodeIdentity.Join(broker.Host, broker.Port))));
+                servers = servers.Union(brokers.Select(static broker => NodeIdentity.Join(broker.Host, broker.Port)));
+                return true;
             }
             catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.SaslAuthenticationFailed)
             {
                 if (!isNew) throw new ToolFailure($"{files.User}.properties has a wrong password. --new-password replaces it.");
-                if (context.NowMs >= endMs) throw;
-                Thread.Sleep(client.Settings.RetryBackoffMs);
+                return false;
             }
         }
     }
