@@ -118,7 +118,7 @@ public sealed record BrokerConfig
             ?? BrokerConfigRules.CheckCordons(values);
         if (conflict is not null) throw new BrokerConfigException(conflict);
         (bool isBroker, bool isController) = Roles(values);
-        string[] directories = Directories(values);
+        string[] directories = [.. NamedDirectories(values).Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)];
         BrokerConfig config = new(resolver, values)
         {
             NodeId = values.Get(ControllerDefinitions.NodeId),
@@ -213,13 +213,12 @@ public sealed record BrokerConfig
             : throw new BrokerConfigException($"process.roles={string.Join(',', roles)}: expected {BrokerRole}, {ControllerRole} or both.");
     }
 
-    private static string[] Directories(ConfigValues values)
+    /// <summary>log.dirs, or log.dir, as they were written.</summary>
+    public static IReadOnlyList<string> NamedDirectories(ConfigValues values)
     {
         IReadOnlyList<string> named = values.Items(LogDefinitions.LogDirs);
         if (named.Count == 0) named = values.Items(LogDefinitions.LogDir);
-        return named.Count > 0
-            ? [.. named.Select(DirectoryPath.Of).Distinct(StringComparer.Ordinal)]
-            : throw new BrokerConfigException("log.dirs=: at least one log directory must be given.");
+        return named.Count > 0 ? named : throw new BrokerConfigException("log.dirs=: at least one log directory must be given.");
     }
 
     private ListenerLimits LimitsOf(string listener, DynamicBrokerConfigs dynamic)

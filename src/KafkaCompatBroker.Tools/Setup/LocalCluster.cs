@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
@@ -25,12 +26,13 @@ internal static class LocalCluster
         if (OperatingSystem.IsWindows()) throw new ToolFailure("This command needs Linux or macOS. Use WSL, or deploy/compose.yaml.");
         if (!Path.Exists(directory)) PrivateFiles.CreateDirectory(directory, unfinished => Create(context, unfinished));
         if (!File.Exists(PathOf(directory, 1, ".properties"))) throw new ToolFailure($"{directory} has other files. Name a new --dir.");
-        if (Ids.Select(id => DataOf(directory, id)).FirstOrDefault(static data => !Directory.Exists(data)) is { } removed)
+        Dictionary<int, string> data = Ids.ToDictionary(id => id, id => DataOf(directory, id));
+        if (data.Values.FirstOrDefault(static path => !Directory.Exists(path)) is { } removed)
         {
             throw new ToolFailure($"{removed} has been removed. Put it back, or stop the nodes and delete {directory} to begin again.");
         }
 
-        Dictionary<int, Process> started = Ids.Where(id => IsStopped(directory, id)).ToDictionary(id => id, id => Start(directory, id));
+        Dictionary<int, Process> started = Ids.Where(id => IsStopped(data[id])).ToDictionary(id => id, id => Start(directory, id));
         context.Poll(() =>
         {
             if (started.FirstOrDefault(static node => node.Value.HasExited) is (var failed, not null))
@@ -41,7 +43,7 @@ internal static class LocalCluster
             }
 
             // It was still shutting down.
-            foreach (int id in Ids.Where(id => !started.ContainsKey(id) && IsStopped(directory, id))) started[id] = Start(directory, id);
+            foreach (int id in Ids.Where(id => !started.ContainsKey(id) && IsStopped(data[id]))) started[id] = Start(directory, id);
             return Ids.All(IsReady);
         });
 
@@ -55,12 +57,11 @@ internal static class LocalCluster
 
     private static string PathOf(string directory, int id, string ending) => Path.Combine(directory, $"node{id}{ending}");
 
-    // The first of log.dirs, which the user may have changed.
+    // The first log directory, which the user may have changed. A relative one starts at the cluster's directory.
     private static string DataOf(string directory, int id)
     {
-        string file = PathOf(directory, id, ".properties");
-        string? configured = File.Exists(file) ? JavaProperties.ReadFile(file).GetValueOrDefault("log.dirs") : null;
-        return configured is null ? PathOf(directory, id, "-data") : Path.Combine(directory, configured.Split(',')[0].Trim());
+        ConfigResolver properties = new(JavaProperties.ReadFile(PathOf(directory, id, ".properties")));
+        return Path.Combine(directory, BrokerConfig.NamedDirectories(properties.BrokerValues(DynamicBrokerConfigs.None))[0]);
     }
 
     private static void Create(ToolContext context, string directory)
@@ -87,9 +88,9 @@ internal static class LocalCluster
         }
     }
 
-    private static bool IsStopped(string directory, int id)
+    private static bool IsStopped(string data)
     {
-        using DirectoryLock? free = DirectoryLock.TryTake(DataOf(directory, id));
+        using DirectoryLock? free = DirectoryLock.TryTake(data);
         return free is not null;
     }
 

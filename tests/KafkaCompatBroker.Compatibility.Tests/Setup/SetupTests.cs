@@ -254,13 +254,18 @@ public sealed class SetupTests : IAsyncLifetime
     public async Task A_local_cluster_that_has_lost_a_data_directory_names_the_way_out()
     {
         Directory.CreateDirectory(Files["kafka-local"]);
-        Files.Write("kafka-local/node1.properties", "");
+        for (int id = 1; id <= 3; id++) Configure(id, $"log.dirs=node{id}-data");
 
         await _machines.IsRefusedAsync(0, "cluster local", "node1-data has been removed");
 
         Directory.CreateDirectory(Files["kafka-local/moved"]);
-        Files.Write("kafka-local/node1.properties", "log.dirs=moved");
-        await _machines.IsRefusedAsync(0, "cluster local", "node2-data has been removed");
+        foreach (string property in (string[])["log.dirs", "log.dir"])
+        {
+            Configure(1, $"{property}=moved");
+            await _machines.IsRefusedAsync(0, "cluster local", "node2-data has been removed");
+        }
+
+        void Configure(int id, string line) => Files.Write($"kafka-local/node{id}.properties", line);
     }
 
     private Task<string> InstallAsync(int id) => _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
