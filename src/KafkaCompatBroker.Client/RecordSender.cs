@@ -2,6 +2,7 @@ using System.Diagnostics;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client;
 
@@ -152,6 +153,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
     {
         _transaction?.Include(due.Select(static batch => batch.Partition));
         long deadline = Environment.TickCount64 + settings.DeliveryTimeoutMs;
+        RetryPause backoff = new(Deadlines.Wait(client.Settings.RetryBackoffMs), Deadlines.Wait(8L * client.Settings.RetryBackoffMs));
+        TimeSpan pause = backoff.Next();
         for (int retries = 0; ;)
         {
             // Looking up the leader does not count as a retry.
@@ -171,9 +174,14 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
 
             due.RemoveAll(static batch => batch.Count == 0);
             if (due.Count == 0) return;
-            Thread.Sleep(client.Settings.RetryBackoffMs * (1 << Math.Min(retries, 3)));
-            if (wasSent) retries++;
-            if (wasSent) Statistics.RetriedRecords += due.Sum(static batch => batch.Count);
+            Thread.Sleep(pause);
+            if (wasSent)
+            {
+                retries++;
+                pause = backoff.Next();
+                Statistics.RetriedRecords += due.Sum(static batch => batch.Count);
+            }
+
             client.Attempt(FindLeaders);
         }
     }

@@ -4,7 +4,8 @@ namespace KafkaCompatBroker.Threading;
 /// Spaces transfers so that together they stay within a rate. It counts bytes rather than time, so a changed rate also applies to the
 /// transfers that already wait. Thread-safe.
 /// </summary>
-public sealed class BytePace
+/// <param name="creditMs">How much idle time later transfers may make up for.</param>
+public sealed class BytePace(long creditMs = 0)
 {
     private const long WaitMsMax = 1_000;
 
@@ -41,7 +42,8 @@ public sealed class BytePace
     private void Pay(double bytesPerSecond, long nowMs)
     {
         if (nowMs <= _paidAtMs) return;
-        _paidBytes = Math.Min(_chargedBytes, _paidBytes + ((nowMs - _paidAtMs) / 1000.0 * bytesPerSecond));
+        double creditBytes = creditMs == 0 ? 0 : creditMs / 1000.0 * bytesPerSecond;
+        _paidBytes = Math.Min(_chargedBytes + creditBytes, _paidBytes + ((nowMs - _paidAtMs) / 1000.0 * bytesPerSecond));
         _paidAtMs = nowMs;
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Copying.Lanes;
 
@@ -10,14 +11,16 @@ public sealed class CopyPace(long? bytesPerSecond)
     private const int ReadBytesMax = 8 * 1024 * 1024;
     private const int ReadBytesMin = 16 * 1024;
 
-    private readonly Lock _lock = new();
+    // Bytes are counted after their read, so the time that it took is credited, but no more than a second of idleness.
+    private readonly BytePace _pace = new(creditMs: 1_000);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
-    private double _paidUntilMs;
+    private long _bytes;
     private int _lanesOverQuota;
 
-    public long Bytes { get; private set; }
+    public long Bytes => Interlocked.Read(ref _bytes);
 
-    public bool IsHoldingBack => Volatile.Read(ref _lanesOverQuota) > 0 || _paidUntilMs > _clock.Elapsed.TotalMilliseconds;
+    public bool IsHoldingBack =>
+        Volatile.Read(ref _lanesOverQuota) > 0 || (bytesPerSecond is { } rate && _pace.WaitMs(rate, _clock.ElapsedMilliseconds) > 0);
 
     public int ReadBytes(int lanes) =>
         (int)Math.Clamp(Math.Min(BuffersBytes / 2, bytesPerSecond ?? long.MaxValue) / Math.Max(1, lanes), ReadBytesMin, ReadBytesMax);
@@ -33,18 +36,12 @@ public sealed class CopyPace(long? bytesPerSecond)
     /// <summary>Waits until the rate allows these bytes.</summary>
     public void Count(long bytes, CancellationToken stop, bool isCopied = true)
     {
-        double waitMs;
-        lock (_lock)
+        if (isCopied) Interlocked.Add(ref _bytes, bytes);
+        if (bytesPerSecond is not { } rate) return;
+        double end = _pace.Charge(bytes, rate, _clock.ElapsedMilliseconds) + bytes;
+        while (_pace.WaitMs(rate, _clock.ElapsedMilliseconds, end) is > 0 and var waitMs)
         {
-            if (isCopied) Bytes += bytes;
-            if (bytesPerSecond is not { } rate) return;
-
-            // The time that the read took counts, but no more than a second of idleness.
-            double nowMs = _clock.Elapsed.TotalMilliseconds;
-            _paidUntilMs = Math.Max(_paidUntilMs, nowMs - 1000) + (bytes * 1000.0 / rate);
-            waitMs = _paidUntilMs - nowMs;
+            if (stop.WaitHandle.WaitOne((int)waitMs)) return;
         }
-
-        if (waitMs >= 1) stop.WaitHandle.WaitOne((int)Math.Min(waitMs, int.MaxValue));
     }
 }

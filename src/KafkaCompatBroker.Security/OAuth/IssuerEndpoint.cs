@@ -84,8 +84,10 @@ internal sealed class IssuerEndpoint
         };
         TimeSpan timeout = Deadlines.Wait((long)(_connectTimeout + _readTimeout).TotalMilliseconds);
         using HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
-        for (long pauseMs = Math.Max(1, BackoffMs), leftMs = BackoffMsMax; ; leftMs -= pauseMs, pauseMs *= 2)
+        RetryPause backoff = new(Deadlines.Wait(BackoffMs), Deadlines.Wait(long.MaxValue));
+        for (TimeSpan left = Deadlines.Span(BackoffMsMax); ;)
         {
+            TimeSpan pause = backoff.Next();
             string? error = null;
             try
             {
@@ -100,14 +102,15 @@ internal sealed class IssuerEndpoint
             }
             catch (Exception cause) when (cause is HttpRequestException or OperationCanceledException)
             {
-                if (distrust is not null || pauseMs > leftMs || !IsRetriable(cause))
+                if (distrust is not null || pause > left || !IsRetriable(cause))
                 {
                     throw error is null || !MayBeRefusal(cause)
                         ? new IOException(distrust ?? cause.Message, cause) : new IssuerRefusedException(error, cause.Message);
                 }
             }
 
-            await Task.Delay(Deadlines.Wait(pauseMs), Workers.Time).WithoutHostPool();
+            left -= pause;
+            await Task.Delay(pause, Workers.Time).WithoutHostPool();
         }
     }
 
