@@ -146,7 +146,8 @@ public sealed class MirrorTopics
     {
         // Another command has just stopped or deleted the topic.
         (MirrorOperation.Update, ErrorCode.PolicyViolation or ErrorCode.UnknownTopicOrPartition or ErrorCode.InconsistentTopicId) => null,
-        (_, ErrorCode.TopicAlreadyExists) => "The topic exists here and is no copy of this source. Delete it, or leave it out.",
+        (_, ErrorCode.TopicAlreadyExists) => "The topic exists here and is no copy of this source. It may have records that the source "
+            + "lacks, such as the last ones before a failover. Leave it out, or save it with kafka-broker backup and then delete it.",
         (_, ErrorCode.InvalidConfig) => $"At {_cluster.Name}: {result.ErrorMessage} --config sets another value.",
         _ => _cluster.Explain(
             result.ErrorCode, result.ErrorMessage,

@@ -62,6 +62,6 @@ internal sealed class MirrorCut
 
     private static string? FindLack(PartitionCopy? copy, PointPartition partition) =>
         copy is null ? "The mirror lacks the partition."
-        : copy.NeedsNewCopy is { } reason ? $"{reason} {MirrorRounds.WayOut}"
+        : copy.NeedsNewCopy is { } reason ? $"{reason} {MirrorRounds.Advice}"
         : partition.Problem ?? CopyWait.FindProblem(copy, partition.End);
 }

@@ -15,7 +15,10 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// </summary>
 public sealed class MirrorRounds
 {
+    /// <summary>All releases know by this sentence in a note that its topic needs a new copy.</summary>
     public const string WayOut = "mirror run --recover TOPIC deletes the copy and begins it again.";
+
+    internal const string Advice = $"The copy may have records that the source lacks, so save those first. {WayOut}";
 
     private const int FullRoundMs = 60_000;
 

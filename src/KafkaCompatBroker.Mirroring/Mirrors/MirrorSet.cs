@@ -93,7 +93,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     private static string? FindProblem(MirrorData note, PointTopic? topic) =>
         topic?.Continues(note.SourceTopic, note.SourceTopicId) == false
-            ? $"The source's topic was deleted and created again. {MirrorRounds.WayOut}" : topic?.Partitions[0].Problem;
+            ? $"The source's topic was deleted and created again. {MirrorRounds.Advice}" : topic?.Partitions[0].Problem;
 
     private MirrorData[] Create(PointTopic[] topics, bool isJoining)
     {
@@ -101,8 +101,8 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
         foreach (PointTopic topic in topics.Where(topic => _stopped.ContainsKey(topic.Name)))
         {
-            report.Problem($"{topic.Name} was promoted or stopped here, and the source has a new topic of that name. Delete that at the "
-                + "source, or leave it out with topics.exclude.");
+            report.Problem($"{topic.Name} was promoted or stopped here, and the source has a new topic of that name. This cluster "
+                + "has none of its records. Delete that at the source once you have saved them, or leave it out with topics.exclude.");
         }
 
         topics = Array.FindAll(topics, topic => !_stopped.ContainsKey(topic.Name));

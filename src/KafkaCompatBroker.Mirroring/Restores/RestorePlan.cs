@@ -16,6 +16,11 @@ namespace KafkaCompatBroker.Mirroring.Restores;
 internal sealed class RestorePlan(
     ICluster cluster, MirrorTopics mirrors, CopyReport report, TopicProperties properties, RestoreOrigin origin, RestoreTerms terms)
 {
+    private const string WayOut = "The existing topic may have records that this restore would not bring back. Restore beside it with "
+        + "--topics and --as, or save those records and then delete it.";
+
+    private const string StartOver = "Or delete the topic: it has only records of that restore, which this one may lack.";
+
     // The offsets of the cluster's groups, once they are needed.
     private ILookup<TopicPartition, long>? _committed;
 
@@ -37,9 +42,9 @@ internal sealed class RestorePlan(
             string? otherPoint = isOwn && !note!.IsStopped ? note.Detail : null;
             if (isSamePoint && note!.IsStopped) Finished.Add(new(topic, note, properties));
             else if (isSamePoint) wanted[name] = Continue(note!, topic);
-            else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}, or delete the topic.");
+            else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}. {StartOver}");
             else if (existing.ContainsKey(name) && terms.Pattern is null) present.Add(topic);
-            else if (existing.ContainsKey(name)) report.Problem($"{name} exists, and is never overwritten. Delete it, or use --as.");
+            else if (existing.ContainsKey(name)) report.Problem($"{name} exists, and is never overwritten. {WayOut}");
             else if (Survives(topic)) wanted[name] = topic;
         }
 
@@ -163,7 +168,6 @@ internal sealed class RestorePlan(
             bool isSame = ids[topic.Name] == topic.Id;
             bool hasLess = topic.Keys().Any(key => Math.Max(0, ends[key].Offset) < topic.Partitions[key.Partition].End);
             bool hasDeleted = topic.Keys().Any(key => starts[key].Offset > topic.Partitions[key.Partition].Start);
-            const string WayOut = "Delete it, or use --topics with --as.";
             if (hasLess) report.Problem($"{topic.Name} exists with less than the backup has. {WayOut}");
             else if (isSame && hasDeleted) ReportDeleted(topic, starts);
             else if (isSame) report.Say($"{topic.Name} exists, and is left as it is, like the offsets of its groups.");

@@ -41,7 +41,7 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         if (origin.Kind == MirrorSourceKind.Backup && _unfinished.Count > 0)
         {
             report.Problem("The restore is incomplete, so it has set no offsets and made no topic writable. Mend the errors above and run "
-                + "it again, or delete its topics and restore an earlier point with --at.");
+                + "it again. Or delete its topics and restore an earlier point with --at, which lacks their newest records.");
             return topics;
         }
 

@@ -123,7 +123,7 @@ public sealed class BackupTests : IAsyncLifetime
 
         await _old.RunAsync(Backup, new Later(TimeSpan.FromMinutes(5)));
 
-        await _old.FailsAsync($"{Restore} --topics orders", "orders exists, and is never overwritten");
+        await _old.FailsAsync($"{Restore} --topics orders", "orders exists, and is never overwritten. The existing topic may have records");
         await _old.RunAsync($"{Restore} --topics orders --as before --at {time:O}");
         await _old.RunAsync($"{Restore} --topics orders --as exact --at {time:O} --exact");
 

@@ -108,7 +108,7 @@ public sealed class MirrorTests : MirroredClusters
     {
         await New.Node.CreateTopicAsync("orders");
 
-        await New.FailsAsync($"mirror run {Source()}", "exists here and is no copy of this source");
+        await New.FailsAsync($"mirror run {Source()}", "is no copy of this source. It may have records that the source lacks");
         await New.FailsAsync($"mirror run {Source()} --recover orders --force", "is not deleted");
         await Old.FailsAsync($"mirror run {Source()}", "have the same id");
     }
@@ -245,7 +245,7 @@ public sealed class MirrorTests : MirroredClusters
         await MirrorUntilAsync("mirror describe", "held back: billing");
 
         Assert.Equal(-1, New.Committed("billing", "orders"));
-        await New.FailsAsync($"mirror promote {Source()}", "Delete that at the source");
+        await New.FailsAsync($"mirror promote {Source()}", "has none of its records. Delete that at the source");
     }
 
     [Fact]

@@ -231,7 +231,7 @@ internal sealed class StrayRestore(ToolContext context, GivenOptions given, Clus
             existing.TopicId == topic.TopicId ? $"{name} exists with the same topic id, but may lack records of the stray logs. {beside}."
             : notes.ContainsKey(name) ? $"{name} exists as a copy of something else, and is never overwritten. {beside}."
             : $"{name} exists, perhaps because a client has created it anew, and is never overwritten. {beside}. Or stop its clients, "
-                + "save its new records, delete it, and repeat this command.");
+                + "save its new records, which the stray logs lack, delete it, and repeat this command.");
         if (name == PointTopic.Schemas && existing.TopicId != topic.TopicId)
         {
             report.Warn("This cluster has schemas of its own, so the schema ids in restored records may mean other schemas here.");
