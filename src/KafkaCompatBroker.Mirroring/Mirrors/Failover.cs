@@ -45,5 +45,7 @@ public static class Failover
                 report.Warn($"The restore of {note.Name} had not ended, so its groups may have no offsets. Check them before they start.");
             }
         }
+
+        if (stopped.Count > 0) report.AdviseOnLocalState();
     }
 }

@@ -50,6 +50,11 @@ public abstract class CopyReport(bool isDryRun)
     /// <exception cref="OperationCanceledException">The command has been ended.</exception>
     public abstract void Pause(int ms);
 
+    /// <summary>State that an application keeps outside Kafka may be newer than the topics that have just become writable.</summary>
+    internal void AdviseOnLocalState() => Say(
+        "Before a Kafka Streams application of these topics starts, delete the state.dir of every instance, or it may skip work. "
+        + "A connector that acknowledges to its source, such as Debezium on PostgreSQL, cannot replay, and needs a new snapshot.");
+
     public void Problems(IEnumerable<CopyProblem> problems)
     {
         foreach (CopyProblem problem in problems) Problem(problem.Text);

@@ -66,6 +66,7 @@ public sealed class RestoreRun(ICluster cluster, RestoreTerms terms, CopyReport 
         report.Say(
             $"Restored {CopyReport.Count(restored.Length, "topic")} with {CopyReport.Size(_steps.Bytes)}, "
             + $"and the offsets of {CopyReport.Count(groups.Concat(added).DistinctBy(static each => each.Id).Count(), "group")}.");
+        if (restored.Length > 0 && terms.NewName is null) report.AdviseOnLocalState();
         return topics;
 
         IEnumerable<CopiedTopic> Whole() => topics.Where(topic => !_unfinished.Contains(topic.Note.Name));
