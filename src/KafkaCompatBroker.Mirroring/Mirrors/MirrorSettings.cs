@@ -56,14 +56,19 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
         (AclStep[] steps, Acl[] kept) = AclChanges.Spare(
             all, ours, topics.Promoted, terms.Destination.Mirrors.ReadIdentity, IsOwn,
-            mayOnlyRestrict: acl => topics.Hidden.Any(acl.Concerns) && !topics.Live.Any(acl.Concerns));
+            mayOnlyRestrict: acl => topics.Hidden.Contains(SubjectAcls.RegistryOf(acl))
+                || (topics.Hidden.Any(acl.Concerns) && !topics.Live.Any(acl.Concerns)));
         steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, topics.Promoted, mirrored);
         if (kept.All(AclPlaceholders.IsOne)) return steps;
         report.Warn("These ACLs are at only one side, and stay so, because they concern a topic that is not mirrored now, or a user with "
             + $"ALTER on this cluster: {CopyReport.Some(kept)}");
         return steps;
 
-        bool IsOwn(Acl acl) => !mirrored.Any(acl.Concerns)
+        bool IsOwn(Acl acl) => mirrored.Contains(SubjectAcls.RegistryOf(acl)) ? IsOfOwnSubjects(acl) : IsOfOwnTopics(acl);
+
+        bool IsOfOwnSubjects(Acl acl) => !SubjectAcls.IsForAny(acl, mirrored) && SubjectAcls.IsForAny(acl, existing);
+
+        bool IsOfOwnTopics(Acl acl) => !mirrored.Any(acl.Concerns)
             && (existing.Any(acl.Concerns) || AclChanges.IsForFutureTopicHere(acl, isHere: ours.Contains(acl), terms.Filter));
 
         AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };

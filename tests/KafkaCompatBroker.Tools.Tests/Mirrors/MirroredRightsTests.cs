@@ -159,6 +159,27 @@ public sealed class MirroredRightsTests : MirroredClusters
         await New.RunAsync($"mirror promote {Source("acls.principals=.*")}");
     }
 
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task Rights_on_subjects_follow_the_source_but_for_those_of_local_and_promoted_topics()
+    {
+        const string Grant = "acls --add --allow-principal User:ann --operation Read";
+        await Old.Node.CreateTopicAsync("_schemas");
+        await Old.Node.CreateTopicAsync("moved");
+        await New.Node.CreateTopicAsync("local");
+        await MirrorUntilAsync("mirror describe", " ago");
+        await New.RunAsync("mirror stop --topics moved");
+        await New.RunAsync($"{Grant} --topic _schemas/orders-value --topic _schemas/shop.Order");
+        await New.RunAsync($"{Grant} --topic _schemas/local-key --topic _schemas/moved-value");
+        await Old.RunAsync($"{Grant} --topic _schemas/orders-key --topic _schemas/local-value");
+
+        await New.RunAsync($"mirror promote {Source("acls.principals=User:ann")}");
+
+        string rights = (await New.RunAsync("acls --list")).Output;
+        Assert.Equal(
+            ["local-key", "moved-value", "orders-key"], Regex.Matches(rights, "(?<=_schemas/)[^,]+").Select(match => match.Value).Order());
+    }
+
     private async Task CloseSourceAsync()
     {
         await Old.DisposeAsync();
