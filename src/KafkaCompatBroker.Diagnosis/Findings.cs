@@ -137,6 +137,10 @@ public static class Findings
         "mixedVersions", IsCritical: false, "The nodes run different releases.",
         "Finish the upgrade. Until then, features of the later release may be off.");
 
+    public static readonly Finding MixedProperties = new(
+        "mixedProperties", IsCritical: false, "Brokers differ in properties that decide retention, durability or access.",
+        "Give them the same values, and restart those whose files you change. What one leader deletes is deleted on every replica.");
+
     public static readonly Finding GroupDenial = new(
         "groupDenial", IsCritical: false, "An ACL denies something to a group.",
         "It does not bind a member whose token lacks the group, or who uses a delegation token. Deny single users, or allow less.")
@@ -165,6 +169,6 @@ public static class Findings
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
-        ExpiringCertificate, MixedVersions, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
+        ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
     ];
 }

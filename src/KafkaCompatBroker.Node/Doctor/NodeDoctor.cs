@@ -80,7 +80,7 @@ internal sealed class NodeDoctor(
         return call.IsCompletedSuccessfully ? call.Result : null;
     }
 
-    private async Task<DescribeFindingsResponse> DescribeAsync(bool includesCluster)
+    private async Task<DescribeFindingsResponse> DescribeAsync(bool includesCluster, bool showsProperties)
     {
         // Clients cannot reach the listeners of nodes that are only controllers.
         Task<DescribeFindingsResponse?[]> ofVoters = Task.WhenAll(
@@ -92,6 +92,8 @@ internal sealed class NodeDoctor(
         {
             Nodes = [new() { NodeId = cluster.NodeId, Release = ReleaseWithCommit() }, .. others.SelectMany(static other => other.Nodes)],
             Findings = [.. own.ToArray(static finding => finding.ToWire()), .. others.SelectMany(static other => other.Findings)],
+            Properties = showsProperties ? ComparedFacts.Properties(node.Config, cluster.Image) : [],
+            Endpoints = showsProperties ? ComparedFacts.Endpoints(cluster.Image) : [],
         };
     }
 

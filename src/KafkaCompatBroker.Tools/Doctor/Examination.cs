@@ -1,8 +1,10 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Diagnosis;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Doctor;
 
@@ -18,6 +20,7 @@ internal sealed class Examination(ClusterClient client)
 
     // The brokers that do not have DescribeFindings.
     private readonly Dictionary<int, string> _releases = [];
+    private readonly Dictionary<int, Dictionary<string, string>> _properties = [];
     private bool _hasCluster;
 
     /// <summary>What could not be looked at, and why.</summary>
@@ -61,7 +64,17 @@ internal sealed class Examination(ClusterClient client)
             Release = _examined.GetValueOrDefault(id) is { Length: > 0 } named ? named : _releases.GetValueOrDefault(id),
         });
         ReleaseMix.AddTo(_findings, Nodes);
+        CompareProperties([.. brokers.Where(static broker => !broker.IsFenced).Select(static broker => broker.BrokerId).Except(silent)]);
         return Finding.Merge(_findings);
+    }
+
+    private void CompareProperties(int[] running)
+    {
+        if (SharedProperties.Compare(_properties) is [_, ..] lines) _findings.Add(Findings.MixedProperties with { Details = lines });
+        if (running.Length < 2 || running.All(_properties.ContainsKey)) return;
+        NotChecked.Add(
+            $"whether the properties of brokers {string.Join(", ", running.Except(_properties.Keys).Order())} differ: that needs "
+            + "DESCRIBE_CONFIGS on the cluster, and a release after 0.4.0");
     }
 
     private static bool Serves(ServerConnection server, ApiKey api) => server.Served.ApiKeys.Any(served => served.ApiKey == (short)api);
@@ -100,6 +113,7 @@ internal sealed class Examination(ClusterClient client)
         _hasCluster = true;
         foreach (DescribeFindingsResponse.NodeData node in response.Nodes) _examined[node.NodeId] = node.Release;
         _findings.AddRange(response.Findings.Select(Finding.FromWire));
+        if (response.Properties.Length > 0) _properties[response.Nodes[0].NodeId] = PropertyCheck.ValuesIn(response);
         return hasBalancer;
     }
 }

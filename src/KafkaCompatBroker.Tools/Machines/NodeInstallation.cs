@@ -17,6 +17,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         [
             BalanceClient.Timeout, new("files-only", null, "Neither formats nor starts: for a new machine before kafka-broker recover."),
             new("other-address", null, "The node's host name leads to this machine through an address that it does not have, as with NAT."),
+            PropertyCheck.Accept,
         ],
         static (context, folders, given) => new NodeInstallation(context, given, new(Path.GetFullPath(folders[0]))).Run());
 
@@ -87,6 +88,8 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         disks.RequireUnformattedAreEmpty();
         if (disks.VoterDirectoryId is not null)
         {
+            // The disk may have outlived its machine's properties.
+            if (membership.Survey().Leader is not null) CompareProperties(node, membership);
             _machine.Format(node, disks.Identities[0].ClusterId);
         }
         else if (folder is { ClusterId: { } clusterId, Voters: { } voters, Administrator: { } administrator }
@@ -97,8 +100,17 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         }
         else
         {
-            _machine.Format(node, RequireMayJoin(node, membership));
+            string joined = RequireMayJoin(node, membership);
+            CompareProperties(node, membership);
+            _machine.Format(node, joined);
         }
+    }
+
+    private void CompareProperties(BrokerConfig node, Membership membership)
+    {
+        using BalanceClient client = membership.Connect();
+        string file = _machine.ClusterId is null ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
+        new PropertyCheck(context, given, node).Run(client.Cluster, file);
     }
 
     /// <returns>The id of the cluster.</returns>

@@ -22,7 +22,8 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
     private static readonly Option OnlyCertificates = new("certificates-only", null, "To secure a cluster that already runs.");
     private static readonly Option BrokerOnly = new("broker-only", null, "The node is no controller.");
     private static readonly Option Model = new("like", "FILE", "Another node's properties; by default those of the newest voter's folder.");
-    private static readonly Option Id = new("id", "NUMBER", "Its node.id; by default one above those of the folders. --like needs it.");
+    private static readonly Option Id =
+        new("id", "NUMBER", "Its node.id; by default one above those of the folders. A new host with --like needs it.");
 
     private readonly string _directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given.Value(Dir.Name) ?? "kafka-cluster"));
     private readonly int _days = given.Int(Days.Name) is < 1 ? throw given.Refuse("--days must be above 0") : given.Int(Days.Name) ?? 365;
@@ -140,10 +141,24 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
             throw new ToolFailure($"{folder.Root} has another id or other roles. Edit its {NodeFolder.Properties}, or move it away.");
         }
 
+        if (given.Value(Model.Name) is { } file) Follow(folder, file);
+        else context.Say($"{folder[NodeFolder.Properties]} stays as it is. If you have changed the nodes' properties since, give --like.");
+
         // Without the first voters, the new machine cannot vote as the disk that was lost.
         folder.WriteFirstStart(folder.ClusterId);
         if (folder.Has(NodeFolder.Key)) Certify(_directory, folder, folder.Host);
-        context.Say($"{folder[NodeFolder.Properties]} stays as it is. Repeat there what you have changed on the nodes since.");
+    }
+
+    private void Follow(NodeFolder folder, string file)
+    {
+        string text =
+            ServerProperties.Like(File.ReadAllText(file, Encoding.Latin1), folder.NodeId!.Value, folder.Host, folder.IsController);
+
+        // A rack is never taken from another node.
+        var rack = JavaProperties.ReadFile(folder[NodeFolder.Properties]).Where(static property => property.Key == "broker.rack");
+        PrivateFiles.KeepPrevious(context, folder[NodeFolder.Properties]);
+        folder.WriteProperties(text + PropertiesText.Lines(rack));
+        context.Say($"The properties follow {file}, also in log.dirs. The node keeps its id, its roles and its rack.");
     }
 
     private void Fill(NodeFolder folder, string host)

@@ -87,6 +87,29 @@ public sealed class SetupTests : IAsyncLifetime
     }
 
     [BrokerExecutableFact]
+    public async Task A_node_joins_with_other_properties_than_its_cluster_only_if_that_is_accepted()
+    {
+        const string Retention = "log.retention.ms is -1 on node 1, but 604800000 on node 2";
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], ["log.retention.hours=-1", "broker.rack=a"]);
+        await File.AppendAllLinesAsync(Files[$"{Folder(2)}/server.properties"], ["broker.rack=b"]);
+        await InstallAsync(1);
+
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", Retention);
+        Assert.False(Directory.Exists(Files["2/data"]));
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --like 1/etc/server.properties");
+        await InstallAsync(2);
+        Assert.Contains("broker.rack=b", _machines.Read("2/etc/server.properties"));
+
+        // The dynamic default of min.insync.replicas wins over the file.
+        await _machines.KillAsync(2);
+        await File.AppendAllLinesAsync(Files["2/variables"], ["KAFKA_LOG_RETENTION_HOURS=168", "KAFKA_MIN_INSYNC_REPLICAS=2"]);
+        await _machines.IsRefusedAsync(2, $"nodes install {Folder(2)}", $":\n  {Retention}\nThe node was not started");
+        Assert.Contains("Broker 2 is in service", await _machines.SucceedsAsync(2, $"nodes install {Folder(2)} --accept-differences"));
+    }
+
+    [BrokerExecutableFact]
     public async Task Only_a_certificate_for_nodes_from_the_own_authority_is_a_node()
     {
         using TestCertificates company = new();

@@ -1,0 +1,105 @@
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Configs.Definitions;
+
+namespace KafkaCompatBroker.Configuration;
+
+/// <summary>
+/// The properties that decide retention, durability and access. All brokers need the same: what one leader deletes is deleted on every
+/// replica, and a client may connect to the broker that allows most.
+/// </summary>
+public static class SharedProperties
+{
+    private const string SuperUsers = "super.users";
+    private const string Authorizer = "authorizer.class.name";
+    private const string AllowEveryone = "allow.everyone.if.no.acl.found";
+
+    // By their names for topics, which resolve synonyms such as log.retention.hours and log.retention.ms.
+    private static readonly string[] TopicDefaults =
+    [
+        "retention.ms", "retention.bytes", "cleanup.policy", "delete.retention.ms", "min.compaction.lag.ms", "max.compaction.lag.ms",
+        "message.timestamp.type", "min.insync.replicas", "unclean.leader.election.enable", "flush.messages", "flush.ms",
+    ];
+
+    private static readonly string[] OfBrokers =
+    [
+        "offsets.retention.minutes", "remote.log.storage.system.enable", "delete.topic.enable", "auto.create.topics.enable",
+        "default.replication.factor",
+    ];
+
+    private static readonly string[] OfTls = ["ssl.client.auth", "ssl.principal.mapping.rules"];
+
+    private static readonly string[] OfSasl =
+    [
+        "sasl.enabled.mechanisms", "sasl.kerberos.principal.to.local.rules", "sasl.oauthbearer.expected.issuer",
+        "sasl.oauthbearer.expected.audience",
+    ];
+
+    /// <summary>The effective values, in a form that does not depend on how they were written. None is a password.</summary>
+    public static Dictionary<string, string> Of(BrokerConfig node, DynamicBrokerConfigs dynamic)
+    {
+        ConfigResolver resolver = node.Resolver;
+        ConfigValues topic = resolver.TopicValues(new Dictionary<string, string>(), dynamic);
+        ConfigValues broker = resolver.BrokerValues(dynamic);
+        Dictionary<string, string> values = new()
+        {
+            [DeletionDefinitions.KeepMs.Name] = $"{OwnSettings.ValueOf(DeletionDefinitions.KeepMs, resolver, dynamic.OfCluster)}",
+
+            // All accepted classes mean the same authorizer.
+            [Authorizer] = Text(Authorizer) == "" ? "" : "set",
+            [AllowEveryone] = Text(AllowEveryone).Equals("true", StringComparison.OrdinalIgnoreCase) ? "true" : "false",
+            [SuperUsers] = Sorted(Text(SuperUsers), ';'),
+        };
+        foreach (string name in OfBrokers) values[name] = broker.Printed(name) ?? "";
+        foreach (string name in TopicDefaults)
+        {
+            values[ConfigDefinitions.Topic.Find(name)!.BrokerSynonyms[0].Name] = Sorted(topic.Printed(name) ?? "", ',');
+        }
+
+        foreach (string name in resolver.StaticConfigs.Keys.Union(dynamic.OfCluster.Keys).Where(AclGroupProperties.IsList))
+        {
+            values[name] = Sorted(Text(name), ';');
+        }
+
+        foreach (ListenerConfig listener in node.Listeners)
+        {
+            string prefix = $"listener.name.{listener.Name.ToLowerInvariant()}.";
+            values[$"listener.security.protocol.map of {listener.Name}"] = listener.SecurityProtocol;
+            foreach (string name in (listener.HasTls ? OfTls : []).Concat(listener.HasSasl ? OfSasl : []))
+            {
+                // Of rules, the first one that matches wins.
+                string text = resolver.BrokerValue(prefix + name, dynamic) ?? Text(name);
+                values[prefix + name] = name.EndsWith(".rules", StringComparison.Ordinal) ? text : Sorted(text, ',');
+            }
+        }
+
+        return values;
+
+        string Text(string name) => resolver.BrokerValue(name, dynamic) ?? "";
+    }
+
+    /// <summary>
+    /// A line for each property that differs. A broker that does not name a property lacks its listener or runs another release, and is
+    /// left out. A list of members that it does not name is empty.
+    /// </summary>
+    /// <param name="brokers">The result of <see cref="Of"/> by node id.</param>
+    public static string[] Compare(IReadOnlyDictionary<int, Dictionary<string, string>> brokers)
+    {
+        return [.. brokers.Values.SelectMany(static values => values.Keys).Distinct().Select(Describe).OfType<string>()];
+
+        string? Describe(string name)
+        {
+            string[] variants =
+            [
+                .. from id in brokers.Keys.Order()
+                   where brokers[id].ContainsKey(name) || AclGroupProperties.IsList(name)
+                   group id by brokers[id].GetValueOrDefault(name, "") into alike
+                   select $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}",
+            ];
+            return variants.Length > 1 ? $"{name} is {string.Join(", but ", variants)}" : null;
+        }
+    }
+
+    private static string Sorted(string list, char separator) => string.Join(
+        separator,
+        list.Split(separator, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal));
+}

@@ -1,0 +1,80 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Tools.CommandLine;
+using static KafkaCompatBroker.Protocol.Messages.DescribeFindingsResponse;
+
+namespace KafkaCompatBroker.Tools.Machines;
+
+/// <summary>Compares the <see cref="SharedProperties"/> of a broker that is about to join with those of the running brokers.</summary>
+internal sealed class PropertyCheck(ToolContext context, GivenOptions given, BrokerConfig node)
+{
+    public static readonly Option Accept =
+        new("accept-differences", null, "Joins although properties of retention, durability or access differ from the running brokers'.");
+
+    private readonly Dictionary<int, Dictionary<string, string>> _brokers = [];
+
+    public static Dictionary<string, string> ValuesIn(DescribeFindingsResponse response) =>
+        response.Properties.ToDictionary(static property => property.Name, static property => property.Value);
+
+    /// <param name="file">Where the user mends a difference.</param>
+    /// <exception cref="ToolFailure">They differ, or no running broker has told them, and that is not accepted.</exception>
+    public void Run(ClusterClient controllers, string file)
+    {
+        if (!node.IsBroker || FindProblem(controllers) is not { } problem) return;
+        context.Say(given.Has(Accept.Name) ? problem : throw new ToolFailure(
+            $"{problem}\nThe node was not started. Give {file} and the unit's variables the values of a running broker, and repeat this "
+            + $"command; kafka-broker cluster add HOST --like FILE makes such a folder. --{Accept.Name} joins all the same."));
+    }
+
+    private string? FindProblem(ClusterClient controllers)
+    {
+        EndpointData[] endpoints = controllers.Retry("describeFindings", () => Describe(controllers.Any())).Endpoints;
+        string[] failures =
+            [.. endpoints.Where(each => each.NodeId != node.NodeId).GroupBy(static each => each.NodeId).Select(Ask).OfType<string>()];
+        if (_brokers.Count == 0)
+        {
+            if (failures is []) context.Say("The properties were not compared, because the controller has named no other running broker.");
+            return Report("cannot be compared with those of any running broker", failures);
+        }
+
+        foreach (string failure in failures) context.Say($"The properties were not compared with {failure}");
+        _brokers[node.NodeId] = SharedProperties.Of(node, DynamicBrokerConfigs.None with { OfCluster = ReadDefaults(controllers) });
+        return Report("differ from those of running brokers, which can lose records or grant access", SharedProperties.Compare(_brokers));
+    }
+
+    /// <returns>Why the broker has not told its properties, or null.</returns>
+    private string? Ask(IGrouping<int, EndpointData> broker)
+    {
+        EndpointData? endpoint = broker.FirstOrDefault(each => each.Listener == node.InterBrokerListener);
+        if (endpoint is null) return $"broker {broker.Key}: it has no listener {node.InterBrokerListener}.";
+        ClientSettings settings =
+            ClientProperties.Settings(context, NodeIdentity.Join(endpoint.Host, endpoint.Port), NodeIdentity.ForBrokers(node));
+        try
+        {
+            using ServerConnection connection = ServerConnection.Open(settings.Servers[0], settings);
+            Dictionary<string, string> values = ValuesIn(Describe(connection));
+            if (values.Count == 0) return $"broker {broker.Key}: it runs another release, or denies this node DESCRIBE_CONFIGS.";
+            _brokers[broker.Key] = values;
+            return null;
+        }
+        catch (Exception cause) when (ToolFailure.Covers(cause))
+        {
+            return $"broker {broker.Key}: {cause.Message}";
+        }
+    }
+
+    private string? Report(string verdict, string[] lines) =>
+        lines is [] ? null : $"The properties of node {node.NodeId} {verdict}:\n  {string.Join("\n  ", lines)}";
+
+    private static DescribeFindingsResponse Describe(ServerConnection server) =>
+        server.Serves(ApiKey.DescribeFindings) ? server.Call(new DescribeFindingsRequest()) : new();
+
+    // They will win over this node's file, too.
+    private static Dictionary<string, string> ReadDefaults(ClusterClient controllers) => controllers
+        .Call("describeConfigs", ConfigRequests.Describe(ConfigResourceType.Broker, [""]), ResponseErrors.First).Results[0].Configs
+        .Where(static config => config.Value is not null).ToDictionary(static config => config.Name, static config => config.Value!);
+}
