@@ -64,6 +64,7 @@ public sealed class MetadataLog : IMetadataLog, IQuorumView, IDisposable
     {
         var check = new StartupCheck(options, directory, logger);
         bool wasDamaged = check.Run(time.GetUtcNow().ToUnixTimeMilliseconds());
+        options = options with { Raft = options.Raft with { FoundsWithAllVoters = check.FoundsWithAllVoters } };
         var log = store.OpenMetadataLog(directory, options.Log);
         var snapshots = new SnapshotStore(directory.Store, log.DirectoryPath, time, logger);
         check.LastRun.Begin(log.LogEndOffset, staysReplaced: check.IsReplacedByOlder);

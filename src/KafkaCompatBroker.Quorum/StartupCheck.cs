@@ -33,6 +33,9 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
 
     public bool WasLossAccepted { get; private set; }
 
+    /// <inheritdoc cref="RaftOptions.FoundsWithAllVoters"/>
+    public bool FoundsWithAllVoters { get; private set; }
+
     public string AcceptPath { get; } = Path.Combine(directory.Path, AcceptFileName);
 
     /// <returns>Whether anything was damaged.</returns>
@@ -42,6 +45,7 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
         bool isAccepted = WasLossAccepted = directory.Store.FileExists(AcceptPath);
         if (LastRun.WasAheadOfQuorum && !options.IsController && directory.Store.DirectoryExists(_logPath)) StartOver(nowMs);
         MetadataLogScan scan = Scan(Synced.End);
+        CheckFounding(hasHadRecords: scan.SyncedEnd.Offset > 0 || scan.UsableEnd.Offset > 0);
         IsOlderCopy = scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || LastRun.IsLogReplaced);
         if (scan.HasLostRecords && (LastRun.IsCopyOfRunningNode || (LastRun.IsLogReplaced && IsOnlyVoter(scan)))) scan = AcceptCopy(scan);
         IsReplacedByOlder = scan.HasLostRecords && LastRun.IsLogReplaced;
@@ -71,6 +75,14 @@ internal sealed class StartupCheck(MetadataLogOptions options, LogDirectory dire
     }
 
     private MetadataLogScan Scan(LogPosition syncedEnd) => MetadataLogScan.Run(directory.Store, _logPath, syncedEnd);
+
+    private void CheckFounding(bool hasHadRecords)
+    {
+        string marker = Path.Combine(_logPath, OperatorFiles.AwaitAllVoters);
+        if (!directory.Store.FileExists(marker)) return;
+        if (hasHadRecords) directory.Store.Delete(marker);
+        else FoundsWithAllVoters = true;
+    }
 
     private void ReportRestore()
     {

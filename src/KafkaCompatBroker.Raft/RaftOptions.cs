@@ -44,6 +44,12 @@ public sealed record RaftOptions(ReplicaKey Local)
     /// <summary>controller.quorum.auto.join.enable: a controller that does not vote asks the leader to change that (KIP-1186).</summary>
     public bool AutoJoins { get; init; }
 
+    /// <summary>
+    /// Whether this node needs the pre-votes of all voters while its log is empty. A voter with records grants none, so a majority that
+    /// was formatted again under its first identities cannot found the cluster a second time.
+    /// </summary>
+    public bool FoundsWithAllVoters { get; init; }
+
     /// <summary>What a voters record should say of this node.</summary>
     public Voter AsVoter => new(Local, Endpoints, KRaftVersionMin, KRaftVersionMax);
 }

@@ -86,8 +86,8 @@ internal sealed class RaftState
     /// Whether this node needs the pre-votes of all voters. Otherwise a majority that was restored from copies could elect one of them
     /// just before the voter with the newer log responds.
     /// </summary>
-    public bool WaitsForAllVoters(long nowMs) =>
-        Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs;
+    public bool WaitsForAllVoters(long nowMs) => (Options.FoundsWithAllVoters && Log.EndOffset == 0)
+        || (Log.CandidateEpochMin > 0 && nowMs - StartedMs < RestoredWaitElections * Options.ElectionTimeoutMs);
 
     /// <summary>
     /// Two voters have new disks, and the third, which has the log, still follows its old leader or has just resigned. The two would elect

@@ -63,6 +63,26 @@ public sealed class VoterTests
     }
 
     [Theory]
+    [InlineData(true, 0, 0, 1, RoleKind.Prospective)]
+    [InlineData(true, 5, 0, 1, RoleKind.Prospective)]
+    [InlineData(true, 0, 0, 2, RoleKind.Candidate)]
+    [InlineData(true, 5, 2, 1, RoleKind.Candidate)]
+    [InlineData(false, 0, 0, 1, RoleKind.Candidate)]
+    public void A_founder_needs_all_pre_votes_while_its_log_is_empty(bool founds, int epoch, long end, int granting, RoleKind expected)
+    {
+        const long DayMs = 86_400_000;
+        RaftLogState disk = new(0, end, end == 0 ? [] : [new EpochStart(1, 0)], null, null, []);
+        RaftNode node = new(new(Local) { FoundsWithAllVoters = founds }, disk, new(epoch, -1, null), Voters, new Random(1), 0);
+        node.Tick(DayMs);
+        foreach (var request in Carry(node).OfType<RaftVoteRequest>().Take(granting))
+        {
+            node.Step(new RaftVoteResponse(request.CorrelationId, request.Destination, 1, RaftError.None, epoch, -1, true), DayMs);
+        }
+
+        Assert.Equal(expected, node.Role);
+    }
+
+    [Theory]
     [InlineData("fetches", 5_000, false)]
     [InlineData("fetches", 10_000, true)]
     [InlineData("asks for a pre-vote", 5_000, false)]

@@ -5,4 +5,7 @@ public static class OperatorFiles
 {
     public const string AcceptLoss = "metadata-accept-loss";
     public const string Restored = "metadata-restored";
+
+    /// <summary>The first election needs all voters. It is inside the log's directory, so that no later format inherits it.</summary>
+    public const string AwaitAllVoters = "await-all-voters";
 }

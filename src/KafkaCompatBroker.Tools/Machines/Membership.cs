@@ -103,6 +103,13 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         NodesTool.Resume(context, client, node.NodeId);
     }
 
+    /// <summary>The first brokers all register after the first election, and the user's next command may need each of them.</summary>
+    public void AwaitOtherVoters()
+    {
+        using BalanceClient client = Connect();
+        context.Poll(() => client.Describe().Nodes.All(static each => each is { IsBroker: true, IsFenced: false }), ElectionMsMax);
+    }
+
     /// <summary>A connection to the node itself.</summary>
     public ServerConnection Open()
     {
@@ -131,13 +138,14 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         context.Say($"Node {node.NodeId} is a voter.");
     }
 
-    // After some losses a majority is not enough, and the quorum waits for every voter.
+    // In a new cluster and after some losses a majority is not enough, and the quorum waits for every voter.
     private bool WaitsForVoters(long waitedMs)
     {
         if (!Runs(waitedMs)) return false;
         QuorumSurvey survey = Survey();
         if (survey.Leader is not null) _ledAtMs = waitedMs;
-        return survey is { Leader: null, IsAnyDown: true } && (!survey.IsMajorityUp || waitedMs - _ledAtMs >= ElectionMsMax);
+        return survey is { Leader: null, IsAnyDown: true }
+            && (!survey.IsMajorityUp || waitedMs - _ledAtMs >= ElectionMsMax || (!survey.HasHadElection && new NodeDisks(node).IsFounding));
     }
 
     private bool Runs(long waitedMs)

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Storage.Metadata;
 
 namespace KafkaCompatBroker.Tools.Machines;
 
@@ -15,6 +16,11 @@ internal sealed class NodeDisks(BrokerConfig node)
         Path.IsPathRooted(path) ? path : throw new ToolFailure($"The log directory {path} of a service needs an absolute path."));
 
     public string MetadataLog => Path.Combine(node.MetadataDirectory, MetadataPartition);
+
+    public string FoundingMarker => Path.Combine(MetadataLog, OperatorFiles.AwaitAllVoters);
+
+    /// <summary>Whether the node waits for all voters before the first election.</summary>
+    public bool IsFounding => File.Exists(FoundingMarker) && FindMetadata() is null;
 
     public MetaProperties[] Identities => [.. Directories.Select(static path => DirectoryState.Read(path).Meta).OfType<MetaProperties>()];
 

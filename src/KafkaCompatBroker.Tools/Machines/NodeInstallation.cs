@@ -44,7 +44,16 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         Membership membership = new(context, given, node);
         if (!Machine.IsActive) Format(node, membership);
         Machine.Enable();
-        if (membership.Start(mayBeEarly: true)) membership.EnterService(votes: true);
+        bool isFounding = new NodeDisks(node).IsFounding;
+        if (membership.Start(mayBeEarly: true))
+        {
+            if (isFounding) membership.AwaitOtherVoters();
+            membership.EnterService(votes: true);
+        }
+        else if (isFounding)
+        {
+            context.Say("A new cluster begins when all its first voters run. If it has run before, start the node that has its data.");
+        }
     }
 
     // On an installed node the folder may be older than the files: they have been renewed or edited since.
@@ -95,7 +104,10 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         else if (folder is { ClusterId: { } clusterId, Voters: { } voters, Administrator: { } administrator }
             && _machine.ClusterId is null && disks.Identities is [] && !membership.Survey().HasHadElection)
         {
-            // Only before the first election is it certain that this identity has never voted.
+            // Only before the first election is it certain that this identity has never voted. A voter that is down may have seen
+            // one. The marker comes first, so that an interruption leaves no formatted disk without it.
+            Directory.CreateDirectory(disks.MetadataLog);
+            PrivateFiles.Write(disks.FoundingMarker, "");
             _machine.Format(node, clusterId, voters, administrator);
         }
         else

@@ -97,8 +97,8 @@ internal static class UserTool
         .Split(',', StringSplitOptions.TrimEntries).Intersect(servers.Split(',', StringSplitOptions.TrimEntries)).Any();
 
     /// <summary>
-    /// The cluster has now had an election. If two machines later got their first folders again while the third is down, they would form
-    /// a new, empty quorum under the old identities.
+    /// The cluster has now had an election. If two machines later got their first folders again while the third is down, they would vote
+    /// as the disks that they have lost.
     /// </summary>
     private static void ForgetFirstVoters(ToolContext context, ClusterClient client, string directory)
     {

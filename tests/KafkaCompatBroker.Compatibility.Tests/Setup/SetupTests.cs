@@ -51,7 +51,7 @@ public sealed class SetupTests : IAsyncLifetime
         await File.AppendAllLinesAsync(
             Files[$"{Folder(3)}/server.properties"], [$"metadata.log.dir={Files["3/data"]}", $"log.dirs={Files["3/records"]}"]);
         Assert.Contains("waits for the other voters", await InstallAsync(1));
-        await InstallAsync(2);
+        Assert.Contains("waits for the other voters", await InstallAsync(2));
         Assert.Contains("Broker 3 is in service", await InstallAsync(3));
         string first = _machines.Read($"{Folder(2)}/first-start.properties");
         Assert.Contains(DirectoryIdOf(2), first);
@@ -71,6 +71,7 @@ public sealed class SetupTests : IAsyncLifetime
         // The leader may learn of the new topic later than the three default retries last.
         await _machines.SucceedsAsync(0, $"console-producer {administrator} --sync --message-send-max-retries 50 --topic orders", "one\n");
         await _machines.SucceedsAsync(1, "nodes restart");
+        Assert.False(File.Exists(Files["1/data/__cluster_metadata-0/await-all-voters"]));
 
         await _machines.LoseDiskAsync(2);
         await _machines.LoseDiskAsync(3);
@@ -84,6 +85,34 @@ public sealed class SetupTests : IAsyncLifetime
         await _machines.IsRefusedAsync(2, $"recover majority --voters {voters} --yes --aside .", "has a leader");
         Assert.Contains("Node 2 is a voter", await _machines.SucceedsAsync(2, "recover disk --yes"));
         Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task Two_first_folders_do_not_found_the_cluster_again_while_the_third_node_is_down()
+    {
+        string topics = $"topics --bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config kafka-cluster/admin.properties";
+        await _machines.PrepareAsync(InitThree);
+        for (int id = 1; id <= 3; id++) await InstallAsync(id);
+        await _machines.SucceedsAsync(0, $"{topics} --create --topic orders");
+        await UntilListedAsync();
+        await _machines.KillAsync(1);
+        for (int id = 2; id <= 3; id++)
+        {
+            await _machines.LoseDiskAsync(id);
+            File.Delete(Files[$"{id}/variables"]);
+
+            // So that a wrong election would be over before the repeated installation below.
+            await File.AppendAllLinesAsync(Files[$"{Folder(id)}/server.properties"], ["controller.quorum.election.timeout.ms=200"]);
+        }
+
+        await InstallAsync(2);
+        Assert.Contains("waits for the other voters", await InstallAsync(3));
+        Assert.Contains("waits for the other voters", await InstallAsync(3));
+        await _machines.SucceedsAsync(1, "nodes start");
+        await UntilListedAsync();
+
+        Task UntilListedAsync() =>
+            Eventually.UntilPassesAsync(async () => Assert.Contains("orders", await _machines.SucceedsAsync(0, $"{topics} --list")));
     }
 
     [BrokerExecutableFact]
