@@ -40,6 +40,9 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     public DnsEndPoint Address { get; } = address;
 
+    /// <summary>The name that the peer's certificate must have; null for the host of <see cref="Address"/>.</summary>
+    public string? CertifiedHost { get; init; }
+
     /// <inheritdoc cref="NetworkOptions.Link"/>
     public NetworkLink? Link { get; init; }
 
@@ -270,7 +273,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         {
             Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).WithoutHostPool();
             _stage = ConnectionStage.TlsHandshake;
-            return await security.SecureAsync(plain, Address.Host, token).WithoutHostPool();
+            return await security.SecureAsync(plain, CertifiedHost ?? Address.Host, token).WithoutHostPool();
         }
     }
 

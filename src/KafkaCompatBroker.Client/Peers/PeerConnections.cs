@@ -18,7 +18,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     private readonly Dictionary<int, NodeConnection> _connections = [];
     private bool _isDisposed;
 
-    /// <summary>Gives an address to use instead of the one that a broker has registered, or null.</summary>
+    /// <summary>Gives an address to use instead of a broker's registered one, or null. TLS verifies the registered name.</summary>
     public Func<int, DnsEndPoint?>? Shortcut { get; init; }
 
     /// <inheritdoc cref="NodeConnection.ThreadName"/>
@@ -80,6 +80,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
 
             return _connections[brokerId] = new(address, clientId, listener.Security, receiveBufferBytes)
             {
+                CertifiedHost = endpoint?.Host,
                 Link = listener.Link,
                 Peer = listener.Faults is { } faults ? new(faults, "broker", brokerId, address) : null,
                 Introduction = listener.Introduction,

@@ -1,8 +1,10 @@
+using System.Net.Http.Json;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.RegularExpressions;
 using KafkaCompatBroker.Compatibility.Tests.Fixtures;
 using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
 
@@ -226,6 +228,25 @@ public sealed class SetupTests : IAsyncLifetime
         File.Move(Files["admin.properties"], Files["kafka-cluster/admin.properties.new"]);
         await _machines.SucceedsAsync(0, "user add admin --new-password");
         Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task The_registry_reaches_its_own_node_whose_certificate_does_not_name_localhost()
+    {
+        string registry = $"http://127.0.0.1:{Ports.Next()}";
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        string file = $"{Folder(1)}/server.properties";
+        Files.Write(file, Regex.Replace(_machines.Read(file), "(?m)(?<=^listeners=.*NODE://)127.0.0.1", "") + $"""
+            schema.registry.listeners={registry}
+            schema.registry.login.required=false
+            allow.everyone.if.no.acl.found=true
+            """);
+        await InstallAsync(1);
+
+        using HttpClient http = new();
+        using var response = await http.PostAsJsonAsync($"{registry}/subjects/orders-value/versions", new { schema = "\"string\"" });
+
+        Assert.Contains("\"id\":1", await response.Content.ReadAsStringAsync());
     }
 
     [KafkaToolsFact]
