@@ -9,8 +9,27 @@ on:
 permissions:
   contents: read
 
+env:
+  TreatWarningsAsErrors: "true"
+
+# The two groups of .ci/run side by side.
 jobs:
-  tests:
+  # With only the SDK and without root, by the README's command and as an IDE runs them.
+  quick:
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [bash tests/run, dotnet test]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: ${{ matrix.command }}
+
+  slow:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # The README's system. Tests of full disks, power cuts and network partitions mount file systems and make namespaces.
@@ -27,12 +46,12 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
-      # For ruff, actionlint and SeaweedFS.
+      # For ruff, mypy, helm, actionlint and SeaweedFS.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: bash .ci/run --download-kafka
+      - run: bash .ci/run slow --download-kafka
       - uses: actions/upload-artifact@v4
         if: ${{ failure() }}
         with:

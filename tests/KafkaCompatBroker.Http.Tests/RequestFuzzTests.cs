@@ -22,6 +22,7 @@ public sealed class RequestFuzzTests
     ];
 
     [Fact]
+    [Trait("Group", "Slow")]
     public void A_request_is_read_the_same_however_it_arrives_and_ends_where_a_proxy_sees_it_end() => Fuzz.Bytes(
         [.. Samples.Select(Encoding.Latin1.GetBytes)],
         static input =>

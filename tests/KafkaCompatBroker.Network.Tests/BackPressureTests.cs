@@ -197,6 +197,7 @@ public class BackPressureTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Of_two_frames_that_wait_for_each_others_memory_one_is_given_up_and_the_other_served()
     {
         const int Large = 4 * 1024 * 1024;

@@ -6,6 +6,7 @@ public class IdleMemoryTests
     protected virtual int BytesPerConnectionMax => 4096;
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_thousand_idle_connections_cost_little_managed_memory()
     {
         const int Count = 1000;

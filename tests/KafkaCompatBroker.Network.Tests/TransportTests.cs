@@ -126,6 +126,7 @@ public class TransportTests
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Connections_that_have_moved_much_hold_no_segment_when_idle(bool hasTls)

@@ -165,6 +165,7 @@ public class UnauthenticatedTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_TLS_handshake_ends_the_deadline()
     {
         using var key = ECDsa.Create();

@@ -34,6 +34,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(1)]
     [InlineData(3)]
     public async Task A_cluster_starts_when_every_voter_gets_an_older_log_back(int size)
@@ -51,6 +52,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(2)]
     [InlineData(3)]
     public async Task Voters_with_partitions_and_an_empty_log_wait_for_the_last_voter(int wiped)
@@ -78,6 +80,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Two_voters_without_their_logs_follow_the_third_although_it_is_behind()
     {
         await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
@@ -93,6 +96,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(0)]
     [InlineData(3)]
     public async Task A_broker_stops_when_its_controller_is_rolled_back_and_follows_it_at_its_next_start(int laterElections)
@@ -137,6 +141,7 @@ public sealed class RolledBackQuorumTests : IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_broker_does_not_continue_its_log_with_other_records_of_the_same_epoch()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, Quick);

@@ -8,6 +8,7 @@ public sealed class VoterRepairTests
     private static readonly Dictionary<string, string> Quick = new() { ["controlled.shutdown.enable"] = "false" };
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("batch", false)]
     [InlineData("directory", false)]
     [InlineData("snapshots", true)]
@@ -42,6 +43,7 @@ public sealed class VoterRepairTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_damaged_majority_waits_across_restarts_and_one_accepted_loss_lets_the_good_copy_lead()
     {
         await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: false, Quick);
@@ -66,6 +68,7 @@ public sealed class VoterRepairTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_voter_that_has_lost_the_record_of_the_other_voters_does_not_lead_alone()
     {
         Dictionary<string, string> joins = new(Quick) { ["controller.quorum.auto.join.enable"] = "true" };

@@ -13,6 +13,7 @@ public sealed class ChangeOnceTests
     private static readonly TimeSpan Stall = TimeSpan.FromMilliseconds(700);
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task While_a_follower_stalls_every_command_writes_and_responds_as_it_does_otherwise()
     {
         (string Request, object? Body)[] commands =

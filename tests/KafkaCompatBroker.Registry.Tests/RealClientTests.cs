@@ -13,6 +13,7 @@ using Newtonsoft.Json.Linq;
 namespace KafkaCompatBroker.Registry.Tests;
 
 /// <summary>Confluent's .NET client and the two Node.js clients: each writes a record, all read all, and the schema has one id.</summary>
+[Trait("Group", "Slow")]
 public sealed class RealClientTests : IAsyncLifetime
 {
     private static readonly SerializationContext Value = new(MessageComponentType.Value, "files");

@@ -176,6 +176,7 @@ public sealed class TopicTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Beside_another_registry_this_one_only_reads_until_that_has_left()
     {
         await using TestBroker broker = await TestBroker.StartAsync(Properties(
@@ -281,6 +282,7 @@ public sealed class TopicTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task While_the_topic_has_no_leader_known_schemas_are_served_and_nothing_is_reported_as_missing()
     {
         await using TestCluster cluster =

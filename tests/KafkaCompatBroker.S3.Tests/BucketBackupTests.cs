@@ -27,6 +27,7 @@ public sealed class BucketBackupTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_backup_fails_if_the_store_has_received_other_bytes()
     {
         _bucket.Receive = static (key, bytes) => IsLog(key) ? [.. bytes[..^1], (byte)(bytes[^1] ^ 1)] : bytes;

@@ -63,6 +63,7 @@ public sealed class OtherStoreTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Timeouts_count_neither_a_slow_response_nor_the_joining_of_parts_nor_the_wait_for_the_content()
     {
         (TimeSpan limit, TimeSpan longer) = (TimeSpan.FromSeconds(6), TimeSpan.FromSeconds(7));

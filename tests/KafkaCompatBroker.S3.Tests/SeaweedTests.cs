@@ -5,6 +5,7 @@ using KafkaCompatBroker.ObjectStorage.Settings;
 
 namespace KafkaCompatBroker.S3.Tests;
 
+[Trait("Group", "Slow")]
 public sealed class SeaweedTests(Seaweed server) : IClassFixture<Seaweed>
 {
     private const int PartBytes = 5 * 1024 * 1024;

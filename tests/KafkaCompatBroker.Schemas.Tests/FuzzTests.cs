@@ -13,6 +13,7 @@ public sealed class FuzzTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public void Fuzz_descriptors()
     {
         string[] texts = [Samples.Protobuf, Samples.Proto2, EditionTests.Of2023, EditionTests.Of2024];

@@ -44,6 +44,7 @@ public sealed class ParserFuzzTests
 
     /// <summary>Without a password no checksum stops the damage before it reaches the entries.</summary>
     [Fact]
+    [Trait("Group", "Slow")]
     public void Trust_stores() => Fuzz.Bytes(
         [Store("readable.p12"), Store("mixed.jceks"), Store("trusted-certificate.pem"), Store("authority.der")],
         static store => Reads(() => CertificateStores.OpenTrusted(store, null)));

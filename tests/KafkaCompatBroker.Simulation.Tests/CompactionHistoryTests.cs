@@ -3,6 +3,7 @@ using KafkaCompatBroker.Simulation.Replication.Compacted;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Histories of a compacted partition with absent replicas, and bugs that they must catch.</summary>
+[Trait("Group", "Slow")]
 public sealed class CompactionHistoryTests
 {
     private const ulong Seeds = 60;
@@ -29,7 +30,7 @@ public sealed class CompactionHistoryTests
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
     [Fact]
-    public void No_replica_misses_a_tombstone_or_a_marker() => Assert.Null(CompactionSimulator.FirstViolation(0, SeedCount.Of(Seeds)));
+    public void No_replica_misses_a_tombstone_or_a_marker() => Assert.Null(CompactionSimulator.FirstViolation(0, Seeds));
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Mirrors and backups keep their promises, and the histories would notice each of these bugs.</summary>
+[Trait("Group", "Slow")]
 public sealed class CopyHistoryTests(ITestOutputHelper output)
 {
     internal static readonly Mutant[] Mutants = Mutant.In("Mirroring",
@@ -37,7 +38,7 @@ public sealed class CopyHistoryTests(ITestOutputHelper output)
     public static TheoryData<string> Names => [.. Mutants.Select(mutant => mutant.Name)];
 
     [Fact]
-    public void Every_history_keeps_the_promises() => Assert.Null(CopySimulator.FirstViolation(0, SeedCount.Of(600)));
+    public void Every_history_keeps_the_promises() => Assert.Null(CopySimulator.FirstViolation(0, 600));
 
     [Theory]
     [MemberData(nameof(Names))]

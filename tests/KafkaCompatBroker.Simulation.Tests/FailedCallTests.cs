@@ -4,6 +4,7 @@ using KafkaCompatBroker.Simulation.Logs;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Every call to the disk fails in turn, of appends, rolls, truncations, compaction and retention.</summary>
+[Trait("Group", "Slow")]
 public sealed class FailedCallTests
 {
     public static TheoryData<bool, bool, CallFailure> Cases
@@ -30,7 +31,7 @@ public sealed class FailedCallTests
         foreach (Aftermath aftermath in Enum.GetValues<Aftermath>())
         {
             (int calls, IReadOnlyList<string> violations) =
-                new FailedCallRun(isLeader, flushes, failure, aftermath).FailEachCall(step: SeedCount.IsFull ? 1 : 11);
+                new FailedCallRun(isLeader, flushes, failure, aftermath).FailEachCall(step: 1);
 
             Assert.True(violations.Count == 0, $"{aftermath}, {violations.Count} of {calls}:\n{string.Join('\n', violations)}");
             Assert.True(calls > 100, $"{calls} calls say little");

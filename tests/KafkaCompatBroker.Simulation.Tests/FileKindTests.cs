@@ -4,6 +4,7 @@ using KafkaCompatBroker.Testing;
 
 namespace KafkaCompatBroker.Simulation.Tests;
 
+[Trait("Group", "Slow")]
 public sealed class FileKindTests
 {
     [Fact]
@@ -11,7 +12,7 @@ public sealed class FileKindTests
     {
         HashSet<string> names = DiskDirectory.CollectFileNames(() =>
         {
-            for (ulong seed = 0; seed < SeedCount.Of(60); seed++)
+            for (ulong seed = 0; seed < 60; seed++)
             {
                 LogSimulator.Run(seed, isWindows: true);
                 ClusterSimulator.Run(seed, isTiered: seed % 4 == 0);

@@ -6,6 +6,7 @@ namespace KafkaCompatBroker.Simulation.Tests;
 /// <summary>
 /// Proof that the histories of groups would notice: each of these bugs in the shard breaks an invariant within some seeds.
 /// </summary>
+[Trait("Group", "Slow")]
 public sealed class GroupMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 6_000;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Simulation.Logs;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Some thousand histories of logs; the console runner takes any number. A failure names the command that repeats it.</summary>
+[Trait("Group", "Slow")]
 public sealed class LogHistoryTests
 {
     private const ulong Seeds = 3_000;
@@ -11,20 +12,20 @@ public sealed class LogHistoryTests
     public void Every_history_keeps_the_required_records_and_becomes_idle()
     {
         long records = 0;
-        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
+        for (ulong seed = 0; seed < Seeds; seed++)
         {
             LogResult result = LogSimulator.Run(seed);
             Assert.True(result.Violation is null, $"logs --seeds {seed}-{seed}: {result.Violation}");
             records += result.Records;
         }
 
-        if (SeedCount.IsFull) Assert.True(records > 50_000, $"{records} records say little");
+        Assert.True(records > 50_000, $"{records} records say little");
     }
 
     [Fact]
     public void Histories_on_real_files_keep_it_too()
     {
-        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
+        for (ulong seed = 0; seed < 40; seed++)
         {
             string home = Directory.CreateTempSubdirectory("kcb-logs-").FullName;
             try
@@ -46,13 +47,13 @@ public sealed class LogHistoryTests
     public void One_seed_gives_one_history()
     {
         HashSet<string> histories = [];
-        for (ulong seed = 0; seed < SeedCount.Of(50); seed++)
+        for (ulong seed = 0; seed < 50; seed++)
         {
             string history = string.Join('\n', LogSimulator.Run(seed).Acts);
             Assert.Equal(history, string.Join('\n', LogSimulator.Run(seed).Acts));
             histories.Add(history);
         }
 
-        Assert.Equal((int)SeedCount.Of(50), histories.Count);
+        Assert.Equal(50, histories.Count);
     }
 }

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Proof that the histories of logs would notice: each of these bugs in the storage breaks a rule within some seeds.</summary>
+[Trait("Group", "Slow")]
 public sealed class LogMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 3_000;

@@ -4,6 +4,7 @@ using KafkaCompatBroker.Simulation.Replication.Mirrored;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Histories of clusters with a copied topic, and bugs that they must catch. MIRROR_SEEDS sets their number.</summary>
+[Trait("Group", "Slow")]
 public sealed class MirrorHistoryTests
 {
     private const ulong Seeds = 150;
@@ -22,7 +23,7 @@ public sealed class MirrorHistoryTests
     [Fact]
     public void Every_replica_is_a_prefix_of_the_source_until_the_stop_and_no_transaction_stays_open()
     {
-        ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : SeedCount.Of(Seeds);
+        ulong seeds = ulong.TryParse(Environment.GetEnvironmentVariable("MIRROR_SEEDS"), out ulong count) ? count : Seeds;
         Assert.Null(MirrorSimulator.FirstViolation(0, seeds));
     }
 

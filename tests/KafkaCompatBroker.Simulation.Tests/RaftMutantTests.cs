@@ -5,6 +5,7 @@ namespace KafkaCompatBroker.Simulation.Tests;
 /// <summary>
 /// Proof that the simulation would notice: each of these bugs in the core, or in its driver, breaks an invariant within some seeds.
 /// </summary>
+[Trait("Group", "Slow")]
 public sealed class RaftMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 30_000;

@@ -3,6 +3,7 @@ using KafkaCompatBroker.Simulation.Replication;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Histories of clusters; the console runner takes any number. A failure names the command that repeats it.</summary>
+[Trait("Group", "Slow")]
 public sealed class ReplicationHistoryTests
 {
     private const ulong Seeds = 2_000;
@@ -23,7 +24,7 @@ public sealed class ReplicationHistoryTests
     {
         HashSet<Situation> missed = [.. Enum.GetValues<Situation>().Except(RareSeeds.Keys)];
         long acknowledged = 0;
-        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
+        for (ulong seed = 0; seed < Seeds; seed++)
         {
             ClusterResult result = ClusterSimulator.Run(seed);
             Assert.True(result.Violation is null, $"replication --seeds {seed}-{seed}: {result.Violation}");
@@ -31,7 +32,6 @@ public sealed class ReplicationHistoryTests
             acknowledged += result.Acknowledged;
         }
 
-        if (!SeedCount.IsFull) return;
         Assert.Empty(missed);
         Assert.True(acknowledged > 15_000, $"{acknowledged} writes say little");
     }
@@ -54,7 +54,7 @@ public sealed class ReplicationHistoryTests
     public void One_seed_gives_one_history()
     {
         HashSet<ulong> hashes = [];
-        for (ulong seed = 0; seed < SeedCount.Of(30); seed++)
+        for (ulong seed = 0; seed < 30; seed++)
         {
             ulong hash = ClusterSimulator.Run(seed).Hash;
             Assert.Equal(hash, ClusterSimulator.Run(seed).Hash);

@@ -5,6 +5,7 @@ using Xunit.Abstractions;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Proof that the histories of clusters would notice: each of these bugs breaks an invariant within some seeds.</summary>
+[Trait("Group", "Slow")]
 public sealed class ReplicationMutantTests(ITestOutputHelper output)
 {
     private const ulong Seeds = 2_000;

@@ -3,6 +3,7 @@ namespace KafkaCompatBroker.Simulation.Tests;
 /// <summary>
 /// Some thousand histories of whole quorums; the console runner takes any number. A failure names the command that repeats it.
 /// </summary>
+[Trait("Group", "Slow")]
 public sealed class SimulationTests
 {
     private const ulong Seeds = 4_000;
@@ -11,13 +12,13 @@ public sealed class SimulationTests
     public void Every_history_holds_and_together_they_reach_every_situation()
     {
         var coverage = new Coverage();
-        for (ulong seed = 0; seed < SeedCount.Of(Seeds); seed++)
+        for (ulong seed = 0; seed < Seeds; seed++)
         {
             var result = Simulator.Run(seed, SimulationForm.Short);
             Assert.True(result.Violation is null, $"--seeds {seed}-{seed}: {result.Violation}");
             coverage.Add(result.Coverage);
         }
-        if (SeedCount.IsFull) Assert.Empty(coverage.Missed);
+        Assert.Empty(coverage.Missed);
     }
 
     [Fact]
@@ -27,7 +28,7 @@ public sealed class SimulationTests
     [Fact]
     public void Long_histories_hold()
     {
-        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
+        for (ulong seed = 0; seed < 40; seed++)
         {
             var result = Simulator.Run(seed, SimulationForm.Long);
             Assert.True(result.Violation is null, $"--seeds {seed}-{seed} --long: {result.Violation}");
@@ -38,12 +39,12 @@ public sealed class SimulationTests
     public void One_seed_gives_one_history()
     {
         var hashes = new HashSet<ulong>();
-        for (ulong seed = 0; seed < SeedCount.Of(40); seed++)
+        for (ulong seed = 0; seed < 40; seed++)
         {
             var hash = Simulator.Run(seed, SimulationForm.Short).Hash;
             Assert.Equal(hash, Simulator.Run(seed, SimulationForm.Short).Hash);
             hashes.Add(hash);
         }
-        Assert.Equal((int)SeedCount.Of(40), hashes.Count);
+        Assert.Equal(40, hashes.Count);
     }
 }

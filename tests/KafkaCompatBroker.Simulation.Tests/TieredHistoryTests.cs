@@ -4,6 +4,7 @@ using KafkaCompatBroker.Simulation.Replication.Tiered;
 namespace KafkaCompatBroker.Simulation.Tests;
 
 /// <summary>Histories of clusters with tiered storage and a faulty object store, and bugs that they must catch.</summary>
+[Trait("Group", "Slow")]
 public sealed class TieredHistoryTests
 {
     private const ulong Seeds = 300;
@@ -32,7 +33,7 @@ public sealed class TieredHistoryTests
 
     [Fact]
     public void Every_history_keeps_what_was_acknowledged_and_heals() =>
-        Assert.Null(TieredSimulator.FirstViolation(0, SeedCount.Of(Seeds)));
+        Assert.Null(TieredSimulator.FirstViolation(0, Seeds));
 
     [Fact]
     public void An_empty_leader_lists_the_whole_upload_after_which_it_continues() =>
@@ -41,7 +42,7 @@ public sealed class TieredHistoryTests
     [Fact]
     public void One_seed_gives_one_history()
     {
-        for (ulong seed = 0; seed < SeedCount.Of(10); seed++)
+        for (ulong seed = 0; seed < 10; seed++)
         {
             Assert.Equal(ClusterSimulator.Run(seed, isTiered: true).Hash, ClusterSimulator.Run(seed, isTiered: true).Hash);
         }

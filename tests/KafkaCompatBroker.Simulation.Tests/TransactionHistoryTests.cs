@@ -2,6 +2,7 @@ using KafkaCompatBroker.Simulation.Transactions;
 
 namespace KafkaCompatBroker.Simulation.Tests;
 
+[Trait("Group", "Slow")]
 public sealed class TransactionHistoryTests
 {
     [Theory]
@@ -12,14 +13,14 @@ public sealed class TransactionHistoryTests
     public void Every_history_keeps_transactions_whole_and_partitions_moving(int firstSeed)
     {
         int committed = 0;
-        for (int seed = firstSeed; seed < firstSeed + (int)SeedCount.Of(25); seed++)
+        for (int seed = firstSeed; seed < firstSeed + 25; seed++)
         {
             SimulatedCluster cluster = new(seed, SeededBug.None);
             Assert.True(cluster.Play() is not { } problem, $"seed {seed}: {new SimulatedCluster(seed, SeededBug.None).Play()}");
             committed += cluster.Transactions.Count(static transaction => transaction.Outcome == true);
         }
 
-        if (SeedCount.IsFull) Assert.True(committed > 200, $"only {committed} transactions committed");
+        Assert.True(committed > 200, $"only {committed} transactions committed");
     }
 
     [Theory]

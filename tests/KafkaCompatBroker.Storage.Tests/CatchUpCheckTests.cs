@@ -10,6 +10,7 @@ public sealed class CatchUpCheckTests
     private const int FetchBytes = 256 * 1024;
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(40_000)]
     [InlineData(200_000)]
     [InlineData(300_000)]

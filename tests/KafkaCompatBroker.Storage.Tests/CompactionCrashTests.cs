@@ -8,6 +8,7 @@ namespace KafkaCompatBroker.Storage.Tests;
 public class CompactionCrashTests
 {
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(160)]
     [InlineData(100_000)]
     public void A_crash_at_any_step_leaves_every_latest_value(int segmentBytesAfter)

@@ -15,6 +15,7 @@ public class DamageDetectionTests
     private static readonly LogConfig Config = TestLog.Config() with { SegmentBytes = 1_000, IndexIntervalBytes = 200 };
 
     [Fact]
+    [Trait("Group", "Slow")]
     public void No_flipped_bit_in_an_old_segment_reaches_a_reader()
     {
         using var home = new TestDirectory();

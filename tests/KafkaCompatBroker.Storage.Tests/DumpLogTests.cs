@@ -6,6 +6,7 @@ using KafkaCompatBroker.Storage.Policies;
 namespace KafkaCompatBroker.Storage.Tests;
 
 /// <summary>Apache Kafka's own tool reads the files that we write.</summary>
+[Trait("Group", "Slow")]
 public class DumpLogTests
 {
     [KafkaToolFact]

@@ -68,6 +68,7 @@ public sealed class HeldSyncTests
     public static TheoryData<string> Works => [.. BackgroundWork.Keys];
 
     [Theory]
+    [Trait("Group", "Slow")]
     [MemberData(nameof(Works))]
     public void Another_log_gets_all_its_work_done_meanwhile(string work) => HoldEachSync(work, store =>
     {

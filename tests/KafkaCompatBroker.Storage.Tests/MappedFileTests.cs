@@ -159,6 +159,7 @@ public sealed class MappedFileTests : IDisposable
     }
 
     [MappingFact(needsLoopDevice: true)]
+    [Trait("Group", "Slow")]
     public async Task Evicted_pages_are_read_by_calls_and_a_dead_device_fails_those_calls()
     {
         using PowerCutDisk disk = new();

@@ -131,6 +131,7 @@ public class RunRecordTests
     }
 
     [PowerCutFact]
+    [Trait("Group", "Slow")]
     public void A_power_cut_counts_as_a_loss()
     {
         using PowerCutDisk disk = new();
@@ -142,6 +143,7 @@ public class RunRecordTests
 
     // Each start of a container mounts its volume anew, while the host keeps the file system mounted.
     [PowerCutFact]
+    [Trait("Group", "Slow")]
     public void Another_mount_of_a_file_system_that_stayed_mounted_is_no_loss_but_mounting_it_again_is()
     {
         using PowerCutDisk disk = new();

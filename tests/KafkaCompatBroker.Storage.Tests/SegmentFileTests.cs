@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Storage.Tests;
 public class SegmentFileTests
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public void What_is_written_is_read_in_its_order_and_the_file_ends_with_it()
     {
         using var home = new TestDirectory();

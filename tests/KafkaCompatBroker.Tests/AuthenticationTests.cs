@@ -8,6 +8,7 @@ namespace KafkaCompatBroker.Tests;
 public sealed class AuthenticationTests
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Confluent_Kafka_authenticates_over_tls_with_each_mechanism_and_reports_failures()
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

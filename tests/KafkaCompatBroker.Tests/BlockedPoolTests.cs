@@ -43,6 +43,7 @@ public sealed class BlockedPoolTests : IDisposable
     });
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public void A_cluster_replicates_and_fails_over(bool isSecured) => WhileBlocked(() =>

@@ -5,6 +5,7 @@ namespace KafkaCompatBroker.Tests;
 public sealed class FaultTests
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_paused_broker_lets_clients_time_out_and_serves_what_they_sent_afterwards()
     {
         await using KafkaBroker broker = await StartAsync();
@@ -19,6 +20,7 @@ public sealed class FaultTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Nothing_reaches_a_disconnected_broker()
     {
         await using KafkaBroker broker = await StartAsync();

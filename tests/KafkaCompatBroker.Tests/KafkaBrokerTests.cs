@@ -29,6 +29,7 @@ public sealed class KafkaBrokerTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_killed_broker_comes_back_where_it_was_with_what_it_had()
     {
         await using KafkaBroker broker = await KafkaBroker.StartAsync(new KafkaBrokerOptions { Topics = { new() { Name = "t" } } });

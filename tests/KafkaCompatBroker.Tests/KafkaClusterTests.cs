@@ -18,6 +18,7 @@ public sealed class KafkaClusterTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Others_take_over_from_a_node_that_is_paused_or_disconnected_and_take_it_back()
     {
         await using KafkaCluster cluster = await StartAsync();
@@ -39,6 +40,7 @@ public sealed class KafkaClusterTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Nodes_that_cannot_start_do_not_leave_the_first_waiting_for_them()
     {
         await using KafkaBroker before = await KafkaBroker.StartAsync();

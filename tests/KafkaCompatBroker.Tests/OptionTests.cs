@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Tests;
 public sealed class OptionTests
 {
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(1, false)]
     [InlineData(3, true)]
     public async Task Users_authenticate_with_each_mechanism_and_acls_apply_to_them(int nodes, bool hasTls)

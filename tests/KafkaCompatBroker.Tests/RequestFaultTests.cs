@@ -53,6 +53,7 @@ public sealed class RequestFaultTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_transaction_survives_a_retriable_error_of_every_api_that_it_uses()
     {
         await using KafkaBroker broker = await KafkaBroker.StartAsync(Clients.WithTopic());

@@ -37,6 +37,7 @@ public sealed class ClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_wiped_follower_restores_itself_serves_remote_records_and_deletes_what_is_copied()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, _store.Properties);
@@ -59,6 +60,7 @@ public sealed class ClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task The_objects_of_a_topic_are_deleted_although_its_leader_and_the_leader_of_its_metadata_are_down()
     {
         // The killed broker stays the leader of both until its session expires.

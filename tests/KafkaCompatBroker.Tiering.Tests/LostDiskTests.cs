@@ -30,6 +30,7 @@ public sealed class LostDiskTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task The_log_waits_for_the_store_continues_after_its_objects_and_is_whole_after_a_rebuild()
     {
         await _partition.FillAsync();
@@ -59,6 +60,7 @@ public sealed class LostDiskTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_disk_that_was_rolled_back_continues_after_the_segments_that_were_copied_since()
     {
         await _partition.CreateAsync();

@@ -68,6 +68,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task DeleteRecords_and_then_the_total_retention_delete_remote_segments()
     {
         await _partition.FillAsync();
@@ -141,6 +142,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_store_that_refuses_objects_costs_no_local_segment_and_copying_resumes()
     {
         string blocker = Path.Combine(_store.Path, "kafka-tiered-storage");
@@ -217,6 +219,7 @@ public sealed class OneNodeTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_share_group_receives_remote_records_and_copies_rejected_ones_to_its_dead_letter_topic()
     {
         await _partition.FillAsync();

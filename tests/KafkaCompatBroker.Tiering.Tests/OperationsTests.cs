@@ -129,6 +129,7 @@ public sealed class OperationsTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("report")]
     [InlineData("delete")]
     public async Task Old_objects_of_an_unknown_topic_are_reported_and_deleted_only_on_request(string policy)

@@ -37,6 +37,7 @@ public sealed class ReadAheadTests
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(1, 300_000)]
     [InlineData(1, 600_000)]
     [InlineData(1, 1_000_000)]

@@ -15,6 +15,7 @@ public sealed class SharedStoreTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("prod-eu-", "prod-")]
     [InlineData("prod-", "prod-tie")]
     [InlineData("prod-", "prod-")]

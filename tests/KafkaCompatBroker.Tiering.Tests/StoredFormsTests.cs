@@ -29,6 +29,7 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task An_index_entry_for_all_batches_of_a_fetch_is_no_damage_before_or_after_its_segment_is_tiered()
     {
         await _partition.CreateAsync(null, ("local.retention.bytes", "-2"), ("remote.storage.enable", "false"));
@@ -96,6 +97,7 @@ public sealed class StoredFormsTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task No_flipped_bit_in_a_transaction_index_changes_what_a_consumer_gets(bool isOfOlderKafka)

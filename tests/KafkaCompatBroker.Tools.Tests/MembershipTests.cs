@@ -60,6 +60,7 @@ public sealed class MembershipTests(ToolCluster cluster)
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_share_group_redelivers_released_records_and_not_rejected_ones()
     {
         string topic = await cluster.NewTopicAsync("a\nb\nc\n");

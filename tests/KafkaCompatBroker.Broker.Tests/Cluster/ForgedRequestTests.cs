@@ -13,6 +13,7 @@ public class ForgedRequestTests
     private static readonly Uuid OtherDirectory = new(7, 7);
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Forged_requests_neither_stop_a_node_nor_change_the_quorum()
     {
         await using var quorum = await TestCluster.StartVotersAsync(3, isDynamic: true, LongTimeoutVoters.Properties());

@@ -9,6 +9,7 @@ public sealed class PeerFaultTests
 
     // Side by side, because some causes are reported only after seconds.
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Each_cause_is_in_the_health_check_and_once_in_the_log_with_the_address_of_the_peer()
     {
         using TestCertificates trusted = new(), other = new();

@@ -62,6 +62,7 @@ public class QuorumTests
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_advertised_address_of_a_voter_is_recorded_and_described_only_if_it_is_reachable(bool isReachable)
@@ -91,6 +92,7 @@ public class QuorumTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Controllers_join_the_quorum_when_auto_join_is_enabled()
     {
         Dictionary<string, string> joins = new() { ["controller.quorum.auto.join.enable"] = "true" };

@@ -71,6 +71,7 @@ public class SeparateRolesTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Brokers_reconnect_to_a_controller_that_was_down_for_longer_than_their_timeout()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

@@ -8,6 +8,7 @@ public sealed class FrozenDirectoryTests
     private const short ProduceVersion = 9;
 
     [LoopDeviceFact]
+    [Trait("Group", "Slow")]
     public async Task Other_requests_are_served_and_the_blocked_writes_complete_afterwards()
     {
         using PowerCutDisk disk = new();

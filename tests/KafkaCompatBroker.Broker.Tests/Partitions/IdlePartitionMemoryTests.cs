@@ -13,6 +13,7 @@ public sealed class IdlePartitionMemoryTests(ITestOutputHelper output)
     private const int Rounds = 5;
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("idle.partition.bytes.kept", 1, 300)]
     [InlineData("idle.topic.bytes.kept", 300, 1)]
     public async Task An_idle_partition_stays_within_its_budget(string budget, int topics, int partitions)

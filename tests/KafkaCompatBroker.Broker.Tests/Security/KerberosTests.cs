@@ -4,6 +4,7 @@ using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Broker.Tests.Security;
 
+[Trait("Group", "Slow")]
 public sealed class KerberosTests : IDisposable
 {
     private const string ServerModule = "listener.name.clients.gssapi.sasl.jaas.config";

@@ -95,6 +95,7 @@ public sealed class TlsTests
         SecuredNodes.ReplicateAsync(mechanism, "a.LoginModule required username=node password=secret user_node=secret;");
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_dynamically_set_keystore_is_validated_before_it_is_applied()
     {
         const string Property = "listener.name.tls.ssl.keystore.location";
@@ -134,6 +135,7 @@ public sealed class TlsTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_thousand_stalled_handshakes_block_no_client_and_are_closed()
     {
         using TestCertificates certificates = new();

@@ -29,6 +29,7 @@ public sealed class ExtremeValueTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [MemberData(nameof(Scopes))]
     public async Task A_node_serves_and_restarts_with_every_extreme_value(Scope scope)
     {
@@ -67,6 +68,7 @@ public sealed class ExtremeValueTests : IDisposable
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("2147483649")]
     [InlineData("4294967297")]
     [InlineData("largest")]

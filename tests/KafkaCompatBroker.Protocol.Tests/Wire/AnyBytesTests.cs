@@ -8,6 +8,7 @@ public sealed class AnyBytesTests
     private static readonly MessageCodec[] Codecs = [.. MessageCodec.All.OrderBy(codec => codec.Type.Name, StringComparer.Ordinal)];
 
     [Fact]
+    [Trait("Group", "Slow")]
     public void Any_bytes_give_a_message_or_a_format_error_in_bounded_memory()
     {
         // Small numbers look like counts and lengths, so that the bytes get past the first field.

@@ -4,6 +4,7 @@ using Xunit.Abstractions;
 
 namespace KafkaCompatBroker.Schemas.Tests.Oracles;
 
+[Trait("Group", "Slow")]
 public sealed class OracleTests(ITestOutputHelper output)
 {
     private const string Jars = "/usr/share/java/";

@@ -8,6 +8,7 @@ using Google.Protobuf.WellKnownTypes;
 namespace KafkaCompatBroker.Schemas.Tests.Oracles;
 
 /// <summary>The libraries of a format read every text that a registry can serve for generated schemas.</summary>
+[Trait("Group", "Slow")]
 public sealed class ServedTextTests
 {
     private const int Count = 40;

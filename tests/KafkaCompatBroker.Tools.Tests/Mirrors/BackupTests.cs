@@ -177,6 +177,7 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_key_that_was_erased_between_two_backups_is_not_restored()
     {
         await using CopiedCluster source = await CopiedCluster.StartAsync("log.cleaner.backoff.ms=10");
@@ -342,6 +343,7 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [SeaweedFact]
+    [Trait("Group", "Slow")]
     public async Task A_bucket_holds_backups()
     {
         Seaweed server = new();

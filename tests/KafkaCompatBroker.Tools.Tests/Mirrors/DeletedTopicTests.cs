@@ -3,6 +3,7 @@ namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 public sealed class DeletedTopicTests
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_deleted_topic_returns_with_the_offsets_of_its_groups_until_it_is_discarded()
     {
         using ScratchDirectory files = new();

@@ -7,6 +7,7 @@ namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 public sealed class MirrorTests : MirroredClusters
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_promoted_mirror_has_the_records_the_offsets_and_the_acls_of_the_source()
     {
         string source = Source("acls.principals=User:ann");
@@ -30,6 +31,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Promote_waits_for_an_open_transaction_and_stop_aborts_it()
     {
         using IProducer<string, string> producer = Old.Producer("open");
@@ -46,6 +48,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_that_the_source_replaced_keeps_its_records_until_it_is_recovered()
     {
         await Old.WriteAsync("orders", "lost");
@@ -65,6 +68,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_failed_topic_holds_back_the_groups_of_other_topics_until_it_is_left_out()
     {
         await Old.Node.CreateTopicAsync("invoices");
@@ -83,6 +87,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_without_a_mirror_holds_back_offsets_and_log_starts_and_the_offsets_do_not_expire()
     {
         await Old.WriteAsync("orders", "billed", "purged");
@@ -144,6 +149,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_retention_of_its_own_outlives_the_command_that_set_it()
     {
         await Old.WriteAsync("orders", "old", "new");
@@ -166,6 +172,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_group_whose_offsets_cannot_be_set_holds_back_the_log_start()
     {
         await Old.WriteAsync("orders", "billed", "purged");
@@ -187,6 +194,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_purge_that_took_a_marker_along_neither_stops_the_mirror_nor_its_consumers()
     {
         using IProducer<string, string> producer = Old.Producer("job");
@@ -206,6 +214,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Promote_names_what_the_source_got_after_a_topic_was_stopped()
     {
         await MirrorUntilAsync("mirror describe", " ago");
@@ -219,6 +228,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData("classic")]
     [InlineData("consumer")]
     public async Task Promote_waits_for_a_member_that_has_never_committed(string protocol)
@@ -249,6 +259,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Promoting_some_topics_renews_their_offsets_and_throttles_no_other_mirror()
     {
         await Old.Node.CreateTopicAsync("invoices");
@@ -263,6 +274,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_that_needs_a_new_copy_fails_no_comparison_of_another()
     {
         await Old.Node.CreateTopicAsync("scratch");
@@ -293,6 +305,7 @@ public sealed class MirrorTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Promote_refuses_a_group_whose_members_here_keep_its_last_offsets_out()
     {
         await Old.WriteAsync("orders", "billed");

@@ -5,6 +5,7 @@ namespace KafkaCompatBroker.Tools.Tests.Mirrors;
 public sealed class MirroredRightsTests : MirroredClusters
 {
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Verify_reports_an_acl_that_is_not_copied_and_promote_refuses_a_topic_that_is_open_only_here()
     {
         await Old.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic orders");
@@ -18,6 +19,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_without_acls_is_promoted_where_that_closes_it()
     {
         await New.DisposeAsync();
@@ -31,6 +33,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_stays_closed_when_the_mirror_removes_its_last_acl()
     {
         await Old.RunAsync("acls --add --allow-principal User:bob --operation Read --topic pay");
@@ -44,6 +47,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Theory]
+    [Trait("Group", "Slow")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_topic_that_loses_its_last_acl_is_open_only_if_it_is_open_at_the_source(bool isSourceOpen)
@@ -119,6 +123,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_without_acls_is_not_promoted_if_that_opens_it_only_here()
     {
         await CloseSourceAsync();
@@ -128,6 +133,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_that_was_created_here_keeps_its_rights()
     {
         await New.Node.CreateTopicAsync("local");
@@ -146,6 +152,7 @@ public sealed class MirroredRightsTests : MirroredClusters
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Promote_refuses_a_reader_who_is_in_a_group_only_here()
     {
         const string List = "configs --alter --entity-type brokers --entity-default --add-config acl.group.shop=";

@@ -9,6 +9,7 @@ public sealed class StrayLogTests
     private const string KafkaId = "5f2c1d3e8a9b4c7d9e0f1a2b3c4d5e6f";
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_node_that_has_lost_its_metadata_gets_all_topics_back_with_groups_and_transactions()
     {
         await using CopiedCluster cluster = await CopiedCluster.StartAsync(OwnMetadataDirectory, "log.cleanup.policy=compact,delete");
@@ -61,6 +62,7 @@ public sealed class StrayLogTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task Three_brokers_give_the_most_recent_log_and_replace_each_others_damage()
     {
         await using TestCluster nodes = await TestCluster.StartAsync(3, new()

@@ -11,6 +11,7 @@ public sealed class GrowthTests
         new() { ["balance.disk.percent"] = "100", ["http.listener"] = "127.0.0.1:0" };
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task One_node_with_a_static_quorum_grows_to_three_and_the_commands_of_the_doctor_cure_the_rest()
     {
         await using var quorum = await TestCluster.StartVotersAsync(1, isDynamic: false, Properties);
@@ -37,6 +38,7 @@ public sealed class GrowthTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_decommissioned_voter_does_not_join_again_by_itself()
     {
         Dictionary<string, string> joining = new(Properties) { ["controller.quorum.auto.join.enable"] = "true" };

@@ -14,6 +14,7 @@ public sealed class NodeCommandTests
         new() { ["min.insync.replicas"] = "2", ["balance.disk.percent"] = "100" };
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_topic_gets_replicas_without_a_failed_write_and_a_broker_goes_through_maintenance()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, Properties);
@@ -43,6 +44,7 @@ public sealed class NodeCommandTests
     }
 
     [Fact]
+    [Trait("Group", "Slow")]
     public async Task A_voter_is_decommissioned_and_the_rest_is_balanced()
     {
         await using var quorum = await TestCluster.StartVotersAsync(4, isDynamic: true, Properties);

@@ -5,6 +5,7 @@ using static KafkaCompatBroker.Tools.Tests.Nodes.Commands;
 namespace KafkaCompatBroker.Tools.Tests.Nodes;
 
 /// <summary>What metrics and the audit log show of the balancer and of other changes to the cluster.</summary>
+[Trait("Group", "Slow")]
 public sealed class ObservationTests
 {
     private static readonly Dictionary<string, string> Properties = new()
