@@ -47,7 +47,7 @@ public sealed class TestBroker : IAsyncDisposable
         IReadOnlyDictionary<string, string>? properties = null, ILoggerFactory? loggers = null, string? clusterId = null,
         string[]? quorum = null)
     {
-        EventCounts counts = new(loggers ?? NullLoggerFactory.Instance);
+        EventCounts counts = new(loggers ?? NullLoggerFactory.Instance, properties?.GetValueOrDefault("node.id") ?? "1");
         Dictionary<string, string> all = new(properties ?? new Dictionary<string, string>());
         // Test batches have timestamps that are years old: retention would delete them in a test that lasts half a minute.
         all.TryAdd("log.initial.task.delay.ms", "3600000");
