@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Node;
 using KafkaCompatBroker.Protocol.Messages;
@@ -12,8 +13,12 @@ namespace KafkaCompatBroker.Testing;
 /// <summary>A single node in this process: a directory of its own, ports that the kernel chooses. Removed when disposed.</summary>
 public sealed class TestBroker : IAsyncDisposable
 {
+    // Much longer than a request takes, and much shorter than any timeout.
+    private const int MetadataDelayMs = 50;
+
     private readonly LocalNode _node;
     private readonly EventCounts _loggers;
+    private bool _getsMetadataLate;
 
     private TestBroker(LocalNode node, EventCounts loggers)
     {
@@ -24,6 +29,8 @@ public sealed class TestBroker : IAsyncDisposable
     public string Directory => _node.Directory;
 
     public BrokerServer Server => _node.Server!;
+
+    public bool IsRunning => _node.IsRunning;
 
     public int Port => Server.Endpoints["PLAINTEXT"].Port;
 
@@ -70,20 +77,46 @@ public sealed class TestBroker : IAsyncDisposable
     public void FormatLostDirectories() => _node.Format();
 
     /// <summary>Creates a topic and returns its id.</summary>
-    public async Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs)
+    public Task<Uuid> CreateTopicAsync(string name, int partitions = 1, params (string Name, string Value)[] configs) =>
+        CreateTopicAsync(TestRequests.CreateTopic(name, partitions, 1, configs));
+
+    public async Task<Uuid> CreateTopicAsync(CreateTopicsRequest request)
     {
         using TestClient client = await ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(name, partitions, 1, configs), 7);
+        CreateTopicsResponse response = await client.CallAsync(request, 7);
         CreateTopicsResponse.CreatableTopicResult topic = response.Topics[0];
         return topic.ErrorCode == ErrorCode.None
             ? topic.TopicId
-            : throw new InvalidOperationException($"Topic {name} was not created: {topic.ErrorCode} {topic.ErrorMessage}");
+            : throw new InvalidOperationException($"Topic {topic.Name} was not created: {topic.ErrorCode} {topic.ErrorMessage}");
     }
 
     /// <summary>Starts the node on what is in its directory.</summary>
-    public Task RunAsync() => _node.RunAsync();
+    public Task RunAsync() => RunAsync(CancellationToken.None);
 
-    public Task RunAsync(CancellationToken token) => _node.RunAsync(token: token);
+    public async Task RunAsync(CancellationToken token)
+    {
+        await _node.RunAsync(token: token);
+        if (_getsMetadataLate) DelayMetadata();
+    }
+
+    /// <summary>From now on the node learns of changes later than others, also after a restart.</summary>
+    internal void DelayMetadata()
+    {
+        _getsMetadataLate = true;
+        MetadataPublisher metadata = Server.Metadata;
+        Task backlog = Task.CompletedTask;
+        metadata.SubscribeFirst((_, _, changes) =>
+        {
+            int count =
+                changes.ChangedTopics.Count + changes.DeletedTopics.Count + changes.ChangedConfigs.Count + changes.ChangedBrokers.Count;
+            bool isNoticed = count > 0 || changes.HasAclChanges || changes.HasScramChanges || changes.HasQuotaChanges;
+
+            // What arrives during a delay shares it, or the delays of many changes would add up.
+            if (!isNoticed || !backlog.IsCompleted) return;
+            Thread.Sleep(MetadataDelayMs);
+            backlog = metadata.AppliedAsync();
+        });
+    }
 
     public async ValueTask DisposeAsync()
     {

@@ -1,10 +1,15 @@
 using System.Globalization;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Testing;
 
-/// <summary>Several nodes in this process. Removed when disposed.</summary>
+/// <summary>
+/// Several nodes in this process. Removed when disposed. The last broker gets its metadata late, so that a test which lacks a wait fails
+/// on every machine. The methods here return when every running node knows their change.
+/// </summary>
 public sealed class TestCluster : IAsyncDisposable
 {
     private const int ControllerId = 100;
@@ -20,6 +25,8 @@ public sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Brokers with the ids 1, 2 and so on.</summary>
     public IReadOnlyList<TestBroker> Brokers => _brokers;
+
+    private TestBroker RunningBroker => _brokers.First(static broker => broker.IsRunning);
 
     /// <summary>Starts a controller and brokers as separate nodes.</summary>
     public static async Task<TestCluster> StartAsync(
@@ -48,7 +55,7 @@ public sealed class TestCluster : IAsyncDisposable
                 loggers, cluster.ClusterId));
         }
 
-        return cluster;
+        return await cluster.FinishStartAsync();
     }
 
     /// <summary>Starts nodes that are each a broker and a voter.</summary>
@@ -79,7 +86,7 @@ public sealed class TestCluster : IAsyncDisposable
         }
 
         await Task.WhenAll(quorum._brokers.Select(node => node.RunAsync()));
-        return quorum;
+        return await quorum.FinishStartAsync();
     }
 
     /// <summary>Formats another node without initial voters, and does not start it.</summary>
@@ -96,9 +103,47 @@ public sealed class TestCluster : IAsyncDisposable
         return node;
     }
 
+    /// <param name="replicas">The ids of the brokers of each partition.</param>
+    public async Task<Uuid> CreateTopicAsync(string name, int[][] replicas, params (string Name, string Value)[] configs)
+    {
+        Uuid id = await RunningBroker.CreateTopicAsync(TestRequests.CreateTopic(name, replicas, configs));
+        await UntilAgreedAsync();
+        return id;
+    }
+
+    public async Task AddUserAsync(ScramHash hash, string user, string password)
+    {
+        await RunningBroker.AddUserAsync(hash, user, password);
+        await UntilAgreedAsync();
+    }
+
+    public async Task AllowAsync(string principal, AclOperation operation, AclResourceType type, string name)
+    {
+        await RunningBroker.AllowAsync(principal, operation, type, name);
+        await UntilAgreedAsync();
+    }
+
+    /// <summary>Waits until every running node has acted on all the metadata that any of them has now.</summary>
+    public async Task UntilAgreedAsync()
+    {
+        TestBroker[] nodes = [.. _brokers.Append(_controller).OfType<TestBroker>().Where(static node => node.IsRunning)];
+        Task applied = Task.WhenAll(nodes.Select(static node => node.Server.Metadata.AppliedAsync()));
+        await UntilAsync(() => applied.IsCompleted);
+        IEnumerable<long> offsets = nodes.Select(static node => node.Server.Metadata.Image.Offset);
+        long newest = offsets.Max();
+        await UntilAsync(() => offsets.Min() >= newest, () => $"the nodes are at {string.Join(", ", offsets)} of {newest}");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (TestBroker broker in _brokers) await broker.DisposeAsync();
         if (_controller is not null) await _controller.DisposeAsync();
+    }
+
+    private async Task<TestCluster> FinishStartAsync()
+    {
+        await UntilAgreedAsync();
+        _brokers.LastOrDefault()?.DelayMetadata();
+        return this;
     }
 }

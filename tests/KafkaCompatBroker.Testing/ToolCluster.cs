@@ -35,8 +35,7 @@ public sealed class ToolCluster : IAsyncLifetime
     public async Task<string> RunAsync(string line, string input = "")
     {
         string output = await ToolRun.OutputAsync(Line(line), input);
-        await MetadataSpread.UntilEverywhereAsync(
-            [Nodes.ControllerPort, .. Nodes.Brokers.Where(static broker => !broker.Server.IsStopped).Select(static broker => broker.Port)]);
+        await Nodes.UntilAgreedAsync();
         return output;
     }
 

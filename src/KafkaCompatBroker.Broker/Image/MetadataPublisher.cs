@@ -40,6 +40,12 @@ public sealed class MetadataPublisher
         lock (_gate) _listeners = [.. _listeners, listener];
     }
 
+    /// <summary>Adds a listener ahead of all others. Tests delay a node's metadata with it.</summary>
+    public void SubscribeFirst(MetadataListener listener)
+    {
+        lock (_gate) _listeners = [listener, .. _listeners];
+    }
+
     /// <summary>Adds a listener that first processes the newest image; no image is missed between that and its first change.</summary>
     public void Subscribe(Action<MetadataImage> begin, MetadataListener listener)
     {

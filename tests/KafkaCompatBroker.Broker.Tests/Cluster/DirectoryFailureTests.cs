@@ -19,7 +19,7 @@ public sealed class DirectoryFailureTests
     {
         await using var quorum = await TestCluster.StartVotersAsync(2, isDynamic: true, LongTimeoutVoters.Properties(TwoDirectories));
         TestBroker first = quorum.Brokers[0];
-        await CreateAsync(first, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
+        await first.CreateTopicAsync(TestRequests.CreateTopic("t", Enumerable.Repeat<int[]>([1, 2], Partitions)));
         using TestClient other = await quorum.Brokers[1].ConnectAsync();
         await SeeAsync(first, []);
         int[] lost = HeldIn(first, "two", "t");
@@ -37,7 +37,7 @@ public sealed class DirectoryFailureTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, TwoDirectories);
         (TestBroker leader, TestBroker follower) = (cluster.Brokers[0], cluster.Brokers[1]);
-        await CreateAsync(leader, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
+        await cluster.CreateTopicAsync("t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1, 2])]);
         using TestClient client = await leader.ConnectAsync();
         await WaitAsync(client, "t", partition => partition.IsrNodes.Length == 2);
         await SeeAsync(follower, []);
@@ -62,7 +62,7 @@ public sealed class DirectoryFailureTests
     public async Task Partitions_without_another_replica_wait_for_their_directory_through_restarts()
     {
         await using TestBroker broker = await TestBroker.StartAsync(TwoDirectories);
-        await CreateAsync(broker, "t", [.. Enumerable.Range(0, Partitions).Select(static _ => (int[])[1])]);
+        await broker.CreateTopicAsync(TestRequests.CreateTopic("t", Enumerable.Repeat<int[]>([1], Partitions)));
         int[] lost = HeldIn(broker, "two", "t");
         int kept = Enumerable.Range(0, Partitions).Except(lost).First();
         await ProduceAsync(broker, "t", lost[0], ErrorCode.None);
@@ -139,7 +139,7 @@ public sealed class DirectoryFailureTests
         Directory.Move(path, path + "-gone");
         File.WriteAllText(path, "");
         if (isLast) await broker.CreateTopicAsync("more");
-        else await CreateAsync(broker, "more", [.. Enumerable.Range(0, 8).Select(_ => (int[])[brokerId])]);
+        else await broker.CreateTopicAsync(TestRequests.CreateTopic("more", Enumerable.Repeat<int[]>([brokerId], 8)));
     }
 
     private static void Mend(TestBroker broker, string directory)
@@ -161,13 +161,6 @@ public sealed class DirectoryFailureTests
             static response => string.Join(" | ", response.Topics[0].Partitions.Select(static partition =>
                 $"{partition.PartitionIndex}: leader {partition.LeaderId}, in sync {string.Join(',', partition.IsrNodes)}, offline "
                 + $"{string.Join(',', partition.OfflineReplicas)}")));
-    }
-
-    private static async Task CreateAsync(TestBroker broker, string topic, int[][] replicas)
-    {
-        using TestClient client = await broker.ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, replicas), 7);
-        Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
     }
 
     private static async Task<long> ProduceAsync(TestBroker broker, string topic, int partition, ErrorCode expected, short acks = 1)

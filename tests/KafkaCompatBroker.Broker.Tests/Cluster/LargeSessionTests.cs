@@ -17,10 +17,7 @@ public sealed class LargeSessionTests
         await using TestCluster cluster = await TestCluster.StartAsync(
             2, new() { ["replica.lag.time.max.ms"] = "3600000", ["replica.fetch.wait.max.ms"] = "25000", ["min.insync.replicas"] = "2" });
         using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsRequest.CreatableReplicaAssignment[] placed = [.. Enumerable.Range(0, Partitions)
-            .Select(static index => new CreateTopicsRequest.CreatableReplicaAssignment { PartitionIndex = index, BrokerIds = [1, 2] })];
-        await cluster.Brokers[0].Server.CreateTopicsAsync(
-            new() { Topics = [new() { Name = "t", NumPartitions = -1, ReplicationFactor = -1, Assignments = placed }] }, default);
+        await cluster.CreateTopicAsync("t", [.. Enumerable.Repeat<int[]>([1, 2], Partitions)]);
 
         await ProduceToEachAsync(client);
         await ProduceToEachAsync(client);

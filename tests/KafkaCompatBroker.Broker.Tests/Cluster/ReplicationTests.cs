@@ -15,7 +15,7 @@ public sealed class ReplicationTests
     public async Task All_replicas_hold_what_was_produced_byte_for_byte()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
-        await CreateAsync(cluster, "t", [1, 2, 3], [2, 3, 1], [3, 1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2, 3], [2, 3, 1], [3, 1, 2]]);
 
         for (int partition = 0; partition < 3; partition++)
         {
@@ -34,7 +34,7 @@ public sealed class ReplicationTests
     public async Task Every_replica_describes_producers()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
-        await CreateAsync(cluster, "t", [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Idempotent(7, 0, 0, Values));
 
         DescribeProducersRequest request = new() { Topics = [new() { Name = "t", PartitionIndexes = [0] }] };
@@ -57,7 +57,7 @@ public sealed class ReplicationTests
     public async Task Leadership_moves_and_nothing_is_lost()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
-        await CreateAsync(cluster, "t", [1, 2, 3]);
+        await cluster.CreateTopicAsync("t", [[1, 2, 3]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("first"));
 
         await cluster.Brokers[0].Server.StopAsync();
@@ -71,7 +71,7 @@ public sealed class ReplicationTests
     public async Task A_replica_that_lost_its_log_is_not_elected_before_one_that_shut_down_cleanly()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, new() { ["min.insync.replicas"] = "2" });
-        await CreateAsync(cluster, "t", [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("kept"));
         await cluster.Brokers[1].Server.StopAsync();
         await cluster.Brokers[0].Server.StopAsync();
@@ -92,7 +92,7 @@ public sealed class ReplicationTests
     {
         await using TestCluster cluster = await TestCluster.StartAsync(2, new() { ["log.dirs"] = "{directory}/data,{directory}/more" });
         int[][] replicas = [[1, 2], [2, 1], [1, 2]];
-        await CreateAsync(cluster, "t", replicas);
+        await cluster.CreateTopicAsync("t", replicas);
         for (int partition = 0; partition < replicas.Length; partition++)
         {
             await ProduceAsync(cluster.Brokers[replicas[partition][0] - 1], "t", partition, acks: -1, Batches.Of("old", "old"));
@@ -106,7 +106,7 @@ public sealed class ReplicationTests
             Assert.Equal(ErrorCode.None, deleted.Responses[0].ErrorCode);
         }
 
-        await CreateAsync(cluster, "t", replicas);
+        await cluster.CreateTopicAsync("t", replicas);
         for (int partition = 0; partition < replicas.Length; partition++)
         {
             await ProduceAsync(cluster.Brokers[0], "t", partition, acks: 1, Batches.Of("new"));
@@ -125,7 +125,7 @@ public sealed class ReplicationTests
     {
         LineLog log = new();
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, WatchedNode.Properties(), loggers: log);
-        await CreateAsync(cluster, "t", [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("common"));
 
         await cluster.Brokers[1].Server.StopAsync();
@@ -148,7 +148,7 @@ public sealed class ReplicationTests
     {
         LineLog log = new();
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, loggers: log);
-        await CreateAsync(cluster, "t", [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
 
         // Without a controller, no other broker becomes the leader first.
@@ -162,7 +162,7 @@ public sealed class ReplicationTests
     public async Task Deleted_topics_are_removed_from_every_replica()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
-        await CreateAsync(cluster, "t", [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
         await EqualAsync(cluster, "t-0", records: 1);
 
@@ -176,7 +176,7 @@ public sealed class ReplicationTests
     public async Task Reassigned_partitions_are_replicated_and_then_removed_from_the_old_broker()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
-        await CreateAsync(cluster, "t", [1]);
+        await cluster.CreateTopicAsync("t", [[1]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
         byte[] expected = Log(cluster.Brokers[0], "t-0");
 
@@ -199,8 +199,8 @@ public sealed class ReplicationTests
     public async Task Committed_offsets_survive_the_loss_of_their_coordinator()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 3);
-        await CreateAsync(cluster, "t", [3]);
-        await CreateAsync(cluster, "__consumer_offsets", [1, 2, 3]);
+        await cluster.CreateTopicAsync("t", [[3]]);
+        await cluster.CreateTopicAsync("__consumer_offsets", [[1, 2, 3]]);
         OffsetCommitRequest commit = new()
         {
             GroupId = "g",
@@ -228,7 +228,7 @@ public sealed class ReplicationTests
     public async Task Fetcher_count_can_change_during_replication()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
-        await CreateAsync(cluster, "t", [1, 2], [1, 2], [1, 2], [1, 2]);
+        await cluster.CreateTopicAsync("t", [[1, 2], [1, 2], [1, 2], [1, 2]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("a"));
         await UntilAsync(() => ConnectionsTo(cluster.Brokers[0]) == 1);
 
@@ -256,7 +256,7 @@ public sealed class ReplicationTests
             ["replica.fetch.wait.max.ms"] = "25000",
             ["replica.fetch.backoff.ms"] = "600000",
         });
-        await CreateAsync(cluster, "t", [1, 2, 3], [2, 3, 1]);
+        await cluster.CreateTopicAsync("t", [[1, 2, 3], [2, 3, 1]]);
         await ProduceAsync(cluster.Brokers[0], "t", 0, acks: -1, Batches.Of("before"));
 
         await cluster.Brokers[0].Server.KillAsync();
@@ -282,17 +282,6 @@ public sealed class ReplicationTests
             new ElectLeadersRequest { ElectionType = 1, TimeoutMs = 10_000, TopicPartitions = [new() { Topic = topic, Partitions = [0] }] },
             2);
         Assert.Equal(ErrorCode.None, response.ReplicaElectionResults[0].PartitionResult[0].ErrorCode);
-    }
-
-    private static async Task CreateAsync(TestCluster cluster, string topic, params int[][] replicas)
-    {
-        using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, replicas), 7);
-        Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
-        // Until then the broker may still serve a deleted topic of that name.
-        await UntilAsync(
-            () => client.CallAsync(new MetadataRequest { Topics = null }, 12),
-            answer => answer.Topics.Any(responseTopic => responseTopic.TopicId == response.Topics[0].TopicId));
     }
 
     private static async Task ProduceAsync(TestBroker broker, string topic, int partition, short acks, byte[] batch)

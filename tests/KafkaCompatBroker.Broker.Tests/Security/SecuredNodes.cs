@@ -34,23 +34,15 @@ internal static class SecuredNodes
         };
         foreach ((string name, string value) in more) properties[name] = value;
         await using TestCluster cluster = await TestCluster.StartAsync(2, properties, "PLAINTEXT://127.0.0.1:0,NODES://127.0.0.1:0");
-        if (ScramHash.Of(mechanism) is { } hash) await cluster.Brokers[0].AddUserAsync(hash, "node", "secret");
-        using TestClient client = await cluster.Brokers[0].ConnectAsync();
-        CreateTopicsResponse created = await client.CallAsync(TestRequests.CreateTopic("t", 1, 2, ("min.insync.replicas", "2")), 7);
-        Assert.Equal(ErrorCode.None, Assert.Single(created.Topics).ErrorCode);
+        if (ScramHash.Of(mechanism) is { } hash) await cluster.AddUserAsync(hash, "node", "secret");
+        await cluster.CreateTopicAsync("t", [[1, 2]], ("min.insync.replicas", "2"));
         ErrorCode[] responses = [await ProduceAsync(cluster.Brokers[0]), await ProduceAsync(cluster.Brokers[1])];
-        Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], responses.Order());
+        Assert.Equal([ErrorCode.None, ErrorCode.NotLeaderOrFollower], responses);
     }
 
     private static async Task<ErrorCode> ProduceAsync(TestBroker broker)
     {
         using TestClient client = await broker.ConnectAsync();
-        // A broker may learn of a new topic slightly later than the broker that received the CreateTopics request.
-        return await UntilAsync(() => ProduceAsync(client), static response => response != ErrorCode.UnknownTopicOrPartition);
-    }
-
-    private static async Task<ErrorCode> ProduceAsync(TestClient client)
-    {
         ProduceResponse response = await client.CallAsync(TestRequests.Produce("t", 0, Batches.Of("x"), timeoutMs: 15_000), 9);
         return response.Responses[0].PartitionResponses[0].ErrorCode;
     }

@@ -24,8 +24,8 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
             ["share.coordinator.state.topic.compression.codec"] = "1",
             ["transaction.partition.verification.enable"] = "false",
         });
-        await CreateAsync(TopicName.ShareGroupState, broker: 2);
-        _topic = await CreateAsync("t", broker: 1);
+        await _cluster.CreateTopicAsync(TopicName.ShareGroupState, [[2]]);
+        _topic = await _cluster.CreateTopicAsync("t", [[1]]);
         await InitializeStateAsync(_topic);
     }
 
@@ -53,7 +53,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     public async Task Skipped_aborted_records_stay_skipped_when_the_group_switches_to_read_uncommitted()
     {
         await SetAsync(("share.isolation.level", "read_committed"));
-        await CreateAsync("later", broker: 1);
+        await _cluster.CreateTopicAsync("later", [[1]]);
         await ProduceAsync("a");
         using ShareMember first = await MemberAsync("first");
         Assert.Equal("0-0x1", await first.FetchAsync());
@@ -110,7 +110,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     [Fact]
     public async Task A_member_that_fetches_and_acknowledges_in_turn_reads_its_partitions_in_turn()
     {
-        Uuid other = await CreateAsync("other", broker: 1);
+        Uuid other = await _cluster.CreateTopicAsync("other", [[1]]);
         await InitializeStateAsync(other);
         await ProduceBothAsync();
         using ShareMember member = new(await _cluster.Brokers[0].ConnectAsync(), "m", _topic, other);
@@ -152,7 +152,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     public async Task Records_that_are_given_up_go_to_the_dead_letter_topic_with_their_values_where_those_fit(int broker)
     {
         await ConfigureAsync("dlq.t");
-        await CreateAsync("dlq.t", broker, ("errors.deadletterqueue.group.enable", "true"), ("max.message.bytes", "500"));
+        await _cluster.CreateTopicAsync("dlq.t", [[broker]], ("errors.deadletterqueue.group.enable", "true"), ("max.message.bytes", "500"));
         await ProduceAsync("a", new string('b', 1_000), "c", "d");
         using ShareMember member = await MemberAsync("m");
         await member.FetchAsync();
@@ -177,7 +177,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
     public async Task A_topic_not_enabled_as_a_dead_letter_queue_gets_no_records_and_blocks_nothing(string name, string isMeant)
     {
         await ConfigureAsync(name);
-        await CreateAsync(name, 1, ("errors.deadletterqueue.group.enable", isMeant));
+        await _cluster.CreateTopicAsync(name, [[1]], ("errors.deadletterqueue.group.enable", isMeant));
         await ProduceAsync("a");
         using ShareMember member = await MemberAsync("m");
         await member.FetchAsync();
@@ -206,7 +206,7 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
         return records;
     }
 
-    // Broker 2 may not know the topic yet.
+    // The coordinator may still be loading.
     private async Task InitializeStateAsync(Uuid topic) => await UntilAsync(
         () => CallAsync(
             2, new InitializeShareGroupStateRequest { GroupId = "g", Topics = [new() { TopicId = topic, Partitions = [new()] }] }, 0),
@@ -220,23 +220,6 @@ public sealed class ShareDeliveryTests : IAsyncLifetime
 
     private Task<IncrementalAlterConfigsResponse> SetAsync(params (string Name, string Value)[] configs) =>
         CallAsync(1, ConfigRequests.Alter(ConfigResourceType.Group, "g", [.. configs]), 1);
-
-    /// <summary>On return, broker 1 knows of the topic and of all earlier changes.</summary>
-    private async Task<Uuid> CreateAsync(string name, int broker, params (string Name, string Value)[] configs)
-    {
-        CreateTopicsRequest.CreatableTopic topic = new()
-        {
-            Name = name,
-            NumPartitions = -1,
-            ReplicationFactor = -1,
-            Assignments = [new() { BrokerIds = [broker] }],
-            Configs =
-                [.. configs.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
-        };
-        CreateTopicsResponse created = await CallAsync(1, new CreateTopicsRequest { Topics = [topic] }, 7);
-        await UntilAsync(() => FetchAsync(1, name), read => read.ErrorCode == (broker == 1 ? 0 : ErrorCode.NotLeaderOrFollower));
-        return created.Topics[0].TopicId;
-    }
 
     private Task<ProduceResponse> ProduceAsync(params string[] values) => ProduceAsync(Batches.Of(values), transactionalId: null);
 

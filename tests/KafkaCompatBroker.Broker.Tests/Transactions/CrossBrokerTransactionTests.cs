@@ -14,18 +14,14 @@ public sealed class CrossBrokerTransactionTests
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);
         using TestClient coordinator = await cluster.Brokers[0].ConnectAsync();
         using TestClient data = await cluster.Brokers[1].ConnectAsync();
-        await CreateAsync(coordinator, "__transaction_state", broker: 1);
-        await CreateAsync(coordinator, "t", broker: 2);
+        await cluster.CreateTopicAsync("__transaction_state", [[1]]);
+        await cluster.CreateTopicAsync("t", [[2]]);
         InitProducerIdResponse producer = await UntilAsync(
             () => coordinator.InitAsync("x"), response => response.ErrorCode == ErrorCode.None);
         Assert.Equal(ErrorCode.None, producer.ErrorCode);
         if (produceVersion < 12) Assert.Equal(ErrorCode.None, await coordinator.AddAsync("x", producer, "t", 3));
 
-        // The CreateTopics response arrives before the other broker knows of the topic.
-        ErrorCode produced = await UntilAsync(
-            () => data.ProduceAsync("x", producer, "t", 0, produceVersion, "a"),
-            error => error is not (ErrorCode.UnknownTopicOrPartition or ErrorCode.NotLeaderOrFollower));
-        Assert.Equal(ErrorCode.None, produced);
+        Assert.Equal(ErrorCode.None, await data.ProduceAsync("x", producer, "t", 0, produceVersion, "a"));
         Assert.Empty(await data.UntilStableAsync("t", 0));
         EndTxnResponse ended = await coordinator.EndAsync("x", producer, isCommit, endVersion);
 
@@ -34,15 +30,5 @@ public sealed class CrossBrokerTransactionTests
         await coordinator.UntilMarkedAsync("x");
         ErrorCode late = await data.ProduceAsync("x", producer, "t", 1, 9, "late");
         Assert.Equal(endVersion < 5 ? ErrorCode.InvalidTxnState : ErrorCode.InvalidProducerEpoch, late);
-    }
-
-    private static async Task CreateAsync(TestClient client, string topic, int broker)
-    {
-        CreateTopicsResponse response = await client.CallAsync(TestRequests.CreateTopic(topic, [[broker]]), 7);
-        Assert.Equal(ErrorCode.None, response.Topics[0].ErrorCode);
-        // The controller responds before the forwarding broker knows of the topic.
-        await UntilAsync(
-            () => client.CallAsync(new MetadataRequest { Topics = null }, 12),
-            answer => answer.Topics.Any(responseTopic => responseTopic.Name == topic));
     }
 }
