@@ -9,13 +9,15 @@ namespace KafkaCompatBroker.Host.Tests;
 
 public sealed class ConsoleLogTests
 {
+    private static readonly FakeTimeProvider Clock = new(new DateTimeOffset(2026, 11, 21, 1, 2, 3, 4, TimeSpan.Zero));
+
     private const string Hostile = "\"}\n[now] ERROR \u001b[2J\u202e\u2028";
 
     [Fact]
     public async Task An_event_is_one_line_in_Kafkas_layout()
     {
         var output = new MemoryStream();
-        using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information);
+        using var log = new ConsoleLog(output, Clock, LogLevel.Information);
         var logger = log.CreateLogger("kafka.server");
         HostLog.Started(logger, 7);
         logger.LogDebug("hidden");
@@ -47,7 +49,7 @@ public sealed class ConsoleLogTests
     [Fact]
     public async Task A_closed_output_does_not_stop_the_broker()
     {
-        using var log = new ConsoleLog(new ClosedPipe(), new StoppedClock(), LogLevel.Information);
+        using var log = new ConsoleLog(new ClosedPipe(), Clock, LogLevel.Information);
         HostLog.Started(log.CreateLogger("kafka.server"), 1);
         await log.FlushAsync();
     }
@@ -57,7 +59,7 @@ public sealed class ConsoleLogTests
     {
         const int Count = 2 * LineQueue.BytesMax / 1000;
         var output = new UnreadPipe();
-        using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information);
+        using var log = new ConsoleLog(output, Clock, LogLevel.Information);
         var logger = log.CreateLogger("kafka.server");
 
         await Task.Run(() => Parallel.For(0, Count, _ => HostLog.Ignored(logger, new('x', 1000)))).WaitAsync(TimeSpan.FromMinutes(1));
@@ -77,7 +79,7 @@ public sealed class ConsoleLogTests
         var folder = Directory.CreateTempSubdirectory();
         var output = new UnreadPipe();
         var file = new ServerLogFile(folder.FullName);
-        using (var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information) { File = file })
+        using (var log = new ConsoleLog(output, Clock, LogLevel.Information) { File = file })
         {
             await Task.Run(() => HostLog.Ignored(log.CreateLogger(AuditConfig.LoggerName), "audited")).WaitAsync(TimeSpan.FromMinutes(1));
             output.Reading.SetResult();
@@ -90,18 +92,11 @@ public sealed class ConsoleLogTests
     private static string Write(int? jsonNodeId)
     {
         var output = new MemoryStream();
-        using var log = new ConsoleLog(output, new StoppedClock(), LogLevel.Information) { JsonNodeId = jsonNodeId };
+        using var log = new ConsoleLog(output, Clock, LogLevel.Information) { JsonNodeId = jsonNodeId };
         var logger = log.CreateLogger("KafkaCompatBroker.Broker.BrokerServer");
         logger.LogWarning("{Group} at {Partition}", Hostile, new TopicPartition("orders", 3));
         log.FlushAsync().Wait();
         return Encoding.UTF8.GetString(output.ToArray());
-    }
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
-
-        public override DateTimeOffset GetUtcNow() => new(2026, 11, 21, 1, 2, 3, 4, TimeSpan.Zero);
     }
 
     private sealed class UnreadPipe : MemoryStream

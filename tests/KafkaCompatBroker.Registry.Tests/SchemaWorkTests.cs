@@ -9,7 +9,7 @@ public sealed class SchemaWorkTests
     [Fact]
     public async Task Endless_work_delays_no_look_up_and_ends_when_its_sender_leaves()
     {
-        SchemaWork work = new(new StoppedClock());
+        SchemaWork work = new(new FakeTimeProvider());
         using CancellationTokenSource leaving = new();
         int running = 0;
         Task[] endless = [.. Enumerable.Range(0, 10).Select(sender => Task.Run(() => work.RunAsync($"{sender}", Endless, leaving.Token)))];
@@ -41,7 +41,7 @@ public sealed class SchemaWorkTests
     [Fact]
     public async Task The_look_ups_of_one_sender_do_not_all_come_before_that_of_another()
     {
-        SchemaWork work = new(new StoppedClock());
+        SchemaWork work = new(new FakeTimeProvider());
         List<string> order = [];
         List<Task> waiting = [];
         await work.LookUpAsync("ann", QueueOthers, CancellationToken.None);
@@ -78,7 +78,7 @@ public sealed class SchemaWorkTests
     [Fact]
     public async Task Work_that_keeps_too_much_memory_is_ended_with_the_limit()
     {
-        SchemaWork work = new(new StoppedClock()) { BytesMax = 8 * 1024 * 1024 };
+        SchemaWork work = new(new FakeTimeProvider()) { BytesMax = 8 * 1024 * 1024 };
         WorkBudgetException refusal = await Assert.ThrowsAsync<WorkBudgetException>(() => work.RunAsync(
             "",
             static budget =>
@@ -89,10 +89,5 @@ public sealed class SchemaWorkTests
             },
             CancellationToken.None));
         Assert.Contains("8 MiB", refusal.Message, StringComparison.Ordinal);
-    }
-
-    private sealed class StoppedClock : TimeProvider
-    {
-        public override long GetTimestamp() => 0;
     }
 }

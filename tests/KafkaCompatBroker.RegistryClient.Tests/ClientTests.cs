@@ -28,11 +28,11 @@ public sealed class ClientTests
     [Fact]
     public async Task A_failure_is_remembered_for_a_few_seconds()
     {
-        (CannedTransport transport, ManualClock clock) = (new(404, """{"error_code":40403,"message":"No"}"""u8.ToArray()), new());
+        (CannedTransport transport, FakeTimeProvider clock) = (new(404, """{"error_code":40403,"message":"No"}"""u8.ToArray()), new());
         SchemaRegistryClient client = new(transport, clock);
         foreach (long seconds in (long[])[0, 1, 60])
         {
-            clock.Seconds = seconds;
+            clock.SetUtcNow(clock.Start.AddSeconds(seconds));
             Assert.Equal(40403, (await Assert.ThrowsAsync<RegistryRequestException>(() => client.GetSchemaAsync(1).AsTask())).ErrorCode);
         }
 
@@ -71,12 +71,5 @@ public sealed class ClientTests
             Requests++;
             return Task.FromResult(new RegistryResponse(status, response));
         }
-    }
-
-    private sealed class ManualClock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
     }
 }

@@ -142,7 +142,7 @@ public sealed class MappedFileTests : IDisposable
     [MappingFact]
     public void Few_records_and_files_without_a_budget_are_read_by_calls()
     {
-        using SegmentFile file = Create(new MappingBudget(10, 100 * MiB, new NoTimers()));
+        using SegmentFile file = Create(new MappingBudget(10, 100 * MiB, new FakeTimeProvider()));
         using SegmentFile unmapped = Create(budget: null);
         using MappedBytes? index = file.TryMap(0, 4_096, MappedContent.Index);
 
@@ -178,7 +178,7 @@ public sealed class MappedFileTests : IDisposable
     }
 
     internal static MappingBudget Budget(int countMax = 100, long bytesMax = 500 * MiB) =>
-        new(countMax, bytesMax, new NoTimers()) { RecordBytesMin = 1 };
+        new(countMax, bytesMax, new FakeTimeProvider()) { RecordBytesMin = 1 };
 
     // A direct write of the same bytes takes their pages out of the page cache and out of every mapping, as memory pressure would.
     private async Task EvictAsync(SegmentFile file, MappedBytes mapped)
@@ -206,11 +206,5 @@ public sealed class MappedFileTests : IDisposable
         SegmentFile file = new(Path.Combine(directory ?? _home.Path, $"{Guid.NewGuid():N}.log"), new OpenSegments(16), budget);
         file.Write(0, [], _content);
         return file;
-    }
-
-    private sealed class NoTimers : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
     }
 }

@@ -108,7 +108,7 @@ public class OpenSegmentsTests
     public void Half_of_the_files_are_closed_for_a_minute_when_the_system_refuses_more_descriptors()
     {
         using var home = new TestDirectory();
-        var time = new SettableTime();
+        var time = new FakeTimeProvider();
         var open = new OpenSegments(1000, time);
         using LogStore store = Open(home, open);
         for (int index = 0; index < 64; index++) Append(Log(store, index), "a");
@@ -118,7 +118,7 @@ public class OpenSegmentsTests
         for (int index = 0; index < 64; index++) Append(Log(store, index), "b");
         Assert.InRange(open.Count, 1, 33);
 
-        time.Seconds += 61;
+        time.Advance(TimeSpan.FromSeconds(61));
         for (int index = 0; index < 64; index++) Append(Log(store, index), "c");
         Assert.Equal(64, open.Count);
     }
@@ -137,11 +137,4 @@ public class OpenSegmentsTests
 
     private static AppendOutcome Append(PartitionLog log, string value) =>
         log.Append(Batches.Of(value), new AppendContext(0, Policies.AppendOrigin.Client, TestLog.NowMs));
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
-    }
 }

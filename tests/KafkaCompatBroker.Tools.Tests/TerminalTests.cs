@@ -32,7 +32,8 @@ public sealed class TerminalTests(ToolCluster cluster)
     {
         string topic = await cluster.NewTopicAsync(replicas: string.Join(',', Enumerable.Repeat(1, 11)));
         CommandResult sent = await ToolRun.ToEndAsync(
-            cluster.Line($"console-producer --topic {topic}"), "a\nb\n", isTerminal, new FastClock());
+            cluster.Line($"console-producer --topic {topic}"), "a\nb\n", isTerminal,
+            new FakeTimeProvider(DateTimeOffset.UtcNow) { AutoAdvanceAmount = TimeSpan.FromSeconds(2) });
         Assert.Equal(isTerminal ? "\r\e[K0 lines read\r\e[K2 lines read\r\e[K" : "", sent.Errors);
         CommandResult described = await ToolRun.ToEndAsync(cluster.Line($"topics --describe --topic {topic}"), "", isTerminal);
         Assert.Contains(isTerminal ? "\tPartition: 9 \t" : "\tPartition: 9\t", described.Output);
@@ -47,13 +48,5 @@ public sealed class TerminalTests(ToolCluster cluster)
         CommandResult result = await ToolRun.ToEndAsync(line);
         Assert.Equal((1, ""), (result.ExitCode, result.Output));
         Assert.Contains(hint, result.Errors);
-    }
-
-    /// <summary>A fast clock, on which any work appears to take long.</summary>
-    private sealed class FastClock : TimeProvider
-    {
-        private int _seconds;
-
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(_seconds += 2);
     }
 }

@@ -15,7 +15,7 @@ public sealed class ControllerChannelTests
     public async Task A_call_that_waits_for_a_leader_resumes_when_one_is_elected()
     {
         QuorumEndpoints endpoints = new(QuorumAddresses.ParseVoters([]), [], "CONTROLLER", NodeSecurity.None, link: null);
-        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new NeverFiringTimeProvider());
+        using ControllerChannel channel = new(endpoints, nodeId: 1, "test", new FakeTimeProvider());
         BrokerHeartbeatResponse response = new();
         Task<BrokerHeartbeatResponse> call = channel.CallAsync(
             static () => new BrokerHeartbeatRequest(), () => Task.FromResult(response), static heartbeat => heartbeat.ErrorCode,

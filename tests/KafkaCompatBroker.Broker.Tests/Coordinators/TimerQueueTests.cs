@@ -7,7 +7,7 @@ public sealed class TimerQueueTests : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
-    private readonly ManualClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly BlockingCollection<int> _due = [];
     private readonly TimerQueue _timers;
 
@@ -25,7 +25,7 @@ public sealed class TimerQueueTests : IDisposable
         _timers.Add(Entry(3), 3);
         _timers.Add(Entry(1), 1);
         _timers.Add(Entry(2), 2);
-        _clock.NowMs = 3;
+        _clock.Advance(TimeSpan.FromMilliseconds(3));
 
         Assert.Equal([1, 2, 3], Take(3));
         Assert.Equal(0, _timers.Count);
@@ -50,7 +50,7 @@ public sealed class TimerQueueTests : IDisposable
         Assert.Equal(0, _timers.Count);
 
         _timers.Add(Entry(2), 2);
-        _clock.NowMs = 5;
+        _clock.Advance(TimeSpan.FromMilliseconds(5));
 
         Assert.Equal([2], Take(1));
     }
@@ -63,7 +63,7 @@ public sealed class TimerQueueTests : IDisposable
         foreach (int index in Enumerable.Range(0, 200).OrderBy(_ => random.Next())) _timers.Add(entries[index], index + 1);
         int[] cancelled = [.. Enumerable.Range(0, 200).OrderBy(_ => random.Next()).Take(150)];
         foreach (int index in cancelled) Assert.True(_timers.Cancel(entries[index]));
-        _clock.NowMs = 1000;
+        _clock.Advance(TimeSpan.FromMilliseconds(1000));
 
         Assert.Equal(Enumerable.Range(0, 200).Except(cancelled), Take(50));
     }
@@ -128,20 +128,6 @@ public sealed class TimerQueueTests : IDisposable
         }
 
         return taken;
-    }
-
-    private sealed class ManualClock : TimeProvider
-    {
-        private long _nowMs;
-
-        public long NowMs
-        {
-            set => Volatile.Write(ref _nowMs, value);
-        }
-
-        public override long TimestampFrequency => 1000;
-
-        public override long GetTimestamp() => Volatile.Read(ref _nowMs);
     }
 
     private sealed class Blocker(ManualResetEventSlim released) : TimerEntry

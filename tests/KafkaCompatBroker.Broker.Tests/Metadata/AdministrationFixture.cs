@@ -38,7 +38,7 @@ internal sealed class AdministrationFixture : IMetadataLog, IQuorumView, IDispos
         Cluster = new ClusterView(1, ClusterId, resolver, Publisher, this);
         _machine = new MetadataStateMachine(Shell.Publish, static _ => { }, allowsUnstable: true);
         Controller = new LocalController(Shell);
-        NeverFiringTimeProvider time = new();
+        FakeTimeProvider time = new();
         TopicCreation creation = new(Controller, Cluster, handlers: null, time, NullLogger.Instance);
         ClientMetrics clientMetrics = new(new("administration-tests"), time);
         Handlers = new AdministrationHandlers(Cluster, Controller, creation, Loggers, clientMetrics, time);

@@ -20,7 +20,7 @@ public sealed class LoggerConfigsTests
     [Fact]
     public void Endlessly_repeated_events_are_suppressed_and_counted()
     {
-        var time = new ManualTime();
+        var time = new FakeTimeProvider();
         var inner = new Counts();
         using var loggers = new LeveledLoggers(inner, _levels, time);
         ILogger logger = loggers.CreateLogger("kafka.server.KafkaApis");
@@ -28,7 +28,7 @@ public sealed class LoggerConfigsTests
         Assert.Equal(10_000, inner.Lines.Count);
 
         logger.Log(LogLevel.Error, new EventId(8), "another", null, static (state, _) => state);
-        time.Ticks += TimeSpan.TicksPerSecond;
+        time.Advance(TimeSpan.FromSeconds(1));
         for (int at = 0; at < 50; at++) logger.Log(LogLevel.Error, new EventId(7), "again", null, static (state, _) => state);
         Assert.Equal(["another", "40000 more lines like the next were left out", "again"], inner.Lines.Skip(10_000).Take(3));
         Assert.Equal(10_000 + 1 + 1 + 10, inner.Lines.Count);
@@ -129,15 +129,6 @@ public sealed class LoggerConfigsTests
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
                 events.Add(logLevel);
-    }
-
-    private sealed class ManualTime : TimeProvider
-    {
-        public long Ticks { get; set; } = 1;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Ticks;
     }
 
     private sealed class Counts : ILoggerFactory, ILogger

@@ -112,7 +112,7 @@ public class MetadataHandlerTests
         fixture.Cluster.OnLeaderDisconnected(1, TimeProvider.System);
         Assert.Single((await RequestMetadataAsync(fixture, 12, Named(false))).Brokers);
 
-        fixture.Cluster.OnLeaderDisconnected(1, new NeverFiringTimeProvider());
+        fixture.Cluster.OnLeaderDisconnected(1, new FakeTimeProvider());
         Task<MetadataResponse> response = RequestMetadataAsync(fixture, 12, Named(false));
         await fixture.Shell.ExecuteAsync(
             static (active, nowMs) => active.BrokerHeartbeat(

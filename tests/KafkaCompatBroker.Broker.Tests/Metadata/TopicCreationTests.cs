@@ -34,7 +34,7 @@ public sealed class TopicCreationTests
     {
         using var fixture = await AdministrationFixture.StartAsync();
         var log = new ListLogger();
-        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, handlers: null, new NeverFiringTimeProvider(), log);
+        var creation = new TopicCreation(fixture.Controller, fixture.Cluster, handlers: null, new FakeTimeProvider(), log);
 
         for (int i = 0; i < 3; i++) await creation.CreateAsync(["__consumer_offsets"], default);
 

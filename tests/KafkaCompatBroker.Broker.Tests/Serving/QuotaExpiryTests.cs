@@ -12,7 +12,7 @@ public sealed class QuotaExpiryTests
     [Fact]
     public void The_usage_of_a_client_that_was_never_charged_is_forgotten()
     {
-        SettableTime time = new();
+        FakeTimeProvider time = new();
         ImageSource images = new();
         using TimerQueue timers = new(time);
         ConfigValues defaults = new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None);
@@ -23,7 +23,11 @@ public sealed class QuotaExpiryTests
         object first = UsageOf("first");
         Assert.Same(first, UsageOf("first"));
 
-        for (; time.Seconds < 2_000; time.Seconds++) UsageOf($"client-{time.Seconds}");
+        for (int second = 0; second < 2_000; second++)
+        {
+            UsageOf($"client-{second}");
+            time.Advance(TimeSpan.FromSeconds(1));
+        }
 
         Assert.NotSame(first, UsageOf("first"));
 
@@ -33,14 +37,5 @@ public sealed class QuotaExpiryTests
             quotas.OfForwarded(session, clientId);
             return session.Limits![QuotaKind.Produce] is { } limit ? limit.Usage : throw new InvalidOperationException("No quota applies.");
         }
-    }
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1000;
-
-        public override long GetTimestamp() => Seconds * 1000;
     }
 }
