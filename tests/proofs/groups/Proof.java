@@ -12,13 +12,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.streams.KafkaStreams;
 
-/** See ../groups. */
+/** See the script run. */
 public final class Proof {
     private final AtomicInteger sent = new AtomicInteger();
     private final Set<String> joined = ConcurrentHashMap.newKeySet(), letters = ConcurrentHashMap.newKeySet();
     private final Map<String, String> counts = new ConcurrentHashMap<>();
     private final Path work;
-    private final Nodes nodes;
+    private final String bootstrap;
+    private final Scanner answers = new Scanner(System.in);
     private final Admin admin;
     private final Workers explicit, implicit;
     private final KafkaStreams counter;
@@ -29,10 +30,10 @@ public final class Proof {
         void run() throws Exception;
     }
 
-    private Proof(Path work, int port, int nodeCount) throws Exception {
+    private Proof(Path work, String bootstrap, int nodeCount) throws Exception {
         this.work = work;
-        nodes = new Nodes(work, port, nodeCount);
-        admin = Admin.create(Map.of("bootstrap.servers", nodes.bootstrap));
+        this.bootstrap = bootstrap;
+        admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
         until("the nodes serve", () -> admin.describeCluster().nodes().get().size() == nodeCount);
         admin.createTopics(Stream.of("lines", "authors", "counts", "joined").map(name -> new NewTopic(name, 2, (short) nodeCount)).toList())
             .all().get();
@@ -40,9 +41,9 @@ public final class Proof {
         configure("explicit", "share.auto.offset.reset", "earliest");
         configure("explicit", "errors.deadletterqueue.topic.name", "dlq.lines");
         configure("explicit", "errors.deadletterqueue.copy.record.enable", "true");
-        explicit = new Workers(nodes.bootstrap, "explicit");
-        implicit = new Workers(nodes.bootstrap, "implicit");
-        counter = Counter.start(nodes.bootstrap, work + "/first");
+        explicit = new Workers(bootstrap, "explicit");
+        implicit = new Workers(bootstrap, "implicit");
+        counter = Counter.start(bootstrap, work + "/first");
         flow = background(this::produce);
         background(this::readResults);
         goesOn("the start");
@@ -52,7 +53,7 @@ public final class Proof {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         boolean swaps = arguments[0].equals("swap");
         background(() -> {
-            Proof proof = new Proof(Path.of(arguments[1]), Integer.parseInt(arguments[2]), swaps ? 1 : 3);
+            Proof proof = new Proof(Path.of(arguments[1]), arguments[2], swaps ? 1 : 3);
             if (swaps) proof.swap();
             else proof.failOver();
             System.exit(0);
@@ -87,18 +88,18 @@ public final class Proof {
     }
 
     private void failOver() throws Exception {
-        Process doomed = new ProcessBuilder("java", "-Xmx200m", "-XX:+UseSerialGC", "Counter", nodes.bootstrap, work + "/doomed")
+        Process doomed = new ProcessBuilder("java", "-Xmx200m", "-XX:+UseSerialGC", "Counter", bootstrap, work + "/doomed")
             .redirectErrorStream(true).start();
         require(doomed.inputReader().lines().anyMatch("ready"::equals), "the second process got no work");
         doomed.destroyForcibly();
-        KafkaStreams second = Counter.start(nodes.bootstrap, work + "/second");
+        KafkaStreams second = Counter.start(bootstrap, work + "/second");
         until("two instances have two tasks each", () -> Counter.activeTasks(counter) == 2 && Counter.activeTasks(second) == 2);
         goesOn("a member of each kind was killed");
         for (String topic : List.of("lines", "__share_group_state", "__consumer_offsets")) {
             int leader = firstPartition(topic).leader().id();
-            nodes.kill(leader);
+            node(leader, "kill");
             goesOn("node " + leader + ", leader of " + topic + ", was killed");
-            nodes.start(leader, Nodes.OURS);
+            node(leader, "BROKER_HOME");
             until("it is in sync again", () -> firstPartition(topic).isr().size() == 3);
         }
         second.close();
@@ -107,21 +108,36 @@ public final class Proof {
     }
 
     private void swap() throws Exception {
-        for (String home : List.of(Nodes.KAFKA, Nodes.OURS)) {
-            nodes.stop(0);
-            nodes.start(0, home);
+        for (String home : List.of("KAFKA_HOME", "BROKER_HOME")) {
+            node(1, "stop");
+            node(1, home);
             goesOn(home + " took over the directory");
         }
-        nodes.tool("kafka-share-groups.sh --describe --group explicit --members", "lines:[01]");
-        nodes.tool("kafka-streams-groups.sh --describe --group counter --members", "ACTIVE: 0:\\[0,1]");
+        tool("kafka-share-groups.sh --describe --group explicit --members", "lines:[01]");
+        tool("kafka-streams-groups.sh --describe --group counter --members", "ACTIVE: 0:\\[0,1]");
         finish();
-        nodes.tool("kafka-share-groups.sh --describe --group explicit", "lines +0 +\\d+ +0\\s");
-        nodes.tool("kafka-share-groups.sh --reset-offsets --group implicit --topic lines --to-earliest --execute", "lines +1 +0");
-        nodes.tool("kafka-console-share-consumer.sh --group implicit --topic lines --max-messages 1 --timeout-ms 60000", "every word");
-        nodes.tool("kafka-share-groups.sh --delete-offsets --group explicit --topic lines", "lines +Successful");
-        nodes.tool("kafka-share-groups.sh --delete --group explicit", "was successful");
-        nodes.tool("kafka-streams-application-reset.sh --application-id counter --input-topics lines", "Offset: 0.*Done");
-        nodes.tool("kafka-streams-groups.sh --delete --group counter", "was successful");
+        tool("kafka-share-groups.sh --describe --group explicit", "lines +0 +\\d+ +0\\s");
+        tool("kafka-share-groups.sh --reset-offsets --group implicit --topic lines --to-earliest --execute", "lines +1 +0");
+        tool("kafka-console-share-consumer.sh --group implicit --topic lines --max-messages 1 --timeout-ms 60000", "every word");
+        tool("kafka-share-groups.sh --delete-offsets --group explicit --topic lines", "lines +Successful");
+        tool("kafka-share-groups.sh --delete --group explicit", "was successful");
+        tool("kafka-streams-application-reset.sh --application-id counter --input-topics lines", "Offset: 0.*Done");
+        tool("kafka-streams-groups.sh --delete --group counter", "was successful");
+    }
+
+    /** Asks the script run to kill or stop a node, or to start it from the folder that a variable names. */
+    private void node(int id, String action) {
+        System.out.println("NODE " + id + " " + action);
+        answers.nextLine();
+    }
+
+    /** Runs one of Kafka's tools, which has to print something that matches. */
+    private void tool(String line, String expected) throws Exception {
+        Process tool = new ProcessBuilder(
+            (System.getenv("KAFKA_HOME") + "/bin/" + line + " --bootstrap-server " + bootstrap).split(" ")).redirectErrorStream(true).start();
+        String printed = new String(tool.getInputStream().readAllBytes());
+        require(tool.waitFor() == 0 && printed.matches("(?s).*" + expected + ".*"), line + " printed " + printed);
+        say(line);
     }
 
     private void goesOn(String event) throws Exception {
@@ -147,7 +163,7 @@ public final class Proof {
 
     private void produce() throws Exception {
         Map<String, Object> properties =
-            Map.of("bootstrap.servers", nodes.bootstrap, "delivery.timeout.ms", 300_000, "max.block.ms", 300_000);
+            Map.of("bootstrap.servers", bootstrap, "delivery.timeout.ms", 300_000, "max.block.ms", 300_000);
         Callback sure = (written, failure) -> {
             if (failure != null) background(() -> { throw failure; });
         };
@@ -164,7 +180,7 @@ public final class Proof {
 
     private void readResults() {
         var reader = new KafkaConsumer<>(
-            Map.of("bootstrap.servers", nodes.bootstrap, "isolation.level", "read_committed", "auto.offset.reset", "earliest",
+            Map.of("bootstrap.servers", bootstrap, "isolation.level", "read_committed", "auto.offset.reset", "earliest",
                 "allow.auto.create.topics", false),
             new StringDeserializer(), new StringDeserializer());
         reader.assign(List.of(new TopicPartition("dlq.lines", 0), new TopicPartition("counts", 0), new TopicPartition("counts", 1),
