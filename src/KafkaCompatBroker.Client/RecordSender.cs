@@ -155,9 +155,10 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
         long deadline = Environment.TickCount64 + settings.DeliveryTimeoutMs;
         RetryPause backoff = new(Deadlines.Wait(client.Settings.RetryBackoffMs), Deadlines.Wait(8L * client.Settings.RetryBackoffMs));
         TimeSpan pause = backoff.Next();
+        bool isTopicListed = true;
         for (int retries = 0; ;)
         {
-            // Looking up the leader does not count as a retry.
+            // Looking up the leader does not count as a retry, nor does waiting until it has learned of a new topic.
             bool wasSent = false;
             bool isLate = Environment.TickCount64 >= deadline;
             foreach (IGrouping<int, PartitionBatch> group in due.ToLookup(batch => _leaders[batch.Partition]))
@@ -166,7 +167,8 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
                 foreach (PartitionBatch batch in group)
                 {
                     ProduceResponse.PartitionProduceResponse? result = results?.GetValueOrDefault(batch.Partition);
-                    bool counts = results is not null && result?.ErrorCode != ErrorCode.NotLeaderOrFollower;
+                    bool counts = results is not null && result?.ErrorCode != ErrorCode.NotLeaderOrFollower
+                        && !(isTopicListed && result?.ErrorCode == ErrorCode.UnknownTopicOrPartition);
                     if (Complete(batch, result, isLate || (counts && retries >= settings.Retries))) batch.Clear();
                     else wasSent |= counts;
                 }
@@ -182,7 +184,7 @@ public sealed class RecordSender(ClusterClient client, string topic, SenderSetti
                 Statistics.RetriedRecords += due.Sum(static batch => batch.Count);
             }
 
-            client.Attempt(FindLeaders);
+            isTopicListed = client.Attempt(FindLeaders);
         }
     }
 

@@ -80,6 +80,15 @@ public sealed class TroubleTests : IAsyncLifetime
         Assert.Equal(0, await producer.WaitAsync(Patience));
     }
 
+    [Fact]
+    public async Task A_producer_spends_no_retry_on_a_leader_that_has_not_learned_of_its_topic()
+    {
+        _cluster.Nodes.Brokers[1].Server.Metadata.SubscribeFirst(static (_, _, changes) => Thread.Sleep(changes.ChangedTopics.Count * 700));
+        await _cluster.Nodes.Brokers[0].CreateTopicAsync(TestRequests.CreateTopic("new", [[2]]));
+        await _cluster.RunAsync("console-producer --topic new --sync --message-send-max-retries 0", "a\n");
+        Assert.Contains(":0:1", await _cluster.RunAsync("get-offsets --topic new"));
+    }
+
     private Task<int?> Start(string line, Stream input, Stream output)
     {
         string[] words = _cluster.Line(line).Split(' ');

@@ -69,9 +69,7 @@ public sealed class SetupTests : IAsyncLifetime
         await Eventually.UntilPassesAsync(() => InstallAsync(2));
         Assert.DoesNotContain(DirectoryIdOf(2), first);
         string administrator = $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config kafka-cluster/admin.properties";
-
-        // The leader may learn of the new topic later than the three default retries last.
-        await _machines.SucceedsAsync(0, $"console-producer {administrator} --sync --message-send-max-retries 50 --topic orders", "one\n");
+        await _machines.SucceedsAsync(0, $"console-producer {administrator} --sync --topic orders", "one\n");
         await _machines.SucceedsAsync(1, "nodes restart");
         Assert.False(File.Exists(Files["1/data/__cluster_metadata-0/await-all-voters"]));
 
