@@ -55,7 +55,9 @@ internal static class LagSeries
         }
         else
         {
-            writer.Add(Ages, topics.Select(static topic => topic.MostBehind), topics.Count);
+            int most = writer.Config.SeriesMax;
+            if (topics.Count > most) topics.Sort(static (one, other) => Nullable.Compare(other.MostBehind.Lag, one.MostBehind.Lag));
+            writer.Add(Ages, topics.Take(most).Select(static topic => topic.MostBehind), Math.Min(most, topics.Count));
         }
     }
 

@@ -45,6 +45,6 @@ internal static partial class MetricsLog
     [LoggerMessage(130, LogLevel.Information, "Broker {Broker} is not registered any more")]
     public static partial void BrokerUnregistered(ILogger logger, int broker);
 
-    [LoggerMessage(219, LogLevel.Warning, "Metrics with more than {Most} series are reported by topic, not by partition: {Metrics}")]
+    [LoggerMessage(219, LogLevel.Warning, "Metrics with more than {Most} series are added up, by topic or altogether: {Metrics}")]
     public static partial void MetricsFolded(ILogger logger, int most, string metrics);
 }

@@ -7,7 +7,7 @@ namespace KafkaCompatBroker.Metrics;
 
 /// <summary>
 /// Takes what sources measure, for one reader. All samples of a metric follow each other. A metric with more samples than allowed is
-/// folded: one sample stands for all subjects that differ in their finest label only.
+/// folded: one sample stands for all subjects that differ in their finest label only. If those are still too many, one stands for all.
 /// </summary>
 internal abstract class MetricsWriter(ObservationConfig config, MetricNaming naming)
 {
@@ -68,11 +68,14 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
         where TSubject : IMetricSubject<TSubject>
     {
         bool isFolded = count > config.SeriesMax;
+
+        // Two always remain: a total without labels must not be added to its own parts.
+        bool isOneSeries = isFolded && CountFolded(subjects) > Math.Max(2, config.SeriesMax);
         foreach (MetricRow<TSubject> row in rows)
         {
             if (!Wants(row.Metric)) continue;
             if (isFolded) _folded.Add(row.Metric.Name);
-            if (!isFolded || row.IsSummable) Add(row, subjects, isFolded);
+            if (!isFolded || row.IsSummable) Add(row, subjects, isFolded, isOneSeries);
         }
     }
 
@@ -94,7 +97,21 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
 
     protected abstract void Write(Metric metric, string part, ReadOnlySpan<(string Name, string Value)> labels, double value);
 
-    private void Add<TSubject>(MetricRow<TSubject> row, IEnumerable<TSubject> subjects, bool isFolded)
+    private static int CountFolded<TSubject>(IEnumerable<TSubject> subjects)
+        where TSubject : IMetricSubject<TSubject>
+    {
+        int count = 0;
+        TSubject? previous = default;
+        foreach (TSubject subject in subjects)
+        {
+            if (count == 0 || !previous!.FoldsWith(subject)) count++;
+            previous = subject;
+        }
+
+        return count;
+    }
+
+    private void Add<TSubject>(MetricRow<TSubject> row, IEnumerable<TSubject> subjects, bool isFolded, bool isOneSeries)
         where TSubject : IMetricSubject<TSubject>
     {
         double? sum = null;
@@ -104,10 +121,11 @@ internal abstract class MetricsWriter(ObservationConfig config, MetricNaming nam
             TSubject subject = next.Current;
             hasNext = next.MoveNext();
             if (row.Read(subject) is { } value) sum = sum.GetValueOrDefault() + value;
-            if (sum is null || (isFolded && hasNext && subject.FoldsWith(next.Current))) continue;
+            if (sum is null || (isFolded && hasNext && (isOneSeries || subject.FoldsWith(next.Current)))) continue;
 
             _labels.Clear();
             subject.Label(this, isFolded);
+            for (int at = 0; isOneSeries && at < _labels.Count; at++) _labels[at] = (_labels[at].Name, All);
             Write(row.Metric, "", CollectionsMarshal.AsSpan(_labels), sum.Value);
             sum = null;
         }

@@ -39,6 +39,14 @@ public class MetricsTextTests
     }
 
     [Fact]
+    public void Metrics_with_too_many_topics_are_added_up_altogether()
+    {
+        using MetricsText text = Text(3);
+        text.Add(Rows, [new("a", 0, 1), new("b", 0, 2), new("c", 0, 4), new("d", 0, null)]);
+        Assert.Equal("# HELP size Size.\n# TYPE size gauge\nsize{t=\"all\",p=\"all\"} 7\n", Read(text));
+    }
+
+    [Fact]
     public void Text_longer_than_a_piece_is_whole()
     {
         using MetricsText text = Text(int.MaxValue);

@@ -74,6 +74,23 @@ public sealed class SeriesTests
     }
 
     [Fact]
+    public async Task Too_many_groups_have_one_lag_and_the_ages_of_those_furthest_behind()
+    {
+        await using TestBroker node = await WatchedNode.StartAsync(["metrics.series.max=2"]);
+        await node.AppendAsync("orders", Batches.Of("a", "b", "c"));
+        for (int offset = 0; offset < 4; offset++) await node.CommitAsync($"g{offset}", offset);
+
+        Dictionary<string, double> series = await node.ScrapeAsync();
+        Assert.Equal(6, series["""kafka_consumergroup_lag_sum{consumergroup="all",topic="all"}"""]);
+        Assert.Equal(
+            [
+                """kafka_consumer_lag_millis{consumergroup="g0",topic="orders",partition="0"}""",
+                """kafka_consumer_lag_millis{consumergroup="g1",topic="orders",partition="0"}""",
+            ],
+            series.Keys.Where(static name => name.Contains("consumergroup=\"g", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task Properties_add_labels_and_leave_out_topics_groups_and_the_names_of_a_JVM()
     {
         await using TestBroker node = await WatchedNode.StartAsync(
