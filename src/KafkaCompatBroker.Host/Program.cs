@@ -20,6 +20,7 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
+        RuntimePools.FitToMemory();
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
         try
         {

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading.Buffers;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>
@@ -6,14 +8,14 @@ namespace KafkaCompatBroker.Storage.Files;
 /// </summary>
 internal sealed class HeapReadBudget(long bytesMax)
 {
-    private long _usedBytes;
+    private readonly MemoryShare _share = new(bytesMax, MemoryShare.Common);
 
     /// <summary>Twice the bound of unread responses, so that clients which stop reading cannot keep it spent.</summary>
     public static HeapReadBudget OfProcess { get; } = new(2 * ProcessLimits.FitMemory(256 * 1024 * 1024));
 
-    public bool IsSpent => Volatile.Read(ref _usedBytes) >= bytesMax;
+    public bool IsSpent => _share.IsSpent;
 
-    public void Take(int bytes) => Interlocked.Add(ref _usedBytes, bytes);
+    public void Take(int bytes) => _share.Add(bytes);
 
-    public void Give(int bytes) => Interlocked.Add(ref _usedBytes, -bytes);
+    public void Give(int bytes) => _share.Add(-bytes);
 }

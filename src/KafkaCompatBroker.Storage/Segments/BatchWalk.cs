@@ -1,6 +1,6 @@
-using System.Buffers;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Win32.SafeHandles;
 
 namespace KafkaCompatBroker.Storage.Segments;
@@ -161,7 +161,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
         return new SegmentLease(() =>
         {
             heapReads?.Give(buffer.Length);
-            ArrayPool<byte>.Shared.Return(buffer);
+            BufferPool.OfProcess.Return(buffer);
         });
     }
 
@@ -174,7 +174,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
             if (length > _buffer.Length)
             {
                 Return();
-                _buffer = ArrayPool<byte>.Shared.Rent(wanted);
+                _buffer = BufferPool.OfProcess.Rent(wanted);
             }
 
             _from = position;
@@ -198,7 +198,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     // A response keeps its buffers until the client has read it, and the bound of unread responses counts only their bytes.
     private void Shrink(int position, int length)
     {
-        byte[] smaller = ArrayPool<byte>.Shared.Rent(length);
+        byte[] smaller = BufferPool.OfProcess.Rent(length);
         _buffer.AsSpan(position - _from, length).CopyTo(smaller);
         Return();
         _buffer = smaller;
@@ -209,7 +209,7 @@ internal sealed class BatchWalk(Segment segment, int endPosition) : IDisposable
     {
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.OfProcess.Return(_buffer);
         }
     }
 }

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Storage.Segments;
 
@@ -51,7 +51,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, SegmentByt
         if (_mapped is not null && TryGet(position, count, out bytes)) return bytes;
 
         ReleaseMapping();
-        byte[] buffer = wanted > _buffer.Length ? ArrayPool<byte>.Shared.Rent(wanted) : _buffer;
+        byte[] buffer = wanted > _buffer.Length ? BufferPool.OfProcess.Rent(wanted) : _buffer;
         kept.CopyTo(buffer);
         if (buffer != _buffer) Dispose();
         (_buffer, _from) = (buffer, position);
@@ -134,7 +134,7 @@ internal sealed class ScanBuffer(SegmentBytesReader read, int length, SegmentByt
         ReleaseMapping();
         if (_buffer.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_buffer);
+            BufferPool.OfProcess.Return(_buffer);
         }
 
         _buffer = [];

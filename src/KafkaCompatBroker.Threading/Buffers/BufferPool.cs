@@ -1,0 +1,103 @@
+using System.Buffers;
+using System.Numerics;
+
+namespace KafkaCompatBroker.Threading.Buffers;
+
+/// <summary>
+/// Keeps a bounded amount of large arrays for reuse. The runtime's pool keeps arrays of every size for each thread and each processor, so
+/// it gets only the small ones, for which it needs no lock. An array need not be returned. Thread-safe.
+/// </summary>
+public sealed class BufferPool(long idleBytesMax, TimeProvider time) : ArrayPool<byte>
+{
+    public const int SmallBytesMax = 128 * 1024;
+
+    // Above this, a power of two would waste too much.
+    private const int StepBytes = 1024 * 1024;
+    private const int IdleMsMax = 4_000;
+
+    // In the order of their return.
+    private readonly List<(byte[] Array, long SinceMs)> _idle = [];
+    private readonly Lock _lock = new();
+
+    public static BufferPool OfProcess { get; } = new(ProcessMemory.HeapBytesMax / 12, TimeProvider.System);
+
+    public static long VeryLargeBytes => ProcessMemory.HeapBytesMax / 32;
+
+    public long IdleBytes { get; private set; }
+
+    /// <summary>The length is rounded up, and the array is not cleared.</summary>
+    /// <exception cref="InsufficientMemoryException">It would leave the other threads too little of the heap.</exception>
+    public override byte[] Rent(int minimumLength)
+    {
+        if (minimumLength <= SmallBytesMax) return Shared.Rent(minimumLength);
+        long rounded = minimumLength <= StepBytes
+            ? BitOperations.RoundUpToPowerOf2((uint)minimumLength) : (minimumLength + (StepBytes - 1L)) / StepBytes * StepBytes;
+        lock (_lock)
+        {
+            for (int at = _idle.Count - 1; at >= 0; at--)
+            {
+                if (_idle[at].Array.Length == rounded) return Remove(at);
+            }
+        }
+
+        MakeRoom(minimumLength);
+        return GC.AllocateUninitializedArray<byte>(rounded > Array.MaxLength ? minimumLength : (int)rounded);
+    }
+
+    public override void Return(byte[] array, bool clearArray = false)
+    {
+        if (clearArray) Array.Clear(array);
+        if (array.Length <= SmallBytesMax)
+        {
+            Shared.Return(array);
+            return;
+        }
+
+        if (array.Length > idleBytesMax) return;
+        lock (_lock)
+        {
+            _idle.Add((array, time.MonotonicMs()));
+            IdleBytes += array.Length;
+            while (IdleBytes > idleBytesMax) Remove(0);
+        }
+    }
+
+    /// <summary>Leaves the arrays that nobody has needed for some seconds to the garbage collector. Call it periodically.</summary>
+    public void Trim()
+    {
+        lock (_lock)
+        {
+            while (_idle is [var oldest, ..] && time.MonotonicMs() - oldest.SinceMs >= IdleMsMax) Remove(0);
+        }
+    }
+
+    /// <summary>
+    /// Call it before a very large allocation. Each budget lets one user exceed it, and the heap may not hold those of all budgets at once.
+    /// Near its limit, the runtime also fails allocations for which garbage and free regions would make room.
+    /// </summary>
+    /// <exception cref="InsufficientMemoryException">It would leave the other threads too little of the heap.</exception>
+    public void MakeRoom(long bytes)
+    {
+        long heapBytes = ProcessMemory.HeapBytesMax;
+        if (bytes < VeryLargeBytes || GC.GetTotalMemory(forceFullCollection: false) + bytes < heapBytes / 4 * 3) return;
+        lock (_lock)
+        {
+            _idle.Clear();
+            IdleBytes = 0;
+        }
+
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        if (GC.GetTotalMemory(forceFullCollection: false) + bytes > heapBytes / 6 * 5)
+        {
+            throw new InsufficientMemoryException($"The heap of {heapBytes} bytes has no room for {bytes} more. Raise the memory limit.");
+        }
+    }
+
+    private byte[] Remove(int at)
+    {
+        byte[] array = _idle[at].Array;
+        _idle.RemoveAt(at);
+        IdleBytes -= array.Length;
+        return array;
+    }
+}
