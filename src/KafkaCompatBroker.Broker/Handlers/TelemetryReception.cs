@@ -71,7 +71,7 @@ public sealed class TelemetryReception(ClusterView cluster, IClientMetricsReceiv
                 codec == CompressionType.None ? push.Metrics.Span : CompressionCodecs.For(codec).Decompress(push.Metrics.Span, BytesMax);
             receiver.Take(client, terms.PushIntervalMs, PushedMetrics.Read(plain));
         }
-        catch (Exception cause) when (cause is FormatException or RecordFormatException)
+        catch (Exception cause) when (cause is FormatException or RecordFormatException or DecompressionMemoryException)
         {
             receiver.Drop();
         }

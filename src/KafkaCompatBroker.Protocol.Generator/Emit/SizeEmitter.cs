@@ -7,7 +7,7 @@ internal static class SizeEmitter
 {
     public static void Emit(CodeWriter code, StructSpec item, VersionScope scope, bool isMessage)
     {
-        code.Open(isMessage ? "public int Size(short version)" : "internal int SizeOf(short version)");
+        code.Open(isMessage ? "public int Size(short version)" : "public int SizeOf(short version)");
         scope.DeclareFlexible(code);
         code.Line($"int size = {AlwaysBytes(item, scope)};");
         foreach (FieldSpec field in item.Fields)

@@ -37,6 +37,9 @@ public sealed class RecordBatchBuilder
     public long SizeInBytes =>
         _compressor is null ? _output.Length : RecordBatchLayout.Records + _compressedRecordBytes + _records.Length;
 
+    /// <summary>Bytes of the batch so far after compression, without what the codec still holds.</summary>
+    internal int OutputBytes => _output.Length;
+
     /// <summary>Bytes of memory that the builder keeps for the next batch.</summary>
     public int Capacity => _output.Capacity;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records.Compression;
 
 namespace KafkaCompatBroker.Protocol.Records;
 
@@ -29,6 +30,12 @@ public static class RecordBatchValidator
         catch (RecordFormatException malformed)
         {
             return new BatchValidation(new BatchRejection(ErrorCode.InvalidRecord, malformed.Message));
+        }
+        catch (DecompressionMemoryException refusal)
+        {
+            // Every client retries after NOT_ENOUGH_REPLICAS, and knows that nothing was written.
+            ErrorCode error = refusal.IsRetriable ? ErrorCode.NotEnoughReplicas : ErrorCode.MessageTooLarge;
+            return new BatchValidation(new BatchRejection(error, refusal.Message) { ErrorMessage = refusal.Message });
         }
     }
 
@@ -133,10 +140,14 @@ public static class RecordBatchValidator
             },
             batch.SizeInBytes);
         using var reader = new RecordReader(batch, rules.ExpandedBytesMax);
-        for (int delta = 0; reader.MoveNext(); delta++) builder.AppendCopy(delta, reader.Current);
+        for (int delta = 0; builder.OutputBytes <= rules.BatchBytesMax && reader.MoveNext(); delta++)
+        {
+            builder.AppendCopy(delta, reader.Current);
+        }
 
-        byte[] built = builder.Build();
-        if (built.Length > rules.BatchBytesMax) return new BatchValidation(TooLarge(built.Length, rules));
+        Memory<byte> output = builder.BuildInPlace();
+        if (output.Length > rules.BatchBytesMax) return new BatchValidation(TooLarge(output.Length, rules));
+        byte[] built = output.ToArray();
         RecordBatchView.TryRead(built, out var view);
         return new BatchValidation(built, view.RecordCount, view.TimestampType, view.MaxTimestamp, needsTimestamp: false);
     }

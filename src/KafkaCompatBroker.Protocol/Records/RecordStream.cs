@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Protocol.Records.Compression;
 
@@ -17,6 +16,7 @@ internal ref struct RecordStream
     private byte[]? _buffer;
     private int _next;
     private long _before;
+    private long _heldBytes;
 
     internal RecordStream(ReadOnlySpan<byte> plain)
     {
@@ -103,8 +103,9 @@ internal ref struct RecordStream
     {
         _decompressor?.Dispose();
         _decompressor = null;
-        if (_buffer is { } buffer) ArrayPool<byte>.Shared.Return(buffer);
+        if (_buffer is { } buffer) ProtocolBuffers.Pool.Return(buffer);
         _buffer = null;
+        DecompressionMemory.OfProcess.Release(ref _heldBytes);
         _window = default;
         _next = 0;
     }
@@ -129,7 +130,7 @@ internal ref struct RecordStream
         int filled = MoveRestToFront();
         while (filled < count)
         {
-            if (filled == _buffer!.Length) Grow(filled);
+            if (filled == _buffer!.Length) Grow(filled, count);
             int added = _decompressor!.Read(_compressed, _buffer.AsSpan(filled));
             filled += added;
             if (_before + filled > _bytesMax) throw new RecordFormatException($"The batch expands to more than {_bytesMax} bytes.");
@@ -142,7 +143,7 @@ internal ref struct RecordStream
 
     private int MoveRestToFront()
     {
-        _buffer ??= ArrayPool<byte>.Shared.Rent(RecordLimits.ExpansionWindowBytes);
+        _buffer ??= ProtocolBuffers.Pool.Rent(RecordLimits.ExpansionWindowBytes);
         int left = _window.Length - _next;
         _window[_next..].CopyTo(_buffer);
         _before += _next;
@@ -151,11 +152,15 @@ internal ref struct RecordStream
     }
 
     // The buffer doubles instead of growing to the requested size at once, so that a length field alone cannot force a large allocation.
-    private void Grow(int filled)
+    private void Grow(int filled, int count)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(2L * filled, Array.MaxLength));
+        int length = (int)Math.Min(2L * filled, count);
+
+        // The old buffer, and later the reader's copy of the record, take up to as much again.
+        if (length > DecompressionMemory.UncountedBytesMax) DecompressionMemory.OfProcess.Grow(ref _heldBytes, 2L * length);
+        byte[] larger = ProtocolBuffers.Pool.Rent(length);
         _buffer.AsSpan(0, filled).CopyTo(larger);
-        ArrayPool<byte>.Shared.Return(_buffer!);
+        ProtocolBuffers.Pool.Return(_buffer!);
         _buffer = larger;
     }
 }

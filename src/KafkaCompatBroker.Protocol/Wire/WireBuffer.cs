@@ -22,6 +22,17 @@ public sealed class WireBuffer : IDisposable
     /// <summary>Bytes of the frame so far, referenced ones included.</summary>
     public int Length => checked(_used + _referenced);
 
+    /// <summary>Bytes of the pooled array.</summary>
+    public int Capacity => _bytes.Length;
+
+    public ArrayPool<byte> Pool { get; init; } = ProtocolBuffers.Pool;
+
+    /// <summary>Is charged before the array grows.</summary>
+    public IMemoryAccount? Account { get; init; }
+
+    /// <summary>Once the array holds this much, small records are referenced too. That is slower to send, but needs no copy.</summary>
+    public int CopiedBytesMax { get; init; } = int.MaxValue;
+
     /// <summary>The frame in order.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Segments
     {
@@ -46,6 +57,12 @@ public sealed class WireBuffer : IDisposable
     {
         frame = _bytes.AsMemory(0, _used);
         return _insertions.Count == 0;
+    }
+
+    /// <summary>Makes room at once, so that the array need not grow step by step.</summary>
+    public void Expect(int bytes)
+    {
+        if (bytes > _bytes.Length - _used) Grow(bytes);
     }
 
     public void WriteBoolean(bool value) => Reserve(1)[0] = value ? (byte)1 : (byte)0;
@@ -125,7 +142,7 @@ public sealed class WireBuffer : IDisposable
     {
         WriteArrayCount(flexible, value?.Length ?? -1);
         ReadOnlyMemory<byte> records = value.GetValueOrDefault();
-        if (records.Length >= Limits.ReferencedBytesMin)
+        if (records.Length >= Limits.ReferencedBytesMin || (_used >= CopiedBytesMax && !records.IsEmpty))
         {
             Reference(records);
         }
@@ -253,7 +270,7 @@ public sealed class WireBuffer : IDisposable
     {
         if (_bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            Pool.Return(_bytes);
             _bytes = [];
         }
 
@@ -298,11 +315,13 @@ public sealed class WireBuffer : IDisposable
 
     private void Grow(int length)
     {
-        byte[] bytes = ArrayPool<byte>.Shared.Rent(Math.Max(checked(_used + length), Math.Max(FirstBytes, _bytes.Length * 2)));
+        int capacity = Math.Max(checked(_used + length), Math.Max(FirstBytes, _bytes.Length * 2));
+        Account?.Charge(capacity - _bytes.Length);
+        byte[] bytes = Pool.Rent(capacity);
         _bytes.AsSpan(0, _used).CopyTo(bytes);
         if (_bytes.Length > 0)
         {
-            ArrayPool<byte>.Shared.Return(_bytes);
+            Pool.Return(_bytes);
         }
 
         _bytes = bytes;

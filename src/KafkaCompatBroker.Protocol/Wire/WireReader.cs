@@ -28,6 +28,9 @@ public ref struct WireReader
         _objectBytesLeft = Limits.ObjectBytesFloor + ((long)memory.Length * Limits.ObjectBytesPerFrameByte);
     }
 
+    /// <summary>Is charged too, for a budget that many frames share.</summary>
+    public IMemoryAccount? Account { get; init; }
+
     /// <summary>Bytes read so far.</summary>
     public readonly int Position => _position;
 
@@ -159,7 +162,7 @@ public ref struct WireReader
         }
 
         CheckCount(count, elementBytesMin);
-        Charge(ArrayObjectBytes + ((long)count * (elementObjectBytes + IntPtr.Size)));
+        Charge(ArrayObjectBytes + ((long)count * (elementObjectBytes + IntPtr.Size)), count);
         return count;
     }
 
@@ -305,13 +308,15 @@ public ref struct WireReader
     }
 
     /// <summary>Charges the size of objects about to be allocated to the frame's budget.</summary>
-    public void Charge(long objectBytes)
+    public void Charge(long objectBytes, int elements = 0)
     {
         _objectBytesLeft -= objectBytes;
         if (_objectBytesLeft < 0)
         {
             throw Malformed("frame would take too much memory");
         }
+
+        Account?.Charge(objectBytes, elements);
     }
 
     private static T[]? Empty<T>(int count) => count < 0 ? null : [];
@@ -361,7 +366,7 @@ public ref struct WireReader
         }
 
         CheckCount(count, elementBytes);
-        Charge(ArrayObjectBytes + ((long)count * elementBytes));
+        Charge(ArrayObjectBytes + ((long)count * elementBytes), count);
         return count;
     }
 

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Client.Partitions;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Threading;
 using KafkaCompatBroker.WebConsole.Cluster;
 
@@ -141,7 +142,7 @@ internal sealed class PartitionScan(RecordSearch search, LedPartition partition,
                 if (HasEnough) return record.Offset + 1;
             }
         }
-        catch (RecordFormatException)
+        catch (Exception cause) when (cause is RecordFormatException or DecompressionMemoryException)
         {
             search.HasSkipped = true;
         }

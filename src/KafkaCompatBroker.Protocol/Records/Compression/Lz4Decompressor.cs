@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
 
@@ -45,7 +44,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
     {
         if (!_inUse) return;
         _inUse = false;
-        if (_block is { } block) ArrayPool<byte>.Shared.Return(block);
+        if (_block is { } block) ProtocolBuffers.Pool.Return(block);
         _block = null;
         pool.TryReturn(this);
     }
@@ -120,7 +119,7 @@ internal sealed class Lz4Decompressor(ReusePool<Lz4Decompressor> pool, Lz4Blocks
 
         if (destination.Length >= _blockBytesMax) return Expand(block, destination);
 
-        _block ??= ArrayPool<byte>.Shared.Rent(_blockBytesMax);
+        _block ??= ProtocolBuffers.Pool.Rent(_blockBytesMax);
         _blockStart = 0;
         _blockEnd = Expand(block, _block);
         return 0;

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 
 namespace KafkaCompatBroker.Protocol.Records.Compression;
@@ -10,6 +9,7 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
     private int _blockStart;
     private int _blockEnd;
     private int _position;
+    private long _heldBytes;
     private bool _isFramed;
     private bool _inUse;
 
@@ -90,7 +90,8 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
         if (_block is null || _block.Length < length)
         {
             ReturnBlock();
-            _block = ArrayPool<byte>.Shared.Rent(length);
+            DecompressionMemory.OfProcess.Grow(ref _heldBytes, length);
+            _block = ProtocolBuffers.Pool.Rent(length);
         }
 
         _blockStart = _blockEnd = 0;
@@ -101,7 +102,8 @@ internal sealed class SnappyDecompressor(ReusePool<SnappyDecompressor> pool) : D
 
     private void ReturnBlock()
     {
-        if (_block is { } block) ArrayPool<byte>.Shared.Return(block);
+        if (_block is { } block) ProtocolBuffers.Pool.Return(block);
         _block = null;
+        DecompressionMemory.OfProcess.Release(ref _heldBytes);
     }
 }

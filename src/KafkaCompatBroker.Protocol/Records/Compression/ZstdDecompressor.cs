@@ -10,12 +10,15 @@ internal sealed class ZstdDecompressor(ReusePool<ZstdDecompressor> pool, bool is
 
     private readonly ZstdDecompressionContext _context = new(isNative);
     private nuint _position;
+    private long _expandedBytes;
+    private long _heldBytes;
     private bool _inFrame;
     private bool _inUse;
 
     internal void Start()
     {
         _position = 0;
+        _expandedBytes = 0;
         _inFrame = false;
         _inUse = true;
         _context.Reset();
@@ -44,6 +47,13 @@ internal sealed class ZstdDecompressor(ReusePool<ZstdDecompressor> pool, bool is
                 }
             }
 
+            // The window is outside the heap, and takes memory only as far as it has been written.
+            _expandedBytes += (long)output.Position;
+            if (_expandedBytes > DecompressionMemory.UncountedBytesMax)
+            {
+                DecompressionMemory.OfProcess.Grow(ref _heldBytes, Math.Min(_expandedBytes, (long)_context.Size));
+            }
+
             _position = input.Position;
             return (int)output.Position;
         }
@@ -53,6 +63,7 @@ internal sealed class ZstdDecompressor(ReusePool<ZstdDecompressor> pool, bool is
     {
         if (!_inUse) return;
         _inUse = false;
+        DecompressionMemory.OfProcess.Release(ref _heldBytes);
         if (_context.Size > IdleBytesMax || !pool.TryReturn(this)) _context.Dispose();
     }
 }

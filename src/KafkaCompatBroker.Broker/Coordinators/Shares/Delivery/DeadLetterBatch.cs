@@ -3,6 +3,7 @@ using System.Text;
 using KafkaCompatBroker.Broker.Partitions;
 using KafkaCompatBroker.Coordinators.SharedPartitions.Delivery;
 using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Shares.Delivery;
@@ -86,7 +87,7 @@ internal sealed class DeadLetterBatch(string groupId, Partition source, int byte
                 }
             }
         }
-        catch (RecordFormatException)
+        catch (Exception cause) when (cause is RecordFormatException or DecompressionMemoryException)
         {
             // The corruption may be why no member could process the records. Their dead letters still give their offsets.
         }
