@@ -5,6 +5,7 @@ using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -166,7 +167,7 @@ public sealed record BrokerConfig
     {
         Link = Link,
         UsesPortableTransport = Transport.IsPortable,
-        FrameBytesMax = Values.Get(NetworkDefinitions.SocketRequestMaxBytes),
+        FrameBytesMax = (int)Math.Min(Values.Get(NetworkDefinitions.SocketRequestMaxBytes), FittingFrameBytes),
         DescriptorsMax = ProcessLimits.DescriptorsMax,
         ConnectionsMax = values.Get(NetworkDefinitions.MaxConnections),
         ConnectionsPerAddressMax = values.Get(NetworkDefinitions.MaxConnectionsPerIp),
@@ -181,6 +182,9 @@ public sealed record BrokerConfig
             ? Usual.RequestMemoryBytesMax - ProcessLimits.FitMemory(Usual.RequestMemoryBytesMax) : 0,
         UnreadBytesMax = ProcessLimits.FitMemory(Usual.UnreadBytesMax),
     };
+
+    // Kafka's shipped files set socket.request.max.bytes, so only a budget for requests says that the node has room for larger ones.
+    private long FittingFrameBytes => GivenRequestMemoryBytes ?? (ProcessMemory.HeapBytesMax / 6);
 
     private long? GivenRequestMemoryBytes => Values.Get(NetworkDefinitions.QueuedMaxRequestBytes) is > 0 and var limit ? limit : null;
 

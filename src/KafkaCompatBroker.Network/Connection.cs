@@ -5,6 +5,7 @@ using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Requests;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Network.Transports;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network;
 
@@ -36,7 +37,8 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
         _services = services;
         _handler = handler;
         _transport = transport;
-        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, services.Memory.Of(Listener));
+        Budgets = services.Memory.Of(Listener);
+        _frames = new FrameReader(origin.Listener.FrameBytesMax ?? services.Options.FrameBytesMax, Budgets.Frames);
         _responses = new ResponseQueue(transport, this, services.Memory.SendBuffers);
         _reader = new ConnectionReader(this, services, handler, transport, _frames, _responses);
         if (origin.Unauthenticated is { } others) Authentication = new ConnectionAuthentication(this, others, _frames, services);
@@ -71,6 +73,14 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
     /// When the current request became ready to handle, in <see cref="Stopwatch"/> ticks; 0 when it did not wait behind another connection.
     /// </summary>
     public long ReadySinceTicks => _reader.ReadySinceTicks;
+
+    /// <summary>The budget to which the handler charges decoded requests and their responses.</summary>
+    public MemoryQueue MessageMemory => Budgets.Messages;
+
+    /// <summary>Whether the connection shares its budgets with clients.</summary>
+    public bool UsesClientMemory => Budgets == _services.Memory.Clients;
+
+    internal RequestBudgets Budgets { get; private set; }
 
     /// <summary>The listener that accepted the connection.</summary>
     internal ListenerOptions Listener { get; }
@@ -120,6 +130,14 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
     /// </summary>
     /// <returns>Null when the connection starts no further request.</returns>
     public ResponseSlot? TryOpenSlot(int requestBytes) => IsEnding ? null : _reader.OpenStreamSlot(requestBytes);
+
+    /// <summary>Moves to the budgets of replication. Call only inside <see cref="IConnectionHandler.OnFrame"/>.</summary>
+    public void UseReplicationMemory()
+    {
+        if (Authentication is { IsPending: true }) return;
+        Budgets = _services.Memory.Replication;
+        _frames.Budget = Budgets.Frames;
+    }
 
     /// <summary>Starts no further request until <see cref="Unmute"/>; responses are still sent (KIP-219 throttling).</summary>
     public void Mute() => _isMuted = true;

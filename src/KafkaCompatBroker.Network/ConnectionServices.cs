@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Network.Sockets;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network;
 
@@ -8,10 +9,21 @@ namespace KafkaCompatBroker.Network;
 internal sealed record ConnectionServices(
     NetworkOptions Options, ConnectionMemory Memory, NetworkLoops Loops, NetworkMetrics Metrics, ConnectionEvents Events, Func<long> NowMs);
 
-/// <summary>The budgets for received requests, and the buffers for responses. Clients cannot use up the budget of the quorum.</summary>
-internal sealed record ConnectionMemory(MemoryBudget Requests, MemoryBudget ControllerRequests, OutgoingBatchPool SendBuffers)
+/// <summary>The budgets for requests, and the send buffers. Clients cannot use up the budgets of replication or of the quorum.</summary>
+internal sealed record ConnectionMemory(
+    RequestBudgets Clients, RequestBudgets Replication, RequestBudgets Controller, OutgoingBatchPool SendBuffers)
 {
-    public MemoryBudget Of(ListenerOptions listener) => listener.IsOfController ? ControllerRequests : Requests;
+    public RequestBudgets Of(ListenerOptions listener) => listener.IsOfController ? Controller : Clients;
+}
+
+/// <summary>The memory of one kind of connections: for received frames, and for what the handler makes of them.</summary>
+internal sealed class RequestBudgets(NetworkOptions options)
+{
+    public MemoryBudget Frames { get; } = new(options.RequestMemoryBytesMax, options.RequestReserveBytes);
+
+    // The largest request exceeds the share by twice its size, and small requests still find a quarter of it.
+    public MemoryQueue Messages { get; } = new(
+        new(options.MessageMemoryBytesMax, MemoryShare.Common), headroomBytes: options.MessageMemoryBytesMax / 4 * 9);
 }
 
 /// <summary>The threads that wait for sockets. The controller's listeners have their own, so clients cannot delay the quorum.</summary>

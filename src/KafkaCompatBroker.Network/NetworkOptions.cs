@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Network.Transports;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network;
 
@@ -62,6 +63,9 @@ public sealed record NetworkOptions
     /// and wait for each other, and a frame larger than the budget could never be read.
     /// </summary>
     public long RequestReserveBytes { get; init; }
+
+    /// <summary>Memory of the decoded requests and the responses of all connections; one request may take twice as much.</summary>
+    public long MessageMemoryBytesMax { get; init; } = ProcessMemory.HeapBytesMax / 12;
 
     /// <summary>Reading stops when one connection has this many requests without a response.</summary>
     public int RequestsInFlightMax { get; init; } = 128;

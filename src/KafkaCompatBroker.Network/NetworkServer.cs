@@ -5,6 +5,7 @@ using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Network;
@@ -40,15 +41,13 @@ public sealed class NetworkServer : IAsyncDisposable
         var metrics = new NetworkMetrics(meter);
         var events = new ConnectionEvents(_limits, metrics, logger, NowMs);
         _services = new ConnectionServices(
-            options, new(NewBudget(), NewBudget(), new OutgoingBatchPool()),
-            new(new ReadinessLoops("network", Environment.ProcessorCount), new ReadinessLoops("controller", ControllerThreads)),
+            options, new(new(options), new(options), new(options), new OutgoingBatchPool()),
+            new(new ReadinessLoops("network", ProcessMemory.Processors), new ReadinessLoops("controller", ControllerThreads)),
             metrics, events, NowMs);
         _limits.Released += RetryAccepts;
         long idleMs = options.IdleMsMax < 0 ? long.MaxValue : options.IdleMsMax;
         var interval = TimeSpan.FromMilliseconds(Math.Clamp(idleMs / 4, 10, options.WatchIntervalMs));
         _timer = Supervisor.Current.StartTimer(time, CheckConnections, interval, interval);
-
-        MemoryBudget NewBudget() => new(options.RequestMemoryBytesMax, options.RequestReserveBytes);
     }
 
     public IReadOnlyList<TcpListenerLoop> Listeners => ListenersNow();
@@ -63,7 +62,7 @@ public sealed class NetworkServer : IAsyncDisposable
     public ThreadLoad[] Threads =>
         _options.UsesReadinessLoops ? [.. _services.Loops.Clients.Loads, .. _services.Loops.Controller.Loads] : [];
 
-    internal long ReceiveMemoryUsedBytes => _services.Memory.Requests.UsedBytes;
+    internal long ReceiveMemoryUsedBytes => _services.Memory.Clients.Frames.UsedBytes;
 
     /// <summary>Checks whether a listener could be bound now. Blocks while its host name is resolved.</summary>
     /// <returns>Null when it could, else the reason.</returns>
@@ -184,8 +183,10 @@ public sealed class NetworkServer : IAsyncDisposable
             FreeUnread(nowMs);
         }
         if (_limits.Excess is > 0 and var excess) MakeRoom(excess);
-        _services.Memory.Requests.WakeAll();
-        _services.Memory.ControllerRequests.WakeAll();
+        _services.Memory.Clients.Frames.WakeAll();
+        _services.Memory.Replication.Frames.WakeAll();
+        _services.Memory.Controller.Frames.WakeAll();
+        BufferPool.OfProcess.Trim();
         foreach (TcpListenerLoop listener in ListenersNow()) listener.AdmitHandshakes(nowMs);
         RetryAccepts();
         Volatile.Write(ref _isChecking, 0);
@@ -194,7 +195,9 @@ public sealed class NetworkServer : IAsyncDisposable
     /// <summary>Peers may take their time to read, but not hold all memory meanwhile.</summary>
     private void FreeUnread(long nowMs)
     {
-        long excess = _services.Events.Open.Sum(HeldBytes) - _options.UnreadBytesMax;
+        // Unread responses may hold the memory for which requests wait.
+        bool isNeeded = _services.Memory.Clients.Messages.HasWaiters || _services.Memory.Controller.Messages.HasWaiters;
+        long excess = _services.Events.Open.Sum(HeldBytes) - (isNeeded ? 0 : _options.UnreadBytesMax);
         if (excess <= 0) return;
         Connection[] stalled =
         [

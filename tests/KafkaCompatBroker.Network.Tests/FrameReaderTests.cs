@@ -64,6 +64,23 @@ public sealed class FrameReaderTests
         }
     }
 
+    [Theory]
+    [InlineData(60_000)]
+    [InlineData(1_000_000)]
+    public void Beyond_the_budget_a_connection_with_a_partial_frame_holds_a_kilobyte(int frameBytes)
+    {
+        const int BudgetBytes = 1 << 20, Connections = 1000;
+        var budget = new MemoryBudget(BudgetBytes);
+        for (int count = 0; count < Connections; count++)
+        {
+            var reader = new FrameReader(FrameBytesMax, budget);
+            Receive(reader, Prefix(frameBytes));
+            if (reader.TryPrepare(out _)) reader.Commit(2000);
+        }
+
+        Assert.InRange(budget.UsedBytes, BudgetBytes, (2 * BudgetBytes) + (Connections * 1024));
+    }
+
     [Fact]
     public void A_larger_buffer_waits_for_the_budget()
     {

@@ -10,6 +10,7 @@ using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Handlers;
 
@@ -18,7 +19,7 @@ public sealed class DataHandlers(
     PartitionHost host, LogStore logs, ClusterView cluster, TimerQueue timers, TransactionVerifier verifier, FetchSessions sessions)
 {
     /// <summary>The fetches that wait for records.</summary>
-    public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers), Environment.ProcessorCount);
+    public WaitingFetches WaitingFetches { get; } = new(timers, new DiskReadThreads(timers), ProcessMemory.Processors);
 
     /// <summary>Registers the APIs of a broker listener.</summary>
     public HandlerTable AddToBroker(HandlerTable table) => table

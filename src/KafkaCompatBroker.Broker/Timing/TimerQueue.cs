@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Timing;
 
@@ -12,7 +13,7 @@ public sealed class TimerQueue : IDisposable
     private readonly TimerShard[] _shards;
 
     public TimerQueue(TimeProvider time)
-        : this(time, Math.Max(1, Environment.ProcessorCount / 2))
+        : this(time, Math.Max(1, ProcessMemory.Processors / 2))
     {
     }
 

@@ -59,7 +59,7 @@ public sealed class ConnectionAuthentication
     {
         long nowMs = _services.NowMs();
         Volatile.Write(ref _expiresMs, lifetimeMs > 0 ? nowMs + Math.Min(lifetimeMs, long.MaxValue - nowMs) : long.MaxValue);
-        _frames.Budget = _services.Memory.Of(_connection.Listener);
+        _frames.Budget = _connection.Budgets.Frames;
         _frames.FrameBytesMax = _usualFrameBytesMax;
         _frames.FrameBytesMin = 1;
         End();

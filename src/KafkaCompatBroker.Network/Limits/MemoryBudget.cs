@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Network.Requests;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Limits;
 
@@ -10,18 +11,25 @@ namespace KafkaCompatBroker.Network.Limits;
 internal sealed class MemoryBudget(long bytesMax, long reserveBytes = 0)
 {
     private readonly ConcurrentQueue<ConnectionReader> _waiting = new();
-    private long _used;
+
+    // Only a budget with a reserve may shrink: half-read frames could otherwise fill it and wait for each other.
+    private readonly MemoryShare _share = new(bytesMax, reserveBytes > 0 ? MemoryShare.Common : null);
 
     // The size and the number of the buffers from the reserve, which lets one connection finish its frame when the budget is used up.
     private long _reserveUsed;
     private int _reserveBuffers;
 
-    public long UsedBytes => Volatile.Read(ref _used);
+    public long UsedBytes => _share.UsedBytes;
+
+    public bool IsSpent => UsedBytes - Volatile.Read(ref _reserveUsed) >= _share.LimitBytes;
+
+    /// <summary>Small frames may exceed the budget by half, so that they do not wait behind large ones.</summary>
+    public bool HasRoomForSmallFrames => UsedBytes - Volatile.Read(ref _reserveUsed) - bytesMax < bytesMax / 2;
 
     public bool HasWaiters => !_waiting.IsEmpty;
 
     /// <summary>The reserve does not count here: its user may be slow, and all others would wait for it.</summary>
-    public bool TryTake(long bytes) => TryTake(bytes, bytesMax + Volatile.Read(ref _reserveUsed));
+    public bool TryTake(long bytes) => TryTake(bytes, _share.LimitBytes + Volatile.Read(ref _reserveUsed));
 
     /// <summary>Takes memory beyond the budget, unless another connection has some. <see cref="ReleaseReserve"/> must follow.</summary>
     public bool TryUseReserve(long bytes, bool hasReserve)
@@ -41,22 +49,18 @@ internal sealed class MemoryBudget(long bytesMax, long reserveBytes = 0)
 
     private bool TryTake(long bytes, long limit)
     {
-        long used = Volatile.Read(ref _used);
-        while (used + bytes <= limit)
-        {
-            long seen = Interlocked.CompareExchange(ref _used, used + bytes, used);
-            if (seen == used) return true;
-            used = seen;
-        }
+        if (UsedBytes + bytes > limit) return false;
+        if (_share.Add(bytes) <= limit) return true;
+        _share.Add(-bytes);
         return false;
     }
 
-    /// <summary>For the small buffers, whose number is bounded by the requests being handled: always granted, but counted.</summary>
-    public void Take(long bytes) => Interlocked.Add(ref _used, bytes);
+    /// <summary>For small buffers: always granted, but counted.</summary>
+    public void Take(long bytes) => _share.Add(bytes);
 
     public void Give(long bytes)
     {
-        Interlocked.Add(ref _used, -bytes);
+        _share.Add(-bytes);
         if (_waiting.TryDequeue(out ConnectionReader? reader)) reader.OnMemoryAvailable();
     }
 

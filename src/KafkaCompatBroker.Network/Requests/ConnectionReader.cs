@@ -264,6 +264,12 @@ internal sealed class ConnectionReader(
     /// <summary>An exception from a handler closes its own connection and never ends the process.</summary>
     public void Fail(Exception exception)
     {
+        if (exception is InsufficientMemoryException)
+        {
+            connection.Close(CloseReason.RequestMemoryExhausted, exception.Message);
+            return;
+        }
+
         services.Events.OnHandlerFailed(connection, exception);
         connection.Close(CloseReason.HandlerFailed);
     }
@@ -290,7 +296,8 @@ internal sealed class ConnectionReader(
             if (status != FrameStatus.Complete && !mayAuthenticate)
             {
                 responses.Uncork();
-                connection.Close(status == FrameStatus.TooLarge ? CloseReason.FrameTooLarge : CloseReason.FrameSizeInvalid);
+                if (status == FrameStatus.TooLarge) connection.Close(CloseReason.FrameTooLarge, DescribeFrameLimit());
+                else connection.Close(CloseReason.FrameSizeInvalid);
                 StopReading();
                 return false;
             }
@@ -308,6 +315,9 @@ internal sealed class ConnectionReader(
             }
         }
     }
+
+    private string? DescribeFrameLimit() => frames.FrameBytesMax != services.Options.FrameBytesMax ? null
+        : $"a request may have {frames.FrameBytesMax} bytes; raise socket.request.max.bytes or the node's memory, whichever limits it";
 
     private bool TryHandle(ReadOnlyMemory<byte> frame)
     {
@@ -359,7 +369,7 @@ internal sealed class ConnectionReader(
             }
         }
         services.Metrics.ReadPauses.Add(1);
-        if (cause == PauseCause.Memory) services.Memory.Of(connection.Listener).Enqueue(this);
+        if (cause == PauseCause.Memory) connection.Budgets.Frames.Enqueue(this);
         return true;
     }
 

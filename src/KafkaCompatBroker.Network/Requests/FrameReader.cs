@@ -77,7 +77,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         if (_buffer is null || (buffered == 0 && !TryRewind()))
         {
             Release();
-            _buffer = ReceiveBuffer.Rent(BaseBytes, Budget);
+
+            // Thousands of connections may each hold this buffer, while they wait for memory or for a response.
+            _buffer = ReceiveBuffer.Rent(Budget.IsSpent ? ParkedBytesMax : BaseBytes, Budget);
         }
         else if (buffered > 0 && _start + needed > _buffer.Bytes.Length && !TryMakeRoom(needed))
         {
@@ -115,7 +117,7 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
     private int AnnouncedBytes => BinaryPrimitives.ReadInt32BigEndian(_buffer!.Bytes.AsSpan(_start, PrefixBytes));
 
     // A connection that always has more to send would otherwise keep its large buffer for ever.
-    private bool MustReturnBuffer => _buffer!.Bytes.Length > BaseBytes && Budget.HasWaiters;
+    private bool MustReturnBuffer => (_buffer!.Bytes.Length > BaseBytes || _buffer.IsFromReserve) && Budget.HasWaiters;
 
     private bool TryRewind()
     {
@@ -136,13 +138,18 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
             _start = 0;
             return true;
         }
-        if (target <= BaseBytes)
+        if (target <= BaseBytes && !Budget.IsSpent)
         {
             MoveTo(ReceiveBuffer.Rent(BaseBytes, Budget));
             return true;
         }
+        if (needed <= ParkedBytesMax || (needed <= BaseBytes && Budget.HasRoomForSmallFrames))
+        {
+            MoveTo(ReceiveBuffer.Rent(Math.Max(needed, ParkedBytesMax), Budget));
+            return true;
+        }
         // Those that wait come first.
-        bool mustQueue = capacity <= BaseBytes && !_hasWaited && Budget.HasWaiters;
+        bool mustQueue = capacity <= BaseBytes && !_hasWaited && !_buffer.IsFromReserve && Budget.HasWaiters;
         ReceiveBuffer? larger = mustQueue ? null : _buffer.TryRentLarger(target, Budget);
         _hasWaited = larger is null;
         if (larger is null) return false;

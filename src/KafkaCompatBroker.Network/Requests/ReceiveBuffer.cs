@@ -1,5 +1,5 @@
-using System.Buffers;
 using KafkaCompatBroker.Network.Limits;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Requests;
 
@@ -28,7 +28,7 @@ internal sealed class ReceiveBuffer
 
     public static ReceiveBuffer Rent(int bytes, MemoryBudget budget)
     {
-        byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
+        byte[] array = BufferPool.OfProcess.Rent(bytes);
         budget.Take(array.Length);
         return new ReceiveBuffer(array, budget);
     }
@@ -40,7 +40,7 @@ internal sealed class ReceiveBuffer
         if (isFromReserve && !budget.TryUseReserve(bytes, IsFromReserve)) return null;
         try
         {
-            byte[] array = ArrayPool<byte>.Shared.Rent(bytes);
+            byte[] array = BufferPool.OfProcess.Rent(bytes);
             budget.Take(array.Length - bytes);
             if (isFromReserve) budget.CountReserve(array.Length);
             return new ReceiveBuffer(array, budget) { IsFromReserve = isFromReserve };
@@ -59,7 +59,7 @@ internal sealed class ReceiveBuffer
     public void Release()
     {
         if (Interlocked.Decrement(ref _references) != 0) return;
-        ArrayPool<byte>.Shared.Return(Bytes);
+        BufferPool.OfProcess.Return(Bytes);
         if (IsFromReserve) _budget.ReleaseReserve(Bytes.Length);
         _budget.Give(Bytes.Length);
     }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using KafkaCompatBroker.Network.Sockets;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Responses;
 
@@ -21,6 +22,9 @@ internal sealed class OutgoingBatch
 
     // Each file-backed piece needs its own system call and packet; smaller ones are cheaper to copy and send together.
     private const int SentFromFileBytesMin = 32 * 1024;
+
+    // A connection holds its read buffer until the peer has read. When many do, further ones read less at a time.
+    private static readonly MemoryShare ReadMemory = new(ProcessMemory.HeapBytesMax / 12, MemoryShare.Common);
 
     // Pinned: it is handed to the kernel many times a second and is pooled for the life of the process.
     private readonly byte[] _staging = GC.AllocateUninitializedArray<byte>(StagingBytes, pinned: true);
@@ -115,7 +119,11 @@ internal sealed class OutgoingBatch
         Array.Clear(_pieces);
         _pieceCount = _pieceSent = _stagingUsed = _layoutPiece = _layoutOffset = 0;
         _prefixWritten = false;
-        if (_read.Length > 0) ArrayPool<byte>.Shared.Return(_read);
+        if (_read.Length > 0)
+        {
+            ReadMemory.Add(-_read.Length);
+            ArrayPool<byte>.Shared.Return(_read);
+        }
         _read = [];
     }
 
@@ -123,7 +131,7 @@ internal sealed class OutgoingBatch
     private static bool IsOutsideNetworkThread => OperatingSystem.IsLinux() && Workers.IsCurrent;
 
     private bool HasRoom => !_endsInPart && _pieceCount < _pieces.Length - 1 && _laidOutBytes < SendBytesMax
-        && _stagingUsed + PrefixBytes <= StagingBytes && _readUsed < ReadBytesMax;
+        && _stagingUsed + PrefixBytes <= StagingBytes && (_read.Length == 0 || _readUsed < _read.Length);
 
     private void WritePrefix(ResponseFrame frame)
     {
@@ -176,8 +184,12 @@ internal sealed class OutgoingBatch
 
     private Memory<byte> Read(FileBytes file, long position, ref int count)
     {
-        if (_read.Length == 0) _read = ArrayPool<byte>.Shared.Rent(ReadBytesMax);
-        count = Math.Min(count, ReadBytesMax - _readUsed);
+        if (_read.Length == 0)
+        {
+            _read = ArrayPool<byte>.Shared.Rent(ReadMemory.IsSpent ? StagingBytes : ReadBytesMax);
+            ReadMemory.Add(_read.Length);
+        }
+        count = Math.Min(count, _read.Length - _readUsed);
         Memory<byte> target = _read.AsMemory(_readUsed, count);
         file.Read(position, target.Span);
         _readUsed += count;

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 
@@ -34,7 +35,7 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             Log = CoordinatorLog.Transaction,
             Topic = TopicName.TransactionState,
             LoadBufferBytes = values.Get(TransactionDefinitions.TransactionStateLogLoadBufferSize),
-            LoadsAtOnce = Environment.ProcessorCount,
+            LoadsAtOnce = ProcessMemory.Processors,
             Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
         Coordinator = new TransactionCoordinator(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds);
