@@ -125,7 +125,7 @@ public sealed class ServerConnection : IDisposable
     /// <param name="isBorrowed">Whether the next borrowed response may overwrite this one's bytes.</param>
     /// <param name="buffer">The caller's buffer for the response, which is valid until that is reused.</param>
     /// <exception cref="TimeoutException">The response did not arrive in time.</exception>
-    public TResponse Receive<TResponse>(IRequestFor<TResponse> request, short version, bool isBorrowed = false, ReusedFrame? buffer = null)
+    public TResponse Receive<TResponse>(IRequestFor<TResponse> request, short version, bool isBorrowed = false, PooledFrame? buffer = null)
         where TResponse : IMessage<TResponse>
     {
         try

@@ -131,7 +131,7 @@ public sealed class PartitionClientTests
 
         public List<int> Dropped { get; } = [];
 
-        public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame)
+        public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame)
             where TResponse : IMessage<TResponse>
         {
             Called.Add(brokerId);

@@ -23,7 +23,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     private const short AllReplicas = -1;
 
     /// <summary>Sends any request to a broker.</summary>
-    public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, ReusedFrame? frame = null)
+    public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
         try
@@ -56,7 +56,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     }
 
     /// <summary>Fetches once. With a frame, the records are valid until that is reused.</summary>
-    public async Task<FetchResponse.PartitionData> FetchAsync(PartitionFetch fetch, ReusedFrame? frame = null)
+    public async Task<FetchResponse.PartitionData> FetchAsync(PartitionFetch fetch, PooledFrame? frame = null)
     {
         int leader = fetch.Partition.Leader;
         if (leader < 0) return new() { ErrorCode = ErrorCode.LeaderNotAvailable };
@@ -65,7 +65,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
     }
 
     /// <summary>Fetches many partitions of one leader once. With a frame, the records are valid until that is reused.</summary>
-    public async Task<FetchResults> FetchAsync(FetchSeries series, IReadOnlyList<PartitionFetch> fetches, ReusedFrame? frame = null)
+    public async Task<FetchResults> FetchAsync(FetchSeries series, IReadOnlyList<PartitionFetch> fetches, PooledFrame? frame = null)
     {
         FetchRequest request = series.CreateRequest(fetches);
         return series.ResultsOf(await CallAsync(series.Leader, request, frame).WithoutHostPool());

@@ -78,7 +78,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <exception cref="WireFormatException">The response is malformed.</exception>
     /// <param name="timeout">The timeout of the whole call, including connecting.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
-    public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
+    public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse> =>
         HasThread && Link is null && _versions?.Choose(request.ApiKey) is { } version && Environment.TickCount64 < _reauthenticateAtMs
         && timeout > TimeSpan.Zero && _turn.Wait(0)
@@ -87,7 +87,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     /// <summary>As above, for a request that depends on the version.</summary>
     public async Task<TResponse> CallAsync<TResponse>(
-        ApiKey api, Func<short, IMessage> request, TimeSpan timeout, ReusedFrame? frame = null)
+        ApiKey api, Func<short, IMessage> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
         using CancellationTokenSource deadline = new(timeout, Workers.Time);
@@ -131,7 +131,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// no cancellation. Nearly all fetches of followers come here.
     /// </summary>
     private async Task<TResponse> CallAtOnceAsync<TResponse>(
-        IRequestFor<TResponse> request, short version, TimeSpan timeout, ReusedFrame? frame)
+        IRequestFor<TResponse> request, short version, TimeSpan timeout, PooledFrame? frame)
         where TResponse : IMessage<TResponse>
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
@@ -287,7 +287,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
     /// <summary>Returns the frame of the response. With <paramref name="isInTurn"/> the caller keeps other requests out.</summary>
     private async Task<ReadOnlyMemory<byte>> ExchangeAsync(
-        ApiKey api, IMessage request, short version, ReusedFrame? frame, bool isInTurn, CancellationToken token)
+        ApiKey api, IMessage request, short version, PooledFrame? frame, bool isInTurn, CancellationToken token)
     {
         int correlationId = Interlocked.Increment(ref _lastCorrelationId);
         PendingResponse response = new(frame, HasThread);
@@ -352,7 +352,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             while (true)
             {
                 await ReadAsync(stream, start).WithoutHostPool();
-                if (Link is not null) await PassAsync(Link).WithoutHostPool();
+                if (Link is not null) await WaitAsync(Link.PassAsync()).WithoutHostPool();
                 int size = BinaryPrimitives.ReadInt32BigEndian(start);
                 if (!ClientFrames.IsResponseSize(size))
                 {
@@ -361,6 +361,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
                 int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
                 PendingResponse? waiter = _pending.Find(correlationId);
+                if (waiter?.Frame?.Reserve(size) is { } reservation) await WaitAsync(reservation.Task).WithoutHostPool();
                 Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
                 start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
                 await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();
@@ -381,12 +382,12 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         return default;
     }
 
-    private Task PassAsync(NetworkLink link)
+    private Task WaitAsync(Task condition)
     {
-        if (!HasThread) return link.PassAsync();
+        if (!HasThread) return condition;
 
         // After an await, the blocking receives would continue on a pool thread.
-        Task.WaitAny(link.PassAsync(), _broken.Task);
+        Task.WaitAny(condition, _broken.Task);
         return Task.CompletedTask;
     }
 

@@ -24,7 +24,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
     /// <inheritdoc cref="NodeConnection.ThreadName"/>
     public string? ThreadName { get; init; }
 
-    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
+    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse> =>
         Connection(brokerId).CallAsync(request, timeout, frame);
 

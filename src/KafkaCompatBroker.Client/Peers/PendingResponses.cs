@@ -81,12 +81,12 @@ internal sealed class PendingResponses
 /// <summary>Completes with the frame of a response.</summary>
 /// <param name="frame">The buffer for the response; null to allocate one.</param>
 /// <param name="continuesInline">Whether the caller continues on the thread that receives.</param>
-internal sealed class PendingResponse(ReusedFrame? frame, bool continuesInline) : TaskCompletionSource<ReadOnlyMemory<byte>>(
+internal sealed class PendingResponse(PooledFrame? frame, bool continuesInline) : TaskCompletionSource<ReadOnlyMemory<byte>>(
     continuesInline ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously)
 {
     private Task<ReadOnlyMemory<byte>>? _response;
 
-    public ReusedFrame? Frame { get; } = frame;
+    public PooledFrame? Frame { get; } = frame;
 
     /// <summary>When it fails with <see cref="OperationCanceledException"/>, by the monotonic clock.</summary>
     public long DeadlineMs { get; init; } = long.MaxValue;

@@ -81,7 +81,7 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls, IBrokerCo
 
     // Unlike the connections of the lanes, this client finds the address of a new broker. It has its own timeouts and retries.
     Task<TResponse> IBrokerConnections.CallAsync<TResponse>(
-        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame) =>
+        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame) =>
         Task.FromResult(cluster.Admin.CallBroker("describeGroups", brokerId, request));
 
     void IBrokerConnections.Drop(int brokerId)

@@ -21,7 +21,7 @@ internal sealed class PooledConnections(ClientSettings settings, Func<int, DnsEn
     private readonly ConcurrentDictionary<int, ConcurrentStack<Line>> _idle = new();
     private readonly ConcurrentQueue<Line> _all = new();
 
-    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame = null)
+    public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse>
     {
         ConcurrentStack<Line> idle = _idle.GetOrAdd(brokerId, static _ => new());

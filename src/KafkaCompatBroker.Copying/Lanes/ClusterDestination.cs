@@ -40,7 +40,7 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
             [.. copies.Where(static copy => copy.TargetLeader is not null).Select(static copy => (copy, (Piece?)null))];
         (PartitionCopy Copy, LogRange Range)[] ranges = SendAsync(probes).GetAwaiter().GetResult();
         foreach ((PartitionCopy copy, LogRange range) in ranges.Where(static each => each.Range.IsEmpty)) opened[copy] = new(range, null);
-        ReusedFrame frame = new();
+        PooledFrame frame = new();
         foreach (var led in ranges.Where(static each => !each.Range.IsEmpty).GroupBy(static each => LeaderOf(each.Copy).Leader))
         {
             foreach (var some in led.Chunk(PartitionsPerFetch)) ReadLastBatches(led.Key, [.. some], frame, opened);
@@ -101,7 +101,7 @@ public sealed class ClusterDestination(ClusterAccess cluster) : ILogDestination
 
     /// <summary>Only the first partition of a fetch is sure to get its batch, so the others are asked again until all have one.</summary>
     private void ReadLastBatches(
-        int leader, List<(PartitionCopy Copy, LogRange Range)> rest, ReusedFrame frame, Dictionary<PartitionCopy, CopiedLog> opened)
+        int leader, List<(PartitionCopy Copy, LogRange Range)> rest, PooledFrame frame, Dictionary<PartitionCopy, CopiedLog> opened)
     {
         FetchSeries series = new(leader, FetchBytes, waitMsMax: 0);
         for (int served = 1; rest.Count > 0 && served > 0;)

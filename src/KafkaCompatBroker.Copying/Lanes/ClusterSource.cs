@@ -106,7 +106,7 @@ public sealed class ClusterSource(ClusterAccess cluster, CopyPace pace, bool isE
         }
     }
 
-    private Dictionary<PartitionCopy, Fetched> Fetch(FetchSeries series, PartitionCopy[] copies, int bytesMax, ReusedFrame? frame)
+    private Dictionary<PartitionCopy, Fetched> Fetch(FetchSeries series, PartitionCopy[] copies, int bytesMax, PooledFrame? frame)
     {
         PartitionFetch[] fetches =
             copies.ToArray(copy => new PartitionFetch(LeaderOf(copy), copy.Cursor.FetchOffset, copy.Cursor.FetchBytes(bytesMax)));

@@ -20,8 +20,8 @@ internal sealed class CopyLane
     private readonly BlockingCollection<PartitionCopy> _arriving = [];
     private readonly List<PartitionCopy> _copies = [];
     private readonly Thread _thread;
-    private ReusedFrame _free = new();
-    private ReusedFrame _busy = new();
+    private PooledFrame _free = new();
+    private PooledFrame _busy = new();
     private Task _appending = Task.CompletedTask;
 
     /// <param name="read">The source.</param>

@@ -6,7 +6,7 @@ namespace KafkaCompatBroker.Copying.Lanes;
 /// <summary>Reads open partitions of one lane once, at their cursors. A partition that cannot be read is interrupted or failed.</summary>
 /// <param name="copies">The partitions. Those that come first get room first.</param>
 /// <param name="frame">The memory for the batches.</param>
-public delegate Dictionary<PartitionCopy, Fetched> LaneReader(IReadOnlyList<PartitionCopy> copies, ReusedFrame frame);
+public delegate Dictionary<PartitionCopy, Fetched> LaneReader(IReadOnlyList<PartitionCopy> copies, PooledFrame frame);
 
 /// <summary>A cluster, a backup, the kept logs of deleted topics, or stray logs.</summary>
 public interface ILogSource

@@ -53,7 +53,7 @@ public sealed class BackupSource(BackupStore store, ObjectSalvage salvage) : ILo
         return chosen;
     }
 
-    private Dictionary<PartitionCopy, Fetched> Read(List<(PartitionCopy Copy, List<LogObject> Objects)> chosen, ReusedFrame frame)
+    private Dictionary<PartitionCopy, Fetched> Read(List<(PartitionCopy Copy, List<LogObject> Objects)> chosen, PooledFrame frame)
     {
         Memory<byte> room = frame.Room(chosen.Sum(static each => each.Objects.Sum(static stored => stored.Bytes)));
         List<Task<Fetched>> reads = [];

@@ -86,12 +86,12 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     }
 
     /// <summary>Batches from an offset on, at least one; none when the offset has left the log. Good until the frame is reused.</summary>
-    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, ReusedFrame frame) =>
+    public async Task<ReadOnlyMemory<byte>> FetchAsync(LedPartition partition, long offset, int bytesMax, PooledFrame frame) =>
         (await FetchAsync(partition, offset, bytesMax, isCommitted: false, frame).WithoutHostPool()).Records.GetValueOrDefault();
 
     /// <summary>The same with the partition's whole response, and optionally with the isolation level read_committed.</summary>
     public async Task<FetchResponse.PartitionData> FetchAsync(
-        LedPartition partition, long offset, int bytesMax, bool isCommitted, ReusedFrame frame)
+        LedPartition partition, long offset, int bytesMax, bool isCommitted, PooledFrame frame)
     {
         PartitionFetch fetch = new(partition, offset, bytesMax) { IsReadCommitted = isCommitted };
         FetchResponse.PartitionData data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();

@@ -29,7 +29,7 @@ internal sealed class RecordTimes(ClusterLink link)
             if (_known.Count >= KnownMax) _known.Clear();
             try
             {
-                ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new ReusedFrame()).WithoutHostPool();
+                ReadOnlyMemory<byte> bytes = await link.FetchAsync(partition, offset, 1, new PooledFrame()).WithoutHostPool();
                 _known[(partition, offset)] = timeMs = TimeOf(bytes.Span);
             }
             catch (Exception cause) when (cause is RefusedCallException || RequestFailures.IsNoResponse(cause))

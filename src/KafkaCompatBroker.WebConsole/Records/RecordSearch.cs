@@ -22,7 +22,7 @@ internal sealed class RecordSearch(
     // After each step the user sees the progress and the results, and can stop.
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);
 
-    private readonly ReusedFrame _frame = new();
+    private readonly PooledFrame _frame = new();
     private bool _isInterrupted;
     private TimeSpan _lookedTime;
     private long? _turnBeganTicks;

@@ -15,7 +15,7 @@ internal static class TransactionStates
 
     /// <summary>The states are by the base offsets of transactional batches. One whose outcome is not known has none.</summary>
     public static async Task<(ReadOnlyMemory<byte> Batches, Dictionary<long, string> States)> FetchAsync(
-        ClusterLink link, LedPartition partition, long offset, int bytesMax, ReusedFrame frame)
+        ClusterLink link, LedPartition partition, long offset, int bytesMax, PooledFrame frame)
     {
         // Only a fetch of committed records lists the aborted transactions, but it ends at the first open one.
         FetchResponse.PartitionData data =

@@ -93,7 +93,7 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
     }
 
     Task<TResponse> IBrokerConnections.CallAsync<TResponse>(
-        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame) => SendAsync(request, brokerId);
+        int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame) => SendAsync(request, brokerId);
 
     // There is no connection.
     void IBrokerConnections.Drop(int brokerId)

@@ -25,7 +25,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     private bool _isWaiting;
     private bool _isStopped;
     private bool _isReachable = true;
-    private ReusedFrame? _frame;
+    private PooledFrame _frame = context.Memory.CreateFrame();
 
     /// <summary>The number of fetches that got a response.</summary>
     public long FetchCount { get; private set; }
@@ -91,6 +91,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
     private async Task RunAsync()
     {
+        context.Memory.AddFetchers(1);
         while (true)
         {
             FetchRequest? request;
@@ -101,6 +102,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
                 if (_isStopped || _fetches.Count == 0)
                 {
                     _isRunning = false;
+                    context.Memory.AddFetchers(-1);
                     peers.Drop(leaderId);
                     return;
                 }
@@ -129,6 +131,8 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             if (!fetching.IsCompletedSuccessfully || !fetching.Result)
             {
+                _frame.Abandon();
+                _frame = context.Memory.CreateFrame();
                 await PauseAsync(changed, context.Limits.BackoffMs).WithoutHostPool();
             }
         }
@@ -139,9 +143,8 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
     {
         try
         {
-            ReusedFrame frame = _frame ?? new();
-            _frame = null;
-            Task<FetchResponse> call = peers.CallAsync(leaderId, request, context.Timeout, frame);
+            request.MaxBytes = context.Memory.Fit(request.MaxBytes);
+            Task<FetchResponse> call = peers.CallAsync(leaderId, request, context.Timeout, _frame);
             lock (_lock)
             {
                 _isWaiting = !changed.IsCompleted;
@@ -164,7 +167,7 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
 
             // The next fetch acknowledges these records. With flush.messages their logs are being synced side by side.
             foreach (FollowerStep step in steps) await ((LocalFollower)step.Replica).Partition.Synced.WithoutHostPool();
-            _frame = frame;
+            _frame.Release();
             return !mustPause;
         }
         catch (Exception cause) when (RequestFailures.IsNoResponse(cause))

@@ -13,5 +13,7 @@ internal sealed record ReplicaFetcherContext(
     /// <summary>Called when the connection to a leader has failed.</summary>
     public Action<int, TimeProvider>? LostTouchWith { get; init; }
 
+    public required FetcherMemory Memory { get; init; }
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 }

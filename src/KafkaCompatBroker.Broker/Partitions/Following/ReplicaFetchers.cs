@@ -6,6 +6,7 @@ using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Partitions.Following;
@@ -52,6 +53,9 @@ public sealed class ReplicaFetchers
             new(limits, TimeSpan.FromMilliseconds(values.Get(ReplicationDefinitions.ReplicaSocketTimeoutMs)), brokerEpoch, time, logger)
             {
                 LostTouchWith = cluster.OnLeaderDisconnected,
+                Memory = new(
+                    ProcessMemory.HeapBytesMax / 16,
+                    cluster.Configs.StaticConfigs.ContainsKey(ReplicationDefinitions.ReplicaFetchResponseMaxBytes.Name)),
             };
     }
 

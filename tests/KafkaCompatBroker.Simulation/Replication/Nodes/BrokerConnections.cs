@@ -9,7 +9,7 @@ namespace KafkaCompatBroker.Simulation.Replication.Nodes;
 /// <summary>Carries the product's own requests of one broker over the simulated network.</summary>
 internal sealed class BrokerConnections(BrokerProcess broker) : IBrokerConnections, IActiveController
 {
-    public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, ReusedFrame? frame)
+    public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame)
         where TResponse : IMessage<TResponse> =>
         (TResponse?)await broker.CallAsync(broker.History.Serving(brokerId), other => other.Requests.HandleAsync(request))
         ?? throw new IOException("No response.");
