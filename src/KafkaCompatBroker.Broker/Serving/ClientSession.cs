@@ -42,8 +42,8 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>Created when a batch of an idempotent producer first gets a retriable error.</summary>
     internal RefusedBatches? RefusedBatches { get; set; }
 
-    /// <summary>The API of the requests in flight, if any; only requests of the same API overlap.</summary>
-    internal ApiKey InFlightApi { get; private set; }
+    /// <summary>The API of the requests in flight, if any; only requests of the same API overlap. Null lets none overlap.</summary>
+    internal ApiKey? InFlightApi { get; set; }
 
     /// <summary>Whether the connection has carried a request that librdkafka's admin client does not send.</summary>
     internal bool IsOfProducerOrConsumer { get; set; }

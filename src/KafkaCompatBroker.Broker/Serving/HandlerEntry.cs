@@ -147,7 +147,7 @@ internal sealed class HandlerEntry<TRequest, TResponse>(
     private static TRequest Read(RequestContext context, ReadOnlyMemory<byte> body)
     {
         // Trailing bytes after the body are ignored, as in Kafka.
-        var reader = new WireReader(body);
+        var reader = new WireReader(body) { Account = context.Memory };
         return TRequest.Read(ref reader, context.ApiVersion);
     }
 }

@@ -43,6 +43,9 @@ public sealed class RequestContext
     /// <summary>Whether a broker forwarded the request in an Envelope.</summary>
     internal bool IsForwarded { get; init; }
 
+    /// <summary>Null for a request that did not come over a connection.</summary>
+    internal RequestMemory? Memory { get; set; }
+
     /// <summary>Authorizes the client's operations.</summary>
     public Authorizer Authorizer { get; init; } = Authorizer.Off;
 
@@ -60,6 +63,9 @@ public sealed class RequestContext
 
     /// <summary>Keeps memory that the response refers to; disposed after the send, or when the request ends without one.</summary>
     public void AddLease(IDisposable lease) => (_leases ??= []).Add(lease);
+
+    /// <summary>Charges parts of the response that the request did not name one by one. Call it only before any state changes.</summary>
+    internal void ChargeParts(int count) => Memory?.Charge((long)count * RequestCosts.PartBytes);
 
     /// <summary>Creates the context for a request that this node makes on the same client's behalf; it outlives the connection.</summary>
     internal RequestContext For(ApiKey key, short version) => new()

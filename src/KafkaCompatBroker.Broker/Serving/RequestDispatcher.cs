@@ -114,20 +114,22 @@ public sealed class RequestDispatcher(
             Quota = entry.IsClusterAction ? null : quotas.Of(session, clientId, connection, frame.Length),
         };
         session.BeginRequest(entry.Key);
-        var exchange = new RequestExchange(entry, context, slot, metrics, logger)
+        if (connection.UsesClientMemory && IsOfReplicaFetcher(context)) connection.UseReplicationMemory();
+        var exchange = new RequestExchange(entry, context, connection, slot, metrics, logger)
         {
             Timing = metrics.Begin(entry.Key, connection.ReadySinceTicks),
         };
-        try
-        {
-            entry.Start(exchange, body);
-        }
-        catch (Exception exception)
-        {
-            // A handler's failure closes its connection and never stops the broker.
-            exchange.Fail(exception);
-        }
+        exchange.Start(body);
     }
+
+    /// <summary>
+    /// Producers hold their memory until followers have fetched, so followers need their own. The first fetch is the largest, so they are
+    /// recognized before it, by the client id that Kafka gives them too.
+    /// </summary>
+    private static bool IsOfReplicaFetcher(RequestContext context) =>
+        context is { ApiKey: ApiKey.ApiVersions or ApiKey.Fetch, ClientId: { } id }
+        && id.StartsWith("broker-", StringComparison.Ordinal) && id.Contains("-fetcher-", StringComparison.Ordinal)
+        && (!context.Authorizer.IsOn || context.MayQuietly(AclOperation.ClusterAction, AclResourceType.Cluster));
 
     /// <summary>KIP-511: only ApiVersions responds to an unsupported version, with a v0 response that any client can read.</summary>
     private static bool Refuse(Connection connection, ClientSession session, RequestHead head, HandlerEntry? entry)

@@ -4,14 +4,20 @@ using KafkaCompatBroker.Broker.Serving.Quotas;
 using KafkaCompatBroker.Network;
 using KafkaCompatBroker.Network.Responses;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records.Compression;
 using KafkaCompatBroker.Protocol.Wire;
+using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Broker.Serving;
 
 /// <summary>One request from its header to its response. It ends exactly once, on whichever thread completes the handler.</summary>
-internal sealed class RequestExchange(HandlerEntry entry, RequestContext context, ResponseSlot slot, RequestMetrics metrics, ILogger logger)
+internal sealed class RequestExchange(
+    HandlerEntry entry, RequestContext context, Connection connection, ResponseSlot slot, RequestMetrics metrics, ILogger logger)
+    : RequestMemory(connection.MessageMemory, entry.Key, connection.OpenRequests)
 {
+    private ReadOnlyMemory<byte> _body;
     private bool _isEnded;
 
     public RequestContext Context { get; } = context;
@@ -19,14 +25,34 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
     /// <summary>Times this request; null if it is not sampled.</summary>
     public RequestTiming? Timing { get; init; }
 
+    /// <summary>Runs the handler. Its failure closes its connection and never stops the broker.</summary>
+    public void Start(ReadOnlyMemory<byte> body)
+    {
+        _body = body;
+        Context.Memory = this;
+        try
+        {
+            Charge(RequestCosts.OfBody(entry.Key, body.Length));
+            entry.Start(this, body);
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
+    }
+
     /// <summary>Encodes the response and hands it to the connection; null sends none.</summary>
     public void Respond(IMessage? response)
     {
         RequestQuota? quota = Context.Quota;
         quota?.Settle(Context.ApiKey, response);
         ResponseFrame? frame = response is null ? null : Encode(response);
-        if (response is null) Context.DisposeLeases();
-        _isEnded = true;
+        if (response is null)
+        {
+            Context.DisposeLeases();
+            Dispose();
+        }
+        End();
         ApiMeasures row = metrics.Count(Context, response);
         Timing?.MarkResponseReady(row, Context, response);
         if (frame is not null) frame.Watch = Timing;
@@ -35,7 +61,7 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         quota?.Sent();
     }
 
-    /// <summary>Closes the connection after a malformed or rejected request, or an unexpected error.</summary>
+    /// <summary>Closes the connection after a bad request or an unexpected error. Lack of memory only delays.</summary>
     public void Fail(Exception exception)
     {
         if (_isEnded)
@@ -45,7 +71,13 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
             return;
         }
         Context.DisposeLeases();
-        _isEnded = true;
+        if (exception is MemorySpentException)
+        {
+            StartAgainAsync().StopNodeOnFailure();
+            return;
+        }
+        Dispose();
+        End();
         string request = $"{Context.ApiKey} v{Context.ApiVersion}";
         switch (exception)
         {
@@ -56,6 +88,10 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
             case CloseConnectionException:
                 metrics.Failed(entry.Tag, "closed");
                 slot.CompleteAndClose(null, CloseReason.ClosedByHandler, $"{request}: {exception.Message}");
+                break;
+            case RequestTooLargeException or DecompressionMemoryException or InsufficientMemoryException:
+                metrics.Failed(entry.Tag, "closed");
+                slot.CompleteAndClose(null, CloseReason.RequestMemoryExhausted, $"{request}: {exception.Message}");
                 break;
             case OperationCanceledException when Context.Session.Closed.IsCancellationRequested:
                 slot.Complete(null);
@@ -68,13 +104,41 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         }
     }
 
+    // A group may keep the context of its member, and an unread response keeps this object. Neither must keep the frame.
+    private void End() => (_isEnded, _body, Context.Memory) = (true, default, null);
+
+    private async Task StartAgainAsync()
+    {
+        try
+        {
+            // Later produce requests of the connection must not append first.
+            Context.Session.InFlightApi = null;
+            Context.Quota?.Pause();
+
+            // A producer with acks=0 may disconnect as soon as it has sent.
+            await WaitForMemoryAsync(entry.Key == ApiKey.Produce ? default : Context.Session.Closed).WithoutHostPool();
+            Start(_body);
+        }
+        catch (Exception exception)
+        {
+            Fail(exception);
+        }
+    }
+
     private ResponseFrame Encode(IMessage response)
     {
-        var buffer = new WireBuffer();
+        MustFinish = !RequestCosts.IsQuery(entry.Key);
+        var buffer = new WireBuffer
+        {
+            Pool = BufferPool.OfProcess,
+            Account = this,
+            CopiedBytesMax = (int)Math.Min(BytesMax / 16, int.MaxValue),
+        };
         try
         {
             buffer.WriteInt32(Context.CorrelationId);
             if (ApiTable.ResponseHeaderVersion(Context.ApiKey, Context.ApiVersion) > 0) buffer.WriteUnsignedVarint(0);
+            if (!MustFinish) buffer.Expect(response.Size(Context.ApiVersion));
             response.Write(buffer, Context.ApiVersion);
         }
         catch
@@ -86,6 +150,7 @@ internal sealed class RequestExchange(HandlerEntry entry, RequestContext context
         if (buffer.TryGetWhole(out ReadOnlyMemory<byte> whole)) frame.Add(whole);
         else foreach (ReadOnlyMemory<byte> segment in buffer.Segments) frame.Add(segment);
         frame.AddLease(buffer);
+        if (KeepOnly(buffer.Capacity)) frame.AddLease(this);
         foreach (IDisposable lease in Context.TakeLeases() ?? []) frame.AddLease(lease);
         return frame;
     }

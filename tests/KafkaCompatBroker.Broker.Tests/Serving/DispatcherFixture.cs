@@ -22,10 +22,10 @@ internal sealed class DispatcherFixture : IAsyncDisposable
     private readonly TcpListenerLoop _listener;
     private readonly CountedFrames _frames;
 
-    public DispatcherFixture(HandlerTable table)
+    public DispatcherFixture(HandlerTable table, NetworkOptions? options = null)
     {
         var log = new RecordingLog<NetworkServer>(Lines);
-        _network = new NetworkServer(new NetworkOptions(), TimeProvider.System, _meter, log);
+        _network = new NetworkServer(options ?? new(), TimeProvider.System, _meter, log);
         var identity = new ListenerIdentity("PLAINTEXT", table.Kind, "PLAINTEXT");
         var quotas = new ClientQuotas(
             new ConfigResolver(new Dictionary<string, string>()).BrokerValues(DynamicBrokerConfigs.None), _timers, TimeProvider.System);
@@ -41,6 +41,10 @@ internal sealed class DispatcherFixture : IAsyncDisposable
 
     /// <summary>Waits until the dispatcher has served or deferred this many frames.</summary>
     public Task UntilOfferedAsync(int count) => UntilAsync(() => _frames.Count >= count);
+
+    public int Port => _listener.LocalEndPoint.Port;
+
+    public IEnumerable<Connection> Connections => _network.Connections;
 
     public RawClient Connect() => new(_listener.LocalEndPoint);
 

@@ -49,8 +49,15 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
 
     public ValueTask<DescribeConfigsResponse> HandleAsync(
         RequestContext context, DescribeConfigsRequest request, CancellationToken token) =>
-        ValueTask.FromResult(
-            new DescribeConfigsResponse { Results = request.Resources.ToArray(resource => Describe(request, resource)) });
+        ValueTask.FromResult(new DescribeConfigsResponse
+        {
+            Results = request.Resources.ToArray(resource =>
+            {
+                DescribeConfigsResult result = Describe(request, resource);
+                context.ChargeParts(result.Configs.Sum(static config => 1 + config.Synonyms.Length));
+                return result;
+            }),
+        });
 
     private DescribeConfigsResult Describe(DescribeConfigsRequest request, DescribeConfigsRequest.DescribeConfigsResource resource)
     {

@@ -43,7 +43,12 @@ public sealed class DescribeProducersHandler(PartitionHost host) : IRequestHandl
             Topics = request.Topics.ToArray(topic => new DescribeProducersResponse.TopicResponse
             {
                 Name = topic.Name,
-                Partitions = topic.PartitionIndexes.ToArray(index => Describe(topic.Name, index)),
+                Partitions = topic.PartitionIndexes.ToArray(index =>
+                {
+                    DescribeProducersResponse.PartitionResponse partition = Describe(topic.Name, index);
+                    context.Memory?.Charge(2L * partition.SizeOf(context.ApiVersion));
+                    return partition;
+                }),
             }),
         });
 

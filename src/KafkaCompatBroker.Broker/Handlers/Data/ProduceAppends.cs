@@ -5,6 +5,7 @@ using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Timing;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Storage.Policies;
@@ -26,6 +27,7 @@ internal struct ProduceAppends(
     private List<LateRetry>? _lateRetries;
     private HashSet<int>? _leaders;
     private bool _hasError;
+    private int _recordErrorCount;
 
     public ValueTask<ProduceResponse?> RunAsync(IDiskReads disk)
     {
@@ -149,8 +151,11 @@ internal struct ProduceAppends(
         response.ErrorCode = outcome.Error;
         response.ErrorMessage = outcome.Message;
         response.LogStartOffset = IncludesLogStartOffset(outcome.Error) ? outcome.LogStartOffset : -1;
-        response.RecordErrors = outcome.RecordErrors.ToArray(static error =>
+
+        // The errors of a compressed batch can be a hundred times as large as the batch.
+        response.RecordErrors = _recordErrorCount >= RecordLimits.RecordErrorsMax ? [] : outcome.RecordErrors.ToArray(static error =>
             new ProduceResponse.BatchIndexAndErrorMessage { BatchIndex = error.BatchIndex, BatchIndexErrorMessage = error.Message });
+        _recordErrorCount += response.RecordErrors.Length;
         if (outcome.Error == ErrorCode.NotLeaderOrFollower) SetCurrentLeader(response, view.Leader, view.LeaderEpoch);
         if (outcome.Error == ErrorCode.OutOfOrderSequenceNumber
             && LateRetry.Of(partition, view.LeaderEpoch, sent.Span, response) is { } retry)

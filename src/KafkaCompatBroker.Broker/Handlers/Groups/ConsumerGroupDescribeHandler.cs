@@ -34,9 +34,10 @@ public sealed class ConsumerGroupDescribeHandler(CoordinatorRuntime<GroupShard> 
     {
         GroupClient client = context.Client();
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
-            request.GroupIds, ConsumerGroupProtocol.IsOn(cluster),
+            context, request.GroupIds, ConsumerGroupProtocol.IsOn(cluster),
             (shard, step, id, reply) => shard.ConsumerGroupDescribe(step, client, id, reply),
-            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
+            static (id, error) => new() { GroupId = id, ErrorCode = error },
+            static (group, version) => group.SizeOf(version)).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

@@ -28,10 +28,11 @@ public sealed class DescribeGroupsHandler(CoordinatorRuntime<GroupShard> groups)
     {
         GroupClient client = context.Client();
         DescribedGroup[] described = await groups.ReadEachAsync<string, DescribedGroup>(
-            request.Groups,
+            context, request.Groups,
             static groupId => groupId,
             (shard, step, groupId, reply) => shard.DescribeGroups(step, client, groupId, reply),
-            static (groupId, error) => new() { GroupId = groupId, ErrorCode = error }).WithoutHostPool();
+            static (groupId, error) => new() { GroupId = groupId, ErrorCode = error },
+            static (group, version) => group.SizeOf(version)).WithoutHostPool();
         if (request.IncludeAuthorizedOperations)
         {
             foreach (DescribedGroup group in described)

@@ -28,13 +28,15 @@ internal static class GroupRequests
     /// <param name="refuse">Builds the error result when the shard is unavailable.</param>
     public static Task<TResult[]> ReadEachAsync<TAsked, TResult>(
         this CoordinatorRuntime<GroupShard> groups,
-        IEnumerable<TAsked> items,
+        RequestContext context,
+        TAsked[] items,
         Func<TAsked, string> groupId,
         Action<GroupShard, ShardStep, TAsked, Reply<TResult>> command,
-        Func<TAsked, ErrorCode, TResult> refuse)
+        Func<TAsked, ErrorCode, TResult> refuse,
+        Func<TResult, short, int> wireBytes)
         where TResult : class
     {
-        return Task.WhenAll(items.ToArray(AskAsync));
+        return context.CollectAsync(items, AskAsync, wireBytes);
 
         async Task<TResult> AskAsync(TAsked item)
         {
@@ -50,12 +52,15 @@ internal static class GroupRequests
     /// <param name="describe">Describes one group on its shard.</param>
     /// <param name="refuse">Builds the error result for a group that does not reach a shard.</param>
     public static async Task<TGroup[]> DescribeAsync<TGroup>(
-        this CoordinatorRuntime<GroupShard> groups, string[] groupIds, bool isOn,
-        Action<GroupShard, ShardStep, string, Reply<TGroup>> describe, Func<string, ErrorCode, TGroup> refuse)
+        this CoordinatorRuntime<GroupShard> groups, RequestContext context, string[] groupIds, bool isOn,
+        Action<GroupShard, ShardStep, string, Reply<TGroup>> describe, Func<string, ErrorCode, TGroup> refuse,
+        Func<TGroup, short, int> wireBytes)
         where TGroup : class => !isOn ? groupIds.ToArray(id => refuse(id, ErrorCode.UnsupportedVersion)) :
         [
             .. groupIds.Where(static id => id.Length == 0).ToArray(id => refuse(id, ErrorCode.InvalidGroupId)),
-            .. await groups.ReadEachAsync(groupIds.Where(static id => id.Length > 0), static id => id, describe, refuse).WithoutHostPool(),
+            .. await groups.ReadEachAsync(
+                context, Array.FindAll(groupIds, static id => id.Length > 0), static id => id, describe, refuse, wireBytes)
+                .WithoutHostPool(),
         ];
 
     // A separate method, so that no closure is allocated without an authorizer.

@@ -38,8 +38,9 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
         {
             return new()
             {
-                Groups = await Task.WhenAll(request.Groups.ToArray(group => FetchAsync(context, group, request.RequireStable)))
-                    .WithoutHostPool(),
+                Groups = await context.CollectAsync(
+                    request.Groups, group => FetchAsync(context, group, request.RequireStable),
+                    static (group, version) => group.SizeOf(version)).WithoutHostPool(),
             };
         }
 
@@ -57,6 +58,7 @@ public sealed class OffsetFetchHandler(CoordinatorRuntime<GroupShard> groups, Cl
             return new() { Topics = (only.Topics ?? []).ToArray(topic => ForOneGroup(Refuse(topic, response.ErrorCode))) };
         }
 
+        if (only.Topics is null) context.ChargeParts(2 * response.Topics.Sum(static topic => topic.Partitions.Length));
         return new() { ErrorCode = response.ErrorCode, Topics = response.Topics.ToArray(ForOneGroup) };
     }
 

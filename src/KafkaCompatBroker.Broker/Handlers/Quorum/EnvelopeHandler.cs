@@ -59,7 +59,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
                 ? new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest }
                 : new EnvelopeResponse { ResponseData = ForwardedRequest.Encode(response, inner) };
         }
-        catch (Exception refusal) when (refusal is WireFormatException or CloseConnectionException)
+        catch (Exception refusal) when (refusal is WireFormatException or CloseConnectionException or RequestTooLargeException)
         {
             return new EnvelopeResponse { ErrorCode = ErrorCode.InvalidRequest };
         }
@@ -109,6 +109,7 @@ public sealed class EnvelopeHandler(HandlerTable table, ControllerShell controll
             Authorizer = context.Authorizer,
             Audit = context.Audit,
             IsForwarded = true,
+            Memory = context.Memory,
         };
         return (entry, inner, body);
     }

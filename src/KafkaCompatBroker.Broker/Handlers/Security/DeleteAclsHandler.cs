@@ -24,6 +24,9 @@ public sealed class DeleteAclsHandler(ControllerShell controller) : IRequestHand
             {
                 throw new CloseConnectionException("DeleteAcls with an unknown kind in a filter");
             }
+
+            // Each filter returns its ACLs, even if another has matched them.
+            context.ChargeParts(context.Authorizer.CountAcls(AclFilter.Of(filter)));
         }
 
         return context.Authorizer.IsOn

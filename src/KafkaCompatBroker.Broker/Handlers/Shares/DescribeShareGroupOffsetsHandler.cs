@@ -73,8 +73,9 @@ public sealed class DescribeShareGroupOffsetsHandler(
         RequestContext context, DescribeShareGroupOffsetsRequest request, CancellationToken token) =>
         new()
         {
-            Groups = await Task.WhenAll(request.Groups.ToArray(group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag)))
-                .WithoutHostPool(),
+            Groups = await context.CollectAsync(
+                request.Groups, group => DescribeAsync(group, context.ApiVersion >= FirstVersionWithLag),
+                static (group, version) => group.SizeOf(version)).WithoutHostPool(),
         };
 
     private async Task<DescribeShareGroupOffsetsResponseGroup> DescribeAsync(

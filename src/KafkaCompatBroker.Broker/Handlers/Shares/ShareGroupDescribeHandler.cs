@@ -32,9 +32,10 @@ public sealed class ShareGroupDescribeHandler(CoordinatorRuntime<GroupShard> gro
         RequestContext context, ShareGroupDescribeRequest request, CancellationToken token)
     {
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
-            request.GroupIds, ShareGroupProtocol.IsOn(cluster),
+            context, request.GroupIds, ShareGroupProtocol.IsOn(cluster),
             static (shard, step, id, reply) => shard.ShareGroupDescribe(step, id, reply),
-            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
+            static (id, error) => new() { GroupId = id, ErrorCode = error },
+            static (group, version) => group.SizeOf(version)).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

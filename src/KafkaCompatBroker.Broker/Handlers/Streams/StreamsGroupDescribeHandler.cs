@@ -34,9 +34,10 @@ public sealed class StreamsGroupDescribeHandler(CoordinatorRuntime<GroupShard> g
         RequestContext context, StreamsGroupDescribeRequest request, CancellationToken token)
     {
         DescribedGroup[] described = await groups.DescribeAsync<DescribedGroup>(
-            request.GroupIds, StreamsGroupProtocol.IsOn(cluster),
+            context, request.GroupIds, StreamsGroupProtocol.IsOn(cluster),
             (shard, step, id, reply) => shard.StreamsGroupDescribe(step, id, reply, request.IncludeTopologyDescription),
-            static (id, error) => new() { GroupId = id, ErrorCode = error }).WithoutHostPool();
+            static (id, error) => new() { GroupId = id, ErrorCode = error },
+            static (group, version) => group.SizeOf(version)).WithoutHostPool();
         foreach (DescribedGroup group in described.Where(group => request.IncludeAuthorizedOperations && group.ErrorCode == ErrorCode.None))
         {
             group.AuthorizedOperations = AuthorizedOperations.EveryGroupOperation;

@@ -54,7 +54,12 @@ public sealed class CreateTopicsHandler(ControllerShell controller) : IRequestHa
         });
     }
 
-    public ValueTask<CreateTopicsResponse> HandleAsync(RequestContext context, CreateTopicsRequest request, CancellationToken token) =>
-        TopicChange.RunAsync(
+    public ValueTask<CreateTopicsResponse> HandleAsync(RequestContext context, CreateTopicsRequest request, CancellationToken token)
+    {
+        // The response lists the properties of each topic.
+        const int PropertiesPerTopic = 32;
+        context.ChargeParts(request.Topics.Length * PropertiesPerTopic);
+        return TopicChange.RunAsync(
             controller, context, FirstVersionWithStrictQuota, (active, quota) => active.CreateTopics(request, quota), token);
+    }
 }

@@ -248,6 +248,7 @@ public sealed class MetadataHandler(ClusterView cluster, TopicCreation creation,
     private static MetadataResponseTopic Describe(
         RequestContext context, MetadataRequest request, MetadataImage image, TopicImage topic, MetadataResponsePartition[] earlier)
     {
+        context.ChargeParts(1 + topic.Partitions.Length);
         return new MetadataResponseTopic
         {
             Name = topic.Name,

@@ -40,5 +40,9 @@ public sealed class DescribeTransactionsHandler(TransactionCoordinator coordinat
 
     public async ValueTask<DescribeTransactionsResponse> HandleAsync(
         RequestContext context, DescribeTransactionsRequest request, CancellationToken token) =>
-        new() { TransactionStates = await Task.WhenAll(request.TransactionalIds.ToArray(coordinator.DescribeAsync)).WithoutHostPool() };
+        new()
+        {
+            TransactionStates = await context.CollectAsync(
+                request.TransactionalIds, coordinator.DescribeAsync, static (state, version) => state.SizeOf(version)).WithoutHostPool(),
+        };
 }
