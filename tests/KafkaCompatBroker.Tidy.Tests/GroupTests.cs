@@ -40,12 +40,14 @@ public sealed class GroupTests
         where !$"{each.Attribute}".EndsWith(Slow, StringComparison.Ordinal) || !Regex.IsMatch(each.File.Path, @"\.Tests/")
         select each.File.At(each.Attribute));
 
-    [Fact]
-    public void The_quick_group_is_all_but_the_slow_one_and_has_the_same_variables()
+    [Theory]
+    [InlineData("quick", "Group!=Slow")]
+    [InlineData("slow", "Group=Slow")]
+    public void The_groups_have_opposite_filters_and_the_same_variables(string group, string filter)
     {
         Assert.Equal(
             Repository.Read("tests/all.runsettings"),
-            Regex.Replace(Repository.Read("tests/quick.runsettings"), @"<TestCaseFilter>Group!=Slow</TestCaseFilter>\s*", ""));
+            Regex.Replace(Repository.Read($"tests/{group}.runsettings"), $@"<TestCaseFilter>{filter}</TestCaseFilter>\s*", ""));
         Assert.Equal("true", Environment.GetEnvironmentVariable("AWS_EC2_METADATA_DISABLED"));
     }
 
