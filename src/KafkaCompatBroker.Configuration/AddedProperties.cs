@@ -6,7 +6,7 @@ public static class AddedProperties
     public static IReadOnlyList<(string Title, IReadOnlyList<AddedProperty> Properties)> Sections { get; } =
     [
         ("Disks and failures", [.. FailureConfig.Properties, .. DamageConfig.Properties]),
-        ("Sockets and the runtime", TransportConfig.Properties),
+        ("Sockets and the runtime", [.. TransportConfig.Properties, StateMemoryConfig.Property]),
         ("HTTP and the console", [ObservationConfig.ListenerProperty, .. ConsoleConfig.Properties]),
         ("The audit log", AuditConfig.Properties),
         ("Schema Registry", RegistryConfig.Properties),

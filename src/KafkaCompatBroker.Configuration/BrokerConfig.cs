@@ -49,6 +49,9 @@ public sealed record BrokerConfig
     /// <summary>How the listeners use their sockets.</summary>
     public required TransportConfig Transport { get; init; }
 
+    /// <summary>The bounds on state that clients create.</summary>
+    public required StateMemoryConfig StateMemory { get; init; }
+
     /// <summary>The Schema Registry.</summary>
     public required RegistryConfig Registry { get; init; }
 
@@ -99,6 +102,7 @@ public sealed record BrokerConfig
         DamageConfig damage = DamageConfig.Read(properties);
         FailureConfig failures = FailureConfig.Read(properties);
         TransportConfig transport = TransportConfig.Read(properties);
+        StateMemoryConfig stateMemory = StateMemoryConfig.Read(properties);
         RegistryConfig registry = RegistryConfig.Read(properties);
 
         // KIP-1232: broker.id is the old name.
@@ -131,6 +135,7 @@ public sealed record BrokerConfig
             Damage = damage,
             Failures = failures,
             Transport = transport,
+            StateMemory = stateMemory,
             Registry = registry,
             MetadataDirectory = values.Get(ControllerDefinitions.MetadataLogDir) is { Length: > 0 } own
                 ? DirectoryPath.Of(own) : directories[0],
@@ -196,6 +201,7 @@ public sealed record BrokerConfig
     {
         Directories = [.. LogDirectories.Append(MetadataDirectory).Distinct(StringComparer.Ordinal)],
         IsDiskFull = IsDiskFull,
+        ProducerBytesMax = StateMemory.ProducerBytes,
         ReserveBytes = Failures.ReserveBytes,
         KeptRetentionMs = Failures.KeptRetentionMs,
         MapsSegments = Failures.MapsSegments,

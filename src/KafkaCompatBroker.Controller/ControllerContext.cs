@@ -14,6 +14,8 @@ internal sealed record ControllerContext(
 
     public required BrokerSessions Sessions { get; init; }
 
+    public required ReplicaAdmission Replicas { get; init; }
+
     public required ReportedLogs Logs { get; init; }
 
     /// <summary>By broker, the replicas that may have missed tombstones. Brokers repeat the report, so it is not persisted.</summary>

@@ -78,6 +78,7 @@ internal static class CreatePartitionsCommand
             added.Add(record);
         }
 
+        error ??= context.Replicas.Admit(topic.Name, replicas.SelectMany(static ids => ids));
         if (error is not null) return error;
         budget -= additional;
         records.AddRange(added);

@@ -74,6 +74,8 @@ internal static class CreateTopicsCommand
             topic.Name, context.Principal, partitions.Count, partitions[0].Replicas.Length,
             ValuesOnBrokers(context, configs));
         if (CommandError.OfRule(violation) is { } forbidden) return Failed(topic, forbidden);
+        CommandError? noMemory = context.Replicas.Admit(topic.Name, partitions.SelectMany(static partition => partition.Replicas));
+        if (noMemory is not null) return Failed(topic, noMemory);
         if (quota?.TryTake(partitions.Count) == false) return Failed(topic, CommandError.QuotaExceeded);
         records.Add(new TopicRecord { Name = topic.Name, TopicId = id });
         foreach ((string name, string value) in configs)

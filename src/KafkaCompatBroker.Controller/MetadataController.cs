@@ -26,6 +26,7 @@ public sealed class MetadataController
 
     private readonly CollidingNames _names = CollidingNames.InMetrics();
     private readonly CollidingNames _directoryNames;
+    private readonly ReplicaCounts _replicaCounts = new();
 
     private readonly BrokerSessions _sessions;
     private readonly ReportedLogs _reportedLogs;
@@ -53,6 +54,7 @@ public sealed class MetadataController
     {
         Rules = _rules = _rules.Update(_settings.Resolver, Image),
         Principal = _principal,
+        Replicas = new(Image, _replicaCounts, _settings.Resolver.RegistryTopic),
         Sessions = _sessions,
         Logs = _reportedLogs,
         MissedTombstones = _missedTombstones,
@@ -329,6 +331,7 @@ public sealed class MetadataController
     {
         _names.Changed(Image, image, changes);
         _directoryNames.Changed(Image, image, changes);
+        _replicaCounts.Changed(Image, image, changes);
         Image = image;
     }
 

@@ -12,6 +12,9 @@ public interface ICoordinatorShard
     /// <summary>The latest monotonic time at which <see cref="Tick"/> must be called; long.MaxValue when there is no deadline.</summary>
     long DeadlineMs { get; }
 
+    /// <summary>The memory that counts against the <see cref="IStateBound"/>. It is read after every step.</summary>
+    long EstimatedBytes => 0;
+
     /// <summary>Applies a record of the log.</summary>
     void Apply(in CoordinatorRecord record, in RecordOrigin origin);
 

@@ -129,6 +129,10 @@ public static class Findings
         "ignoredAcls", IsCritical: false, "The cluster has ACLs that a node does not enforce.",
         "Set authorizer.class.name in its file, and restart it.");
 
+    public static readonly Finding StateMemory = new(
+        "stateMemory", IsCritical: false, "State that clients create is near its bound, from which new state is refused.",
+        "Correct the application that creates it. Or give the node more memory, or raise state.memory.bytes.");
+
     public static readonly Finding ExpiringCertificate = new(
         "expiringCertificate", IsCritical: false, "A certificate expires within 21 days.",
         "Replace the file of the store; the node needs no restart.");
@@ -167,7 +171,8 @@ public static class Findings
     public static readonly Finding[] All =
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
-        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, SingleInternalReplica, SingleReplica, SingleDefault,
+        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory,
+        SingleInternalReplica, SingleReplica, SingleDefault,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
     ];

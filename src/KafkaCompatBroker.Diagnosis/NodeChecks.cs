@@ -29,6 +29,7 @@ public static class NodeChecks
             Of(
                 Findings.StrayLog,
                 node.Strays.OrderByDescending(static log => log.Bytes).Select(static log => $"{log.Path}, {log.Bytes} bytes")),
+            Of(Findings.StateMemory, node.StateNearBounds),
             Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
             Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
             Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),

@@ -24,6 +24,9 @@ public sealed record NodeFacts(int Id)
 
     public IReadOnlyList<(TopicPartition Partition, string Directory)> MissedTombstones { get; init; } = [];
 
+    /// <summary>For each kind of state that is near its bound: how near, who creates it, and how to get less.</summary>
+    public IReadOnlyList<string> StateNearBounds { get; init; } = [];
+
     /// <summary>The stray logs that do not expire.</summary>
     public IReadOnlyList<StrayFacts> Strays { get; init; } = [];
 

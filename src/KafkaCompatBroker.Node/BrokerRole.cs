@@ -156,7 +156,11 @@ internal sealed class BrokerRole
         publisher.Subscribe(_host.CatchUps.Observe);
         BrokerRegistrationRequest registration = _lifecycle.Describe(
             _node.IncarnationId, _node.Config.Rack, advertised, _directories.Ids, _directories.PreviousEpoch);
-        registration.Features = [.. registration.Features, .. (await ownSockets.WithoutHostPool()).ToArray(DirectListeners.Declare)];
+        registration.Features =
+        [
+            .. registration.Features, .. (await ownSockets.WithoutHostPool()).ToArray(DirectListeners.Declare),
+            .. PartitionCapacity.Declare(_node.Config.StateMemory.PartitionBytes),
+        ];
         TimeSpan registrationTimeout =
             TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.InitialBrokerRegistrationTimeoutMs));
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).WithoutHostPool();
@@ -220,6 +224,7 @@ internal sealed class BrokerRole
             [
                 new GroupMetrics(groups, ends), new BrokerListMetrics(cluster, peers.Name), new TrafficMetrics(_host),
                 new PartitionMetrics(_host), new TombstoneMetrics(_host), new MirrorMetrics(cluster, _node.Time),
+                new StateMetrics(_host.Bounds),
             ],
         };
     }

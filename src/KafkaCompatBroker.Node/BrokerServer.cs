@@ -191,7 +191,7 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Stops.Add("connections to the quorum", _ => transport.Dispose());
         MetadataLog metadataLog = QuorumSetup.OpenMetadataLog(context, directories);
         _services.Stops.Add("metadata log", isClean => metadataLog.Close(isClean));
-        ClientQuotas quotas = new(_config.Values, context.Timers, _time);
+        ClientQuotas quotas = new(_config.Values, context.Timers, _time) { BytesMax = _config.StateMemory.QuotaBytes };
         quotas.SubscribeTo(publisher);
         ClusterView cluster = new(NodeId, ClusterId, _config.Resolver, publisher, metadataLog);
 

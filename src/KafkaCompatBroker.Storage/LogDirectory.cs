@@ -4,6 +4,7 @@ using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Storage.Segments;
 using Microsoft.Extensions.Logging;
@@ -189,8 +190,11 @@ public sealed class LogDirectory : IDisposable
         });
     }
 
+    /// <summary>Shared by all directories of a log store.</summary>
+    internal ProducerMemory? Producers { get; set; }
+
     internal LogLoader LoaderOf(string path, TopicPartition name, LogConfig config, long nowMs) =>
-        new(Store, Environment.Logger, path, name.Partition, config, nowMs);
+        new(Store, Environment.Logger, path, name.Partition, config, nowMs) { Producers = Producers };
 
     /// <summary>Whether the last run has lost anything. Call it once the logs of all directories are open.</summary>
     internal DirectoryVerdict Judge(IEnumerable<LogVerdict> loaded, Predicate<TopicPartition> isOpen) => DirectoryVerdict.Of(

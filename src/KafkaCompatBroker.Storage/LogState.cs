@@ -293,6 +293,7 @@ internal sealed class LogState
     public void Close()
     {
         RequireHeld(FilesLock.IsHeldByCurrentThread && Lock.IsHeldByCurrentThread);
+        lock (MemoryLock) Producers.States.Memory = null;
         if (!IsClosed)
         {
             Environment.LogClosed(TopicPartition);

@@ -8,6 +8,7 @@ using KafkaCompatBroker.Storage.Directories;
 using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Keeping;
+using KafkaCompatBroker.Storage.Policies;
 using KafkaCompatBroker.Storage.Recovery;
 using KafkaCompatBroker.Threading;
 using Microsoft.Extensions.Logging;
@@ -37,6 +38,7 @@ public sealed class LogStore : IDisposable
     private readonly List<PartitionLog> _duplicates = [];
     private readonly Lock _creating = new();
     private readonly Housekeeping _housekeeping;
+    private readonly ProducerEviction _eviction;
     private readonly LogDeletions _deletions;
     private readonly CancellationTokenSource _stopping = new();
     private readonly LogCleaner _cleaner;
@@ -52,12 +54,14 @@ public sealed class LogStore : IDisposable
         _logger = logger;
         Directories = directories;
         _housekeeping = new Housekeeping(options, directories, _logs, NowMs);
+        _eviction = new ProducerEviction(options.ProducerBytesMax, _logs, time) { Memory = { WallClockMs = NowMs } };
         _deletions = new LogDeletions(directories, _housekeeping, time);
         Incomplete = new IncompleteLogs(directories);
         Absent = new AbsentReplicas(directories);
         Futures = new FutureLogs(_logs, _deletions, _housekeeping, logger);
         foreach (LogDirectory directory in directories)
         {
+            directory.Producers = Producers;
             directory.Environment.RecoveryStates = new(directory.Environment.Lane, time, options);
             directory.Environment.Failed += _ => OnDirectoryFailed();
             directory.Environment.CleanedOffsetLowered += () => _housekeeping.RequireCleaned(directory);
@@ -73,6 +77,8 @@ public sealed class LogStore : IDisposable
     public event Action? DirectoryFailed;
 
     public IReadOnlyList<LogDirectory> Directories { get; }
+
+    public ProducerMemory Producers => _eviction.Memory;
 
     /// <summary>Every log but that of the metadata.</summary>
     public ICollection<PartitionLog> Logs => _logs.Values;
@@ -318,7 +324,11 @@ public sealed class LogStore : IDisposable
     }
 
     /// <summary>The same for one directory; each may have a thread of its own.</summary>
-    public void Tick(LogDirectory directory, long nowMs) => _housekeeping.Run(directory, nowMs);
+    public void Tick(LogDirectory directory, long nowMs)
+    {
+        _eviction.Run(nowMs);
+        _housekeeping.Run(directory, nowMs);
+    }
 
     /// <summary>Keeps compacted logs small from now on, on a thread of its own.</summary>
     public void StartCleaner(Func<CleanerOptions> options) =>

@@ -13,6 +13,7 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
     where TShard : class, ICoordinatorShard
 {
     private readonly Lock _lock = new();
+    private readonly WeakReference<TShard?> _collectable = new(null);
     private long _highWatermark = -1;
     private TShard? _shard;
 
@@ -35,13 +36,17 @@ internal sealed class CommittedReads<TShard>(ShardContext<TShard> context, Parti
 
     private TShard ReplayedTo(long committedEnd, MetadataImage image)
     {
-        if (_shard is not null && _highWatermark >= committedEnd) return _shard;
+        TShard? known = _shard;
+        if ((known is not null || _collectable.TryGetTarget(out known)) && _highWatermark >= committedEnd) return known;
 
         long highWatermark = partition.HighWatermark;
         TShard shard = context.Create(index, leaderEpoch);
         new ShardLoader(partition.Log, context.Options.Log, shard, context.Options.LoadBufferBytes).Load(static () => false, highWatermark);
         shard.Loaded(NewStep(), image);
-        _shard = shard;
+
+        // The copy is not counted, so near the bound it stays only until the garbage collector finds it.
+        _shard = context.Options.Bound is { IsNear: true } ? null : shard;
+        _collectable.SetTarget(shard);
         _highWatermark = highWatermark;
         return shard;
     }

@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
@@ -50,6 +51,9 @@ public sealed record CoordinatorOptions
     /// transaction markers do.
     /// </summary>
     public bool OutlivesEpochs { get; init; }
+
+    /// <summary>Where the memory of the loaded shards is counted.</summary>
+    public CoordinatorBound? Bound { get; init; }
 
     /// <summary>Receives the effects of every shard.</summary>
     public ShardEffects Effects { get; init; } = static (_, _, _) => { };

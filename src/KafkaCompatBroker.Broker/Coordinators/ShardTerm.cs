@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Broker.Coordinators.Transactions;
 using KafkaCompatBroker.Broker.Logging;
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
@@ -30,6 +31,7 @@ internal sealed class ShardTerm<TShard>
     private readonly TermCommitWait _wait;
     private readonly HashSet<IWaitingReply> _deferredReplies = [];
     private readonly ShardAction _flushing;
+    private readonly CoordinatorBound.LoadedShard? _memory;
     private OpenBatch? _batch;
     private bool _isFlushPosted;
     private MetadataImage _image;
@@ -58,6 +60,7 @@ internal sealed class ShardTerm<TShard>
         _commits = new CommitQueue(RunEffects);
         _wait = new TermCommitWait(mailbox, new ShardAction(CommitsMoved)) { LeaderEpoch = leaderEpoch };
         _flushing = new ShardAction(FlushPosted);
+        _memory = context.Options.Bound?.AddShard();
     }
 
     /// <summary>When <see cref="Tick"/> is due.</summary>
@@ -184,6 +187,7 @@ internal sealed class ShardTerm<TShard>
     public void Abandon()
     {
         _isClosed = true;
+        _memory?.Unload();
         if (_current is { } broken) CommitQueue.Fail(broken, ErrorCode.UnknownServerError);
         _currentReply?.Fail(ErrorCode.UnknownServerError);
         _partition.Unpark(_wait);
@@ -302,6 +306,7 @@ internal sealed class ShardTerm<TShard>
 
     private ErrorCode End(ShardStep step, ErrorCode error)
     {
+        _memory?.Resize(_shard.EstimatedBytes);
         _current = null;
         _currentReply = null;
         if (_deferredReplies.Count > 0)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Logging;
+using KafkaCompatBroker.Broker.Partitions.Bounds;
 using KafkaCompatBroker.Broker.Partitions.Directories;
 using KafkaCompatBroker.Broker.Partitions.DiskFaults;
 using KafkaCompatBroker.Broker.Partitions.Elections;
@@ -65,6 +66,7 @@ public sealed class PartitionHost
             config.Values.Get(ReplicationDefinitions.ReplicaSelectorClass) == "org.apache.kafka.common.replica.RackAwareReplicaSelector";
         Directories = new(config, logs);
         Throttles = new(config.Values, time);
+        Bounds = new(config.StateMemory, logs, time, logger);
         Ahead = new(controller.MovesPastNumbers, time, logger);
         Moves = new(logs, FindByName, Throttles.Moves, time, logger);
         Withdrawals = new(this, time, logger);
@@ -111,6 +113,8 @@ public sealed class PartitionHost
 
     /// <summary>The replication throttles.</summary>
     public ReplicationThrottles Throttles { get; }
+
+    public StateBounds Bounds { get; }
 
     /// <summary>
     /// Whether consumers get a preferred read replica in their rack (KIP-392). Selectors other than Kafka's own cannot be loaded.

@@ -98,6 +98,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
                     if (!IsFollowing(leaderEpoch)) return error = ErrorCode.FencedLeaderEpoch;
                     int truncations = state.Log.Truncations;
                     LeaderOffsets? accepted = null;
+                    state.Log.Producers.CatchUpTo(leader?.HighWatermark ?? 0);
                     try
                     {
                         error = change(state.Log);

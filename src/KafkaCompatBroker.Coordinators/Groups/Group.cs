@@ -9,6 +9,8 @@ namespace KafkaCompatBroker.Coordinators.Groups;
 /// </summary>
 public abstract class Group(string groupId)
 {
+    private long _contentBytes;
+
     public string GroupId { get; } = groupId;
 
     public abstract GroupKind Kind { get; }
@@ -24,6 +26,24 @@ public abstract class Group(string groupId)
 
     /// <summary>True when the group has no members.</summary>
     public abstract bool IsEmpty { get; }
+
+    /// <summary>Clients that were given a member id and have not joined with it yet.</summary>
+    internal virtual int PendingCount => 0;
+
+    /// <summary>Its memory, without that of its offsets.</summary>
+    internal long EstimatedBytes => GroupBytes.OfEmpty(this) + _contentBytes;
+
+    /// <summary>The table that counts its memory; null while it is in none.</summary>
+    internal GroupTable? CountedIn { get; set; }
+
+    /// <summary>Whether a client that joins with these ids takes a place that it has already.</summary>
+    internal abstract bool Knows(string memberId, string? instanceId);
+
+    internal void AddBytes(long bytes)
+    {
+        _contentBytes += bytes;
+        CountedIn?.EstimatedBytes += bytes;
+    }
 
     /// <summary>True when a member is known to read the topic, so that its offsets may neither be deleted nor expire.</summary>
     public abstract bool IsSubscribedTo(string topic);

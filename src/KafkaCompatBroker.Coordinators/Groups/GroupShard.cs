@@ -17,6 +17,7 @@ public sealed class GroupShard : ICoordinatorShard
 {
     private readonly GroupTable _table;
     private readonly OffsetTable _offsets = new();
+    private readonly GroupAdmission _admission;
     private readonly ClassicRequests _classic;
     private readonly OffsetCommands _offsetCommands;
     private readonly OffsetQueries _offsetQueries;
@@ -28,10 +29,12 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <param name="settings">The broker's present settings.</param>
     /// <param name="newId">Source of new ids.</param>
-    public GroupShard(Func<GroupSettings> settings, Func<Uuid> newId)
+    /// <param name="bound">Null admits everything.</param>
+    public GroupShard(Func<GroupSettings> settings, Func<Uuid> newId, IStateBound? bound = null)
     {
         _table = new GroupTable(settings, newId);
-        _offsetCommands = new OffsetCommands(_table, _offsets);
+        _admission = new GroupAdmission(_table, _offsets, bound);
+        _offsetCommands = new OffsetCommands(_table, _offsets, _admission);
         _offsetQueries = new OffsetQueries(_table, _offsets);
         _retention = new OffsetRetention(_table, _offsets);
         _catalog = new GroupCatalog(_table, _offsets, _retention);
@@ -43,6 +46,9 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <inheritdoc/>
     public long DeadlineMs => _table.Deadlines.NextMs();
+
+    /// <inheritdoc/>
+    public long EstimatedBytes => _table.EstimatedBytes + _offsets.EstimatedBytes;
 
     /// <inheritdoc/>
     public void Tick(ShardStep step) => _table.Deadlines.RunNext(step);
@@ -110,8 +116,12 @@ public sealed class GroupShard : ICoordinatorShard
     }
 
     /// <summary>Joins a group, creating it if necessary. The response is sent when all members have joined.</summary>
-    public void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply) =>
-        _classic.Join(step, client, request, reply);
+    public void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply)
+    {
+        string? refusal = _admission.AdmitMember(client, request.GroupId, request.MemberId, request.GroupInstanceId);
+        if (refusal is null) _classic.Join(step, client, request, reply);
+        else step.Respond(reply, ClassicJoin.ErrorResponse(client.ApiVersion, "", ErrorCode.GroupMaxSizeReached));
+    }
 
     /// <summary>Fetches a member's assignment. The response is sent once the leader has provided it.</summary>
     public void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
@@ -127,8 +137,13 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Heartbeat of a member of a consumer group (KIP-848).</summary>
     public void ConsumerGroupHeartbeat(
-        ShardStep step, GroupClient client, ConsumerGroupHeartbeatRequest request, Reply<ConsumerGroupHeartbeatResponse> reply) =>
-        ConsumerHeartbeat.Run(_consumers, step, client, request, reply);
+        ShardStep step, GroupClient client, ConsumerGroupHeartbeatRequest request, Reply<ConsumerGroupHeartbeatResponse> reply)
+    {
+        string? refusal = request.MemberEpoch == 0
+            ? _admission.AdmitMember(client, request.GroupId, request.MemberId, request.InstanceId) : null;
+        if (refusal is null) ConsumerHeartbeat.Run(_consumers, step, client, request, reply);
+        else step.Respond(reply, new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal });
+    }
 
     /// <summary>Takes the topics that match the regular expressions of a consumer group.</summary>
     public void TopicsResolved(
@@ -146,8 +161,13 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Heartbeat of a member of a share group (KIP-932).</summary>
     public void ShareGroupHeartbeat(
-        ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request, Reply<ShareGroupHeartbeatResponse> reply) =>
-        ShareHeartbeat.Run(_shares, step, client, request, reply);
+        ShardStep step, GroupClient client, ShareGroupHeartbeatRequest request, Reply<ShareGroupHeartbeatResponse> reply)
+    {
+        string? refusal = request.MemberEpoch == 0
+            ? _admission.AdmitMember(client, request.GroupId, request.MemberId, null) : null;
+        if (refusal is null) ShareHeartbeat.Run(_shares, step, client, request, reply);
+        else step.Respond(reply, new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal });
+    }
 
     /// <summary>Records that the share coordinator has initialized the state of a group's partitions.</summary>
     public void ShareStateInitialized(
@@ -163,8 +183,11 @@ public sealed class GroupShard : ICoordinatorShard
     /// cref="ShareStateInitialized"/>.
     /// </summary>
     public void BeginShareAlteration(
-        ShardStep step, string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions, Reply<SharePartitions> reply) =>
-        step.Respond(reply, ShareOffsets.BeginAlteration(_shares, step, groupId, partitions));
+        ShardStep step, GroupClient client, string groupId, IReadOnlyList<(Uuid Topic, int Partition)> partitions,
+        Reply<SharePartitions> reply) =>
+        step.Respond(reply, _admission.AdmitGroup(client, groupId) is { } refusal
+            ? Share.SharePartitions.Refused(ErrorCode.PolicyViolation, refusal)
+            : ShareOffsets.BeginAlteration(_shares, step, groupId, partitions));
 
     /// <summary>
     /// Returns the partitions of the topics whose state the share coordinator must delete. The caller then calls <see
@@ -193,8 +216,13 @@ public sealed class GroupShard : ICoordinatorShard
 
     /// <summary>Heartbeat of a member of a streams group (KIP-1071).</summary>
     public void StreamsGroupHeartbeat(
-        ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request, Reply<StreamsHeartbeatResult> reply) =>
-        StreamsHeartbeat.Run(_streams, step, client, request, reply);
+        ShardStep step, GroupClient client, StreamsGroupHeartbeatRequest request, Reply<StreamsHeartbeatResult> reply)
+    {
+        string? refusal = request.MemberEpoch == 0
+            ? _admission.AdmitMember(client, request.GroupId, request.MemberId, request.InstanceId) : null;
+        if (refusal is null) StreamsHeartbeat.Run(_streams, step, client, request, reply);
+        else step.Respond(reply, new(new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal }, []));
+    }
 
     /// <summary>Describes one streams group.</summary>
     public void StreamsGroupDescribe(

@@ -25,6 +25,9 @@ public sealed class GroupTable(Func<GroupSettings> settings, Func<Uuid> newId)
 
     public IReadOnlyCollection<Group> Groups => _groups.Values;
 
+    /// <summary>The memory of all groups, without that of their offsets.</summary>
+    internal long EstimatedBytes { get; set; }
+
     /// <summary>A new random id.</summary>
     public Uuid NewId() => newId();
 
@@ -41,7 +44,18 @@ public sealed class GroupTable(Func<GroupSettings> settings, Func<Uuid> newId)
             : broker;
 
     /// <summary>Adds a group, or puts it in the place of the one of that name.</summary>
-    public void Put(Group group) => _groups[group.GroupId] = group;
+    public void Put(Group group)
+    {
+        Remove(group.GroupId);
+        _groups.Add(group.GroupId, group);
+        group.CountedIn = this;
+        EstimatedBytes += group.EstimatedBytes;
+    }
 
-    public void Remove(string groupId) => _groups.Remove(groupId);
+    public void Remove(string groupId)
+    {
+        if (!_groups.Remove(groupId, out Group? group)) return;
+        group.CountedIn = null;
+        EstimatedBytes -= group.EstimatedBytes;
+    }
 }

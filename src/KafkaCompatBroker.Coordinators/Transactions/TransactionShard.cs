@@ -31,6 +31,9 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
     /// <inheritdoc/>
     public long DeadlineMs => Math.Min(Math.Min(_parked.DeadlineMs, _expiry.DueMs), Math.Min(_deadlines.FirstMs, _resends.FirstMs));
 
+    /// <inheritdoc/>
+    public long EstimatedBytes { get; private set; }
+
     /// <summary>The state of a transactional id; null for an unknown one.</summary>
     public TransactionState? Find(string transactionalId) => _states.GetValueOrDefault(transactionalId);
 
@@ -40,6 +43,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         if (record.Key is not TransactionLogKey key) return;
 
         TransactionState? before = _states.GetValueOrDefault(key.TransactionalId);
+        EstimatedBytes -= before?.EstimatedBytes ?? 0;
         _initialized.Remove(key.TransactionalId, out TransactionState? initialized);
         _earlyCommits.Forget(key.TransactionalId);
         if (record.Value is not TransactionLogValue value)
@@ -61,6 +65,7 @@ public sealed class TransactionShard(int coordinatorEpoch, Func<TransactionSetti
         }
 
         _states[key.TransactionalId] = state;
+        EstimatedBytes += state.EstimatedBytes;
         if (state.Status != TransactionStatus.Ongoing) _deadlines.Remove(key.TransactionalId);
         if (state.IsPrepared) return;
 

@@ -53,6 +53,9 @@ public sealed record TransactionState
     /// <summary>Partitions of the open or prepared transaction, in the order in which they joined.</summary>
     public IReadOnlyList<TopicPartition> Partitions { get; init; } = [];
 
+    /// <summary>Its memory with its places in the shard's tables, which may hold another copy of the id.</summary>
+    internal long EstimatedBytes => 240 + (4L * TransactionalId.Length) + (32L * Partitions.Count);
+
     /// <summary>When the last transaction began, Unix milliseconds; -1 before the first.</summary>
     public long StartedMs { get; init; } = -1;
 

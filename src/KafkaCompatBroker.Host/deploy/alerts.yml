@@ -94,6 +94,11 @@ groups:
         expr: max by (kafka_cluster) (kafka_backup_age_seconds) > 26 * 3600
         labels: { severity: warning }
         annotations: { summary: The last recorded backup is more than 26 hours old. }
+      - alert: KafkaStateNearBound
+        expr: kafka_state_memory_bytes / kafka_state_memory_limit_bytes >= 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "A node refuses new {{ $labels.kind }}, or will soon. kafka-broker doctor says where they come from." }
       - alert: KafkaErrorsLogged
         expr: increase(kafka_log_events_total{level="ERROR"}[10m]) > 0
         labels: { severity: warning }
@@ -105,7 +110,7 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }
       - alert: KafkaDoctorWarning
-        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="warning", finding!~"underReplicated|damage|strayLog|oldBackup|mirrorBehind"}) > 0
+        expr: max by (kafka_cluster, finding) (kafka_doctor_finding{severity="warning", finding!~"underReplicated|damage|strayLog|oldBackup|mirrorBehind|stateMemory"}) > 0
         for: 30m
         labels: { severity: warning }
         annotations: { summary: "kafka-broker doctor has the finding {{ $labels.finding }}. Run it for the details and the cure." }

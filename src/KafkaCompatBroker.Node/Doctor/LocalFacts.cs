@@ -34,6 +34,7 @@ internal static class LocalFacts
                 .. (host?.LostOffsets ?? []).Where(range => image.Topic(range.Partition.Topic) is not null)
                     .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
             ],
+            StateNearBounds = host?.Bounds.All.Where(static bound => bound.IsNear).ToArray(static bound => bound.Describe()) ?? [],
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
             MissedTombstones = host?.CatchUps.FindReported().ToArray(static replica => (replica.Name, replica.Log.DirectoryPath)) ?? [],
             Strays = node.Directories.SelectMany(static directory => directory.Kept.Strays).Where(static log => log.DeadlineMs is null)

@@ -6,8 +6,8 @@ public static class ProcessLimits
     // Requests, unread responses, the cleaner, mappings and remote reads get a share each. The rest is for the node's state and garbage.
     private const int MemoryShares = 8;
 
-    // The runtime reads the limit of a container, and allows its heap three quarters of it.
-    private static readonly long HeapBytesMax = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    /// <summary>The runtime reads the limit of a container, and allows its heap three quarters of it.</summary>
+    public static long HeapBytesMax { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>How many descriptors the process may have.</summary>
     public static long DescriptorsMax => NativeFile.OpenFilesMax();

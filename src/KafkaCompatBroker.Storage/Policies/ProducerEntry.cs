@@ -32,6 +32,12 @@ public sealed class ProducerEntry(long producerId)
 
     public int LastOffsetDelta => _count == 0 ? 0 : _batches[_count - 1].OffsetDelta;
 
+    /// <summary>When this node applied or restored the last batch, by <see cref="ProducerMemory.NowSeconds"/>.</summary>
+    internal int AppliedSeconds { get; set; }
+
+    /// <summary>Whether the producer may have sent that batch long before.</summary>
+    internal bool IsReplayed { get; set; } = true;
+
     public bool TryFindDuplicate(in ProducerBatch batch, out WrittenBatch written)
     {
         if (batch.ProducerEpoch == ProducerEpoch)

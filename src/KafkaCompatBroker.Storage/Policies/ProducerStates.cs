@@ -17,6 +17,7 @@ public sealed class ProducerStates
     private readonly Dictionary<long, VerificationGuard> _guards = [];
     private readonly SortedDictionary<long, long> _ongoing = [];
     private readonly SortedDictionary<long, long> _unreplicated = [];
+    private int _forgetAtCount;
 
     /// <summary>Offset after the last batch that is reflected here.</summary>
     public long EndOffset { get; private set; }
@@ -42,6 +43,21 @@ public sealed class ProducerStates
 
     /// <summary>Whether the restored snapshot shows that a transaction which was copied from another cluster has ended here.</summary>
     public bool HasCopiedMarkers { get; private set; }
+
+    /// <summary>Where the entries are counted; null for a temporary copy, and once the log is closed.</summary>
+    internal ProducerMemory? Memory
+    {
+        get;
+        set
+        {
+            foreach ((long producerId, _) in _producers) field?.Remove(producerId);
+            field = value;
+            foreach ((long producerId, _) in _producers) field?.Add(producerId);
+        }
+    }
+
+    /// <summary>Batches before this offset were committed before this replica got them.</summary>
+    internal long CatchUpEndOffset { get; set; }
 
     public bool Knows(long producerId) => _producers.ContainsKey(producerId);
 
@@ -131,7 +147,7 @@ public sealed class ProducerStates
     }
 
     /// <summary>Applies a batch that is now in the log. Returns the transaction that it ended, if any.</summary>
-    public CompletedTransaction? Apply(in ProducerBatch batch)
+    public CompletedTransaction? Apply(in ProducerBatch batch, bool isReplayed = false)
     {
         EndOffset = batch.LastOffset + 1;
         if (batch.ProducerId < 0)
@@ -144,12 +160,16 @@ public sealed class ProducerStates
             _guards.Remove(batch.ProducerId);
         }
 
+        isReplayed |= batch.LastOffset < CatchUpEndOffset || batch.ProducerId >= CopiedProducerIdMin;
         if (!_producers.TryGetValue(batch.ProducerId, out ProducerEntry? entry))
         {
-            entry = new ProducerEntry(batch.ProducerId);
-            _producers.Add(batch.ProducerId, entry);
+            // A replay brings back every producer that was forgotten, faster than periodic work could remove them.
+            if (isReplayed && Count >= _forgetAtCount && Memory?.Bytes >= Memory?.BytesMax) ForgetIdle(IdleProducers.IdleMsMin);
+            Add(entry = new ProducerEntry(batch.ProducerId));
         }
 
+        entry.AppliedSeconds = Memory?.NowSeconds ?? 0;
+        entry.IsReplayed = isReplayed;
         if (batch.Marker is not { } marker)
         {
             bool began = batch.IsTransactional && entry.TransactionFirstOffset < 0;
@@ -217,13 +237,10 @@ public sealed class ProducerStates
     {
         foreach ((long producerId, ProducerEntry entry) in _producers)
         {
-            // Copied records have old timestamps, and the next snapshot must still show their markers.
-            if (IsExpired(entry, nowMs, expirationMs) && (producerId < CopiedProducerIdMin || _unreplicated.Count == 0))
-            {
-                _producers.Remove(producerId);
-            }
+            if (IsExpired(entry, nowMs, expirationMs)) Remove(producerId, isEarly: false);
         }
 
+        Shrink();
         foreach ((long producerId, VerificationGuard guard) in _guards)
         {
             if (nowMs - guard.CreatedMs >= expirationMs)
@@ -235,6 +252,8 @@ public sealed class ProducerStates
 
     public void Clear(long endOffset)
     {
+        foreach ((long producerId, _) in _producers) Memory?.Remove(producerId);
+        _forgetAtCount = 0;
         _producers.Clear();
         _guards.Clear();
         _ongoing.Clear();
@@ -279,8 +298,32 @@ public sealed class ProducerStates
         while (reader.Remaining > 0) _unreplicated.Add(reader.ReadInt64(), reader.ReadInt64());
     }
 
+    /// <summary>Forgets the <see cref="IdleProducers"/>, as if they had expired.</summary>
+    internal void ForgetIdle(long idleMs)
+    {
+        if (Memory is null) return;
+        foreach (ProducerEntry entry in IdleProducers.Find(Producers, Memory, idleMs)) Remove(entry.ProducerId, isEarly: true);
+        Shrink();
+    }
+
+    // Copied records have old timestamps, and the next snapshot must still show their markers.
+    private void Remove(long producerId, bool isEarly)
+    {
+        if (producerId >= CopiedProducerIdMin && _unreplicated.Count > 0) return;
+        _producers.Remove(producerId);
+        Memory?.Remove(producerId, isEarly);
+    }
+
+    private void Shrink()
+    {
+        _forgetAtCount = Count + (Count / 4) + IdleProducers.NewestKept;
+        if (_producers.Capacity > 4 * _forgetAtCount) _producers.TrimExcess();
+    }
+
     private void Add(ProducerEntry entry)
     {
+        if (!Knows(entry.ProducerId)) Memory?.Add(entry.ProducerId);
+        entry.AppliedSeconds = Memory?.NowSeconds ?? 0;
         _producers[entry.ProducerId] = entry;
         if (entry.TransactionFirstOffset >= 0) _ongoing[entry.TransactionFirstOffset] = entry.ProducerId;
     }

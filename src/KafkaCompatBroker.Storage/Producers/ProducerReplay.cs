@@ -43,7 +43,8 @@ internal static class ProducerReplay
     /// <summary>Applies one batch, and adds a transaction that it aborts to the index if there is one.</summary>
     public static void Apply(ProducerStates states, in RecordBatchView batch, TransactionIndex? transactions)
     {
-        if (!batch.HasProducerId || states.Apply(ProducerFacts.Of(batch, batch.BaseOffset, -1)) is not { } completed) return;
+        if (!batch.HasProducerId) return;
+        if (states.Apply(ProducerFacts.Of(batch, batch.BaseOffset, -1), isReplayed: true) is not { } completed) return;
 
         if (completed.IsAborted)
         {

@@ -5,9 +5,11 @@ using KafkaCompatBroker.Storage.Producers;
 
 namespace KafkaCompatBroker.Storage.Reading;
 
-/// <summary>Queries on the producer state of a log. None of them waits for an append.</summary>
+/// <summary>The producer state of a log. No query waits for an append.</summary>
 public sealed class LogProducers
 {
+    private const int AppendWaitMs = 10;
+
     private readonly LogState _log;
 
     internal LogProducers(LogState state) => _log = state;
@@ -50,6 +52,23 @@ public sealed class LogProducers
         {
             StorageLog.ReadFailed(_log.Environment.Logger, _log.Directory, _log.LogStartOffset, cause.Message);
             throw cause as StorageException ?? new StorageException(_log.Environment.Store.Root, "search for a retried batch", cause);
+        }
+    }
+
+    /// <summary>Says that the batches up to an offset, which this replica is about to copy, may be of any age.</summary>
+    public void CatchUpTo(long endOffset) => _log.Producers.States.CatchUpEndOffset = endOffset;
+
+    /// <summary>Skips a log whose append takes long, because its disk may hang.</summary>
+    internal void ForgetIdle(long idleMs)
+    {
+        if (_log.Producers.States.Count == 0 || !_log.Lock.TryEnter(AppendWaitMs)) return;
+        try
+        {
+            lock (_log.MemoryLock) _log.Producers.States.ForgetIdle(idleMs);
+        }
+        finally
+        {
+            _log.Lock.Exit();
         }
     }
 

@@ -28,6 +28,8 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
     // Producer state at the end of the segment that was reindexed last, so that the next one need not replay it.
     private ProducerStates? _statesAfterReindexed;
 
+    public ProducerMemory? Producers { init => _log.Producers.States.Memory = value; }
+
     private bool IsRecovering => _recoveredFrom != long.MaxValue;
 
     /// <summary>Creates the log of a new directory, without scanning it.</summary>
@@ -39,6 +41,19 @@ internal sealed class LogLoader(IFileStore store, ILogger logger, string directo
     }
 
     public LoadedLog Load(LogCheckpoint checkpoint)
+    {
+        try
+        {
+            return LoadSegments(checkpoint);
+        }
+        catch
+        {
+            _log.Producers.States.Memory = null;
+            throw;
+        }
+    }
+
+    private LoadedLog LoadSegments(LogCheckpoint checkpoint)
     {
         LogEvidence evidence = Observe(Leftovers.Clear(store, directory), checkpoint);
         for (int at = 0; at < evidence.BaseOffsets.Length; at++)

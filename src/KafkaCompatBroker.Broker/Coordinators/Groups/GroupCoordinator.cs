@@ -37,6 +37,7 @@ public sealed class GroupCoordinator(
             BrokerId = cluster.NodeId,
             Log = CoordinatorLog.Group,
             Topic = TopicName.GroupMetadata,
+            Bound = partitions.Bounds.Groups,
             Codec = (CompressionType)values.Get(GroupCoordinatorDefinitions.OffsetsTopicCompressionCodec),
             CommitTimeoutMs = () => cluster.BrokerValues().Get(GroupCoordinatorDefinitions.OffsetsCommitTimeoutMs),
             AppendLingerMs = values.Get(GroupCoordinatorDefinitions.GroupCoordinatorAppendLingerMs),
@@ -46,7 +47,7 @@ public sealed class GroupCoordinator(
             LoadsAtOnce = Math.Min(values.Get(GroupCoordinatorDefinitions.GroupCoordinatorThreads), Environment.ProcessorCount),
         };
         runtime = new CoordinatorRuntime<GroupShard>(
-            options, (_, _) => new GroupShard(Settings, RandomId.Next), partitions, timers, time, logger);
+            options, (_, _) => new GroupShard(Settings, RandomId.Next, options.Bound), partitions, timers, time, logger);
         return runtime;
     }
 

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Broker.Partitions;
+using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Coordinators;
 using KafkaCompatBroker.Coordinators.Transactions;
 using KafkaCompatBroker.Protocol.Messages;
@@ -11,18 +12,22 @@ namespace KafkaCompatBroker.Broker.Coordinators.Transactions;
 /// The operations that request handlers call for the transactional ids that this broker coordinates. They return NOT_COORDINATOR for an id
 /// that another broker coordinates, and COORDINATOR_LOAD_IN_PROGRESS while its shard is loading. Thread-safe.
 /// </summary>
-public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> runtime, ProducerIds producerIds)
+public sealed class TransactionCoordinator(CoordinatorRuntime<TransactionShard> runtime, ProducerIds producerIds, IStateBound bound)
 {
     private const long NoSpare = -1;
 
     /// <summary>Allocates a producer id, or returns the one that belongs to the request's transactional id.</summary>
-    public async Task<ProducerResult> InitProducerIdAsync(InitProducerIdRequest request, CancellationToken token)
+    public async Task<ProducerResult> InitProducerIdAsync(RequestContext context, InitProducerIdRequest request, CancellationToken token)
     {
-        if (request.TransactionalId is not null)
+        if (request.TransactionalId is { } id)
         {
-            return await ExecuteAsync(
-                request.TransactionalId, (shard, step, spare, reply) => shard.InitProducerId(step, request, spare, reply), token)
-                    .WithoutHostPool();
+            return await ExecuteAsync(id, (shard, step, spare, reply) =>
+            {
+                bool isRefused = bound.IsNear && shard.Find(id) is null
+                    && bound.Admit(context.ClientId ?? "", context.ClientHost) is not null;
+                if (isRefused) step.Respond(reply, new ProducerResult(ErrorCode.PolicyViolation));
+                else shard.InitProducerId(step, request, spare, reply);
+            }, token).WithoutHostPool();
         }
 
         (ErrorCode error, long producerId) = await producerIds.NextAsync(token).WithoutHostPool();

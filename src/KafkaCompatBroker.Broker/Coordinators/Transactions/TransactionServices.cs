@@ -34,11 +34,12 @@ public sealed class TransactionServices : CoordinatorServices<TransactionShard>
             BrokerId = _cluster.NodeId,
             Log = CoordinatorLog.Transaction,
             Topic = TopicName.TransactionState,
+            Bound = context.Partitions.Bounds.TransactionalIds,
             LoadBufferBytes = values.Get(TransactionDefinitions.TransactionStateLogLoadBufferSize),
             LoadsAtOnce = ProcessMemory.Processors,
             Effects = (partition, _, effect) => RunEffect(partition, effect),
         };
-        Coordinator = new TransactionCoordinator(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds);
+        Coordinator = new(Run(options, (_, epoch) => new TransactionShard(epoch, Settings)), producerIds, options.Bound);
         Markers = new MarkerWriter(context.Partitions, context.Timers, context.Time, groupMarkers, (int)RequestTimeout.TotalMilliseconds);
 
         // Two connections to each other broker: markers must not queue behind requests that wait for markers.

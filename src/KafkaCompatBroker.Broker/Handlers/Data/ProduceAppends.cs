@@ -95,6 +95,14 @@ internal struct ProduceAppends(
             return;
         }
 
+        if (host.Bounds.Producers.Admit(partition, sent.Span, context) is { } reason)
+        {
+            // Every client retries after this error, and knows that nothing was written.
+            response.ErrorCode = ErrorCode.NotEnoughReplicas;
+            response.ErrorMessage = reason;
+            return;
+        }
+
         VerificationGuard? guard = null;
         if (verification is not null)
         {

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Broker.Coordinators;
 using KafkaCompatBroker.Broker.Coordinators.Shares;
+using KafkaCompatBroker.Broker.Handlers.Groups;
 using KafkaCompatBroker.Broker.Image;
 using KafkaCompatBroker.Broker.Serving;
 using KafkaCompatBroker.Broker.Serving.Authorization;
@@ -75,7 +76,8 @@ public sealed class AlterShareGroupOffsetsHandler(CoordinatorRuntime<GroupShard>
         }
 
         ShardResult<SharePartitions> response = await groups.ExecuteAsync<SharePartitions>(
-            request.GroupId, (shard, step, reply) => shard.BeginShareAlteration(step, request.GroupId, [.. startOffsets.Keys], reply))
+            request.GroupId,
+            (shard, step, reply) => shard.BeginShareAlteration(step, context.Client(), request.GroupId, [.. startOffsets.Keys], reply))
                 .WithoutHostPool();
         if (response.Response is not { Error: ErrorCode.None } begun)
         {

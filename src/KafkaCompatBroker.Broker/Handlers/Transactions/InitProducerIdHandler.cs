@@ -46,7 +46,8 @@ public sealed class InitProducerIdHandler(TransactionCoordinator coordinator, bo
     {
         bool hasHalf = request.ProducerId == TransactionState.NoProducerId != (request.ProducerEpoch == TransactionState.NoProducerEpoch);
         ProducerResult response = hasHalf
-            ? new ProducerResult(ErrorCode.InvalidRequest) : await coordinator.InitProducerIdAsync(request, token).WithoutHostPool();
+            ? new ProducerResult(ErrorCode.InvalidRequest)
+            : await coordinator.InitProducerIdAsync(context, request, token).WithoutHostPool();
         return new InitProducerIdResponse
         {
             ErrorCode = TransactionRequests.Fencing(response.Error, context.ApiVersion >= FencedVersion),

@@ -171,6 +171,7 @@ public sealed class ReplicaMoves(
 
     private bool TryAppend(PartitionLog source, PartitionLog copy, out int copied)
     {
+        copy.Producers.CatchUpTo(source.HighWatermark);
         LogSlice slice = source.Read(copy.LogEndOffset, ChunkBytes, source.LogEndOffset, atLeastOneBatch: true);
         using (slice.Lease)
         {

@@ -20,6 +20,9 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
     private const long UnchargedForgottenAfterMs = 60_000;
     private const int SweepCountMin = 1024;
 
+    // A usage with its windows and its place in the table, but without its names.
+    private const int UsageBytes = 500;
+
     private readonly QuotaWindows _windows = Windows(values, ServerDefinitions.QuotaWindowNum, ServerDefinitions.QuotaWindowSizeSeconds);
     private readonly QuotaWindows _mutationWindows =
         Windows(values, ControllerDefinitions.ControllerQuotaWindowNum, ControllerDefinitions.ControllerQuotaWindowSizeSeconds);
@@ -27,6 +30,10 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
     private readonly Lock _changing = new();
     private volatile QuotaTerm? _term;
     private int _sweepAtCount = SweepCountMin;
+    private long _bytes;
+
+    /// <summary>Above this estimate, the usages that have been idle longest are forgotten.</summary>
+    public long BytesMax { get; init; } = long.MaxValue;
 
     internal TimeProvider Time => time;
 
@@ -74,7 +81,9 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
 
     private QuotaUsage UsageOf(QuotaKind kind, QuotaShare share)
     {
-        if (_usages.Count >= Volatile.Read(ref _sweepAtCount)) Sweep();
+        if (_usages.TryGetValue((kind, share), out QuotaUsage? known)) return known;
+        if (Volatile.Read(ref _bytes) >= BytesMax || _usages.Count >= Volatile.Read(ref _sweepAtCount)) Sweep();
+        Interlocked.Add(ref _bytes, BytesOf(share));
         return _usages.GetOrAdd(
             (kind, share),
             static (key, start) => new QuotaUsage(start.Windows) { CreatedMs = start.NowMs, LastUsedMs = long.MaxValue },
@@ -95,10 +104,31 @@ public sealed class ClientQuotas(ConfigValues values, TimerQueue timers, TimePro
                 if (hasExpired) _usages.TryRemove(key, out _);
             }
 
+            ForgetLongestIdle();
             _sweepAtCount = Math.Max(SweepCountMin, _usages.Count * 2);
             if (_term is { } term) _term = new QuotaTerm(term.Table);
         }
     }
+
+    // Frees a quarter, so that the next new client does not sort them again.
+    private void ForgetLongestIdle()
+    {
+        var usages = _usages.ToArray();
+        long[] usedMs = Array.ConvertAll(
+            usages, static each => each.Value.LastUsedMs == long.MaxValue ? each.Value.CreatedMs : each.Value.LastUsedMs);
+        Array.Sort(usedMs, usages);
+        long bytes = 0;
+        for (int at = usages.Length - 1; at >= 0; at--)
+        {
+            if (bytes < BytesMax / 4 * 3) bytes += BytesOf(usages[at].Key.Share);
+            else _usages.TryRemove(usages[at]);
+        }
+
+        Volatile.Write(ref _bytes, bytes);
+    }
+
+    private static long BytesOf(QuotaShare share) =>
+        UsageBytes + (sizeof(char) * ((share.User?.Length ?? 0) + (share.ClientId?.Length ?? 0)));
 
     private void TakeOver(MetadataImage image)
     {

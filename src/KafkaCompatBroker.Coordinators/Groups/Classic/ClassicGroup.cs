@@ -17,6 +17,7 @@ internal sealed class ClassicGroup : Group
         : base(groupId)
     {
         Table = table;
+        Members = new ClassicMembers(this);
         Rebalance = new ClassicRebalance(this);
     }
 
@@ -24,7 +25,7 @@ internal sealed class ClassicGroup : Group
 
     public ClassicRebalance Rebalance { get; }
 
-    public ClassicMembers Members { get; } = new();
+    public ClassicMembers Members { get; }
 
     public ClassicGroupState State { get; private set; } = ClassicGroupState.Empty;
 
@@ -57,7 +58,13 @@ internal sealed class ClassicGroup : Group
     /// <inheritdoc/>
     public override bool IsEmpty => State == ClassicGroupState.Empty;
 
+    internal override int PendingCount => Members.PendingCount;
+
     private bool IsOfConsumers => Type == SubscribedTopics.ConsumerProtocolType;
+
+    internal override bool Knows(string memberId, string? instanceId) =>
+        Members.TryFind(memberId, out _) || Members.IsPending(memberId)
+        || (instanceId is not null && Members.OfInstance(instanceId) is not null);
 
     public void TransitionTo(ClassicGroupState state, long nowWallClockMs)
     {
@@ -260,7 +267,7 @@ internal sealed class ClassicGroup : Group
                 Members.Replace(_replacement.Old, _replacement.Successor);
             }
 
-            if (Members.TryFind(stored.MemberId, out ClassicMember? member)) member.Assignment = stored.Assignment.ToArray();
+            if (Members.TryFind(stored.MemberId, out ClassicMember? member)) Members.Assign(member, stored.Assignment.ToArray());
         }
 
         _replacement = null;

@@ -25,7 +25,7 @@ internal sealed class ClassicMember(string memberId, string? instanceId, string 
     /// </summary>
     public IReadOnlyList<ClassicProtocol> Protocols { get; internal set; } = [];
 
-    /// <summary>What the leader assigned to it in the last generation.</summary>
+    /// <summary>What the leader assigned to it in the last generation. Change it through <see cref="ClassicMembers"/>.</summary>
     public byte[] Assignment { get; set; } = [];
 
     /// <summary>Its pending JoinGroup request. Change it through <see cref="ClassicMembers"/>.</summary>

@@ -6,7 +6,8 @@ namespace KafkaCompatBroker.Coordinators.Groups.Classic;
 /// <summary>
 /// The members of a classic group, with the leader, the static members, the pending joins and the protocols that they support.
 /// </summary>
-internal sealed class ClassicMembers
+/// <param name="group">Counts their memory.</param>
+internal sealed class ClassicMembers(Group? group = null)
 {
     private readonly Dictionary<string, ClassicMember> _byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ClassicMember> _byInstance = new(StringComparer.Ordinal);
@@ -14,6 +15,8 @@ internal sealed class ClassicMembers
     private readonly Dictionary<string, Deadline> _pending = new(StringComparer.Ordinal);
 
     public int Count => _byId.Count;
+
+    public int PendingCount => _pending.Count;
 
     public IReadOnlyCollection<ClassicMember> All => _byId.Values;
 
@@ -41,7 +44,7 @@ internal sealed class ClassicMembers
         _byId.Add(member.MemberId, member);
         if (member.InstanceId is not null) _byInstance.Add(member.InstanceId, member);
         LeaderId ??= member.MemberId;
-        CountOffers(member, 1);
+        CountMember(member, 1);
         if (member.Join is not null) JoinedCount++;
         RemovePending(member.MemberId);
     }
@@ -53,7 +56,7 @@ internal sealed class ClassicMembers
         if (member.InstanceId is not null) _byInstance.Remove(member.InstanceId);
         member.Session?.Cancel();
         Await(member, null);
-        CountOffers(member, -1);
+        CountMember(member, -1);
         if (IsLeader(member.MemberId)) LeaderId = _byId.Keys.FirstOrDefault();
     }
 
@@ -70,6 +73,7 @@ internal sealed class ClassicMembers
     {
         foreach (ClassicMember member in _byId.Values) member.Session?.Cancel();
         foreach (Deadline deadline in _pending.Values) deadline.Cancel();
+        group?.AddBytes(GroupBytes.OfEmpty(group) - group.EstimatedBytes);
         _byId.Clear();
         _byInstance.Clear();
         _offers.Clear();
@@ -106,9 +110,15 @@ internal sealed class ClassicMembers
     /// <summary>Replaces a member's supported protocols.</summary>
     public void SetProtocols(ClassicMember member, IReadOnlyList<ClassicProtocol> protocols)
     {
-        CountOffers(member, -1);
+        CountMember(member, -1);
         member.Protocols = protocols;
-        CountOffers(member, 1);
+        CountMember(member, 1);
+    }
+
+    public void Assign(ClassicMember member, byte[] assignment)
+    {
+        group?.AddBytes(assignment.Length - member.Assignment.Length);
+        member.Assignment = assignment;
     }
 
     /// <summary>True when every member offers one of the protocols.</summary>
@@ -125,13 +135,18 @@ internal sealed class ClassicMembers
         SelectProtocol(_byId.Values.ToArray(member => member == old ? successor : member));
 
     /// <summary>Adds a pending member: it was given a member id and must join with it before the deadline.</summary>
-    public void AddPending(string memberId, Deadline deadline) => _pending.Add(memberId, deadline);
+    public void AddPending(string memberId, Deadline deadline)
+    {
+        _pending.Add(memberId, deadline);
+        group?.AddBytes(GroupBytes.OfPending(memberId));
+    }
 
     public bool IsPending(string memberId) => _pending.ContainsKey(memberId);
 
     public bool RemovePending(string memberId)
     {
         if (!_pending.Remove(memberId, out Deadline? deadline)) return false;
+        group?.AddBytes(-GroupBytes.OfPending(memberId));
         deadline.Cancel();
         return true;
     }
@@ -155,8 +170,9 @@ internal sealed class ClassicMembers
         return (hash ^ (hash >>> 16)) & 15;
     }
 
-    private void CountOffers(ClassicMember member, int change)
+    private void CountMember(ClassicMember member, int change)
     {
+        group?.AddBytes(change * GroupBytes.Of(member));
         foreach (ClassicProtocol protocol in member.Protocols.DistinctBy(protocol => protocol.Name))
         {
             int count = _offers.GetValueOrDefault(protocol.Name) + change;

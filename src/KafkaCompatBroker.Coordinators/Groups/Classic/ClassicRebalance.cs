@@ -219,7 +219,7 @@ internal sealed class ClassicRebalance(ClassicGroup group)
     {
         foreach (ClassicMember member in Members.All)
         {
-            member.Assignment = [];
+            Members.Assign(member, []);
             if (member.Sync is not { } sync) continue;
             member.Sync = null;
             step.Respond(sync, new SyncGroupResponse { ErrorCode = ErrorCode.RebalanceInProgress });

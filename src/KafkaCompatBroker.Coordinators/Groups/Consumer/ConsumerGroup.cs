@@ -72,6 +72,8 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
         instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? memberId)
             ? _members.GetValueOrDefault(memberId) : null;
 
+    internal override bool Knows(string memberId, string? instanceId) => (Member(memberId) ?? StaticMember(instanceId)) is not null;
+
     /// <summary>A member's target assignment. A new static member gets that of its predecessor.</summary>
     public PartitionsByTopic TargetOf(string memberId, string? instanceId = null)
     {
@@ -252,12 +254,13 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
 
     public void SetResolved(string regex, ResolvedRegex resolved)
     {
+        AddBytes(GroupBytes.Of(resolved) - GroupBytes.Of(_resolved.GetValueOrDefault(regex)));
         _resolved[regex] = resolved;
         context.Subscribers.SetPatterns(GroupId, hasSome: true);
     }
     public void RemoveResolved(string regex)
     {
-        _resolved.Remove(regex);
+        if (_resolved.Remove(regex, out ResolvedRegex? removed)) AddBytes(-GroupBytes.Of(removed));
         context.Subscribers.SetPatterns(GroupId, _resolved.Count > 0);
     }
     /// <summary>Adds a member, or replaces the one with the same id.</summary>
@@ -265,6 +268,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     {
         if (_members.TryGetValue(member.MemberId, out ConsumerMember? old)) Forget(old);
         _members[member.MemberId] = member;
+        AddBytes(GroupBytes.Of(member));
         Counts.Add(member);
         if (old is null || !old.SameNamesAs(member))
         {
@@ -296,6 +300,7 @@ internal sealed class ConsumerGroup(ConsumerGroupContext context, string groupId
     }
     private void Forget(ConsumerMember member)
     {
+        AddBytes(-GroupBytes.Of(member));
         Counts.Remove(member);
         if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == member.MemberId)
         {

@@ -4,7 +4,7 @@ using KafkaCompatBroker.Protocol.Types;
 namespace KafkaCompatBroker.Coordinators.Groups.Offsets;
 
 /// <summary>OffsetCommit, TxnOffsetCommit and OffsetDelete.</summary>
-internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
+internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, GroupAdmission admission)
 {
     /// <summary>From this version on, an unknown group gets GROUP_ID_NOT_FOUND (KIP-848).</summary>
     private const short FirstVersionWithGroupNotFound = 9;
@@ -103,7 +103,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
         if (!table.TryFind(committer.GroupId, out Group? group))
         {
             // A non-member may commit to a group that does not exist. The first offset creates the group.
-            if (committer.Epoch < 0) return ErrorCode.None;
+            if (committer.Epoch < 0) return Admit(client, committer, partitions);
             return client.ApiVersion >= (isTransactional ? FirstTransactionalVersionWithEpochs : FirstVersionWithGroupNotFound)
                 ? ErrorCode.GroupIdNotFound : ErrorCode.IllegalGeneration;
         }
@@ -116,8 +116,11 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets)
             error = group.CheckOffsetCommitOf(committer.MemberId, committer.Epoch, topicId, partition);
         }
 
-        return error;
+        return error == ErrorCode.None ? Admit(client, committer, partitions) : error;
     }
+
+    private ErrorCode Admit(GroupClient client, Committer committer, IEnumerable<(Uuid, TopicPartition)> partitions) =>
+        admission.AdmitOffsets(client, committer.GroupId, partitions) is null ? ErrorCode.None : ErrorCode.PolicyViolation;
 
     private ErrorCode Write(ShardStep step, string groupId, Uuid topicId, TopicPartition partition, Position position)
     {

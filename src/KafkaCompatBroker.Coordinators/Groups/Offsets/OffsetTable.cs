@@ -13,6 +13,9 @@ internal sealed class OffsetTable
     private readonly Dictionary<long, Dictionary<string, GroupOffsets>> _pending = [];
     private readonly Dictionary<string, HashSet<long>> _producers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Readers> _readers = new(StringComparer.Ordinal);
+
+    public long EstimatedBytes { get; set; }
+
     /// <summary>The group's committed offsets; null when it has none.</summary>
     public GroupOffsets? Of(string groupId) => _committed.GetValueOrDefault(groupId);
 
@@ -77,7 +80,7 @@ internal sealed class OffsetTable
 
         if (!groups.TryGetValue(groupId, out GroupOffsets? offsets))
         {
-            groups.Add(groupId, offsets = new GroupOffsets());
+            groups.Add(groupId, offsets = new GroupOffsets(this));
             if (!_producers.TryGetValue(groupId, out HashSet<long>? producers)) _producers.Add(groupId, producers = []);
             producers.Add(producerId);
         }
@@ -134,7 +137,7 @@ internal sealed class OffsetTable
 
     private void PutCommitted(string groupId, TopicPartition partition, CommittedOffset offset)
     {
-        if (!_committed.TryGetValue(groupId, out GroupOffsets? offsets)) _committed.Add(groupId, offsets = new GroupOffsets());
+        if (!_committed.TryGetValue(groupId, out GroupOffsets? offsets)) _committed.Add(groupId, offsets = new GroupOffsets(this));
         if (!offsets.Topics.ContainsKey(partition.Topic))
         {
             if (!_readers.TryGetValue(partition.Topic, out Readers? readers))
@@ -152,7 +155,7 @@ internal sealed class OffsetTable
     private void DropPending(long producerId, string groupId)
     {
         Dictionary<string, GroupOffsets> groups = _pending[producerId];
-        groups.Remove(groupId);
+        if (groups.Remove(groupId, out GroupOffsets? dropped)) EstimatedBytes -= dropped.EstimatedBytes;
         if (groups.Count == 0) _pending.Remove(producerId);
         HashSet<long> producers = _producers[groupId];
         producers.Remove(producerId);

@@ -67,6 +67,8 @@ internal sealed class ShareGroup : Group
 
     public ShareMember? Member(string memberId) => _members.GetValueOrDefault(memberId);
 
+    internal override bool Knows(string memberId, string? instanceId) => _members.ContainsKey(memberId);
+
     /// <summary>A member's target assignment.</summary>
     public PartitionsByTopic TargetOf(string memberId) => _targets.GetValueOrDefault(memberId, PartitionsByTopic.Empty);
 
@@ -98,14 +100,23 @@ internal sealed class ShareGroup : Group
 
     public void SetState(ShareGroupStatePartitionMetadataValue? state)
     {
+        AddBytes(-GroupBytes.Of(State));
         State = state ?? new();
+        AddBytes(GroupBytes.Of(State));
         HasState = state is not null;
         _seenOffset = -1;
     }
 
-    public void Put(ShareMember member) => _members[member.MemberId] = member;
+    public void Put(ShareMember member)
+    {
+        AddBytes(GroupBytes.Of(member) - GroupBytes.Of(Member(member.MemberId)));
+        _members[member.MemberId] = member;
+    }
 
-    public void Remove(string memberId) => _members.Remove(memberId);
+    public void Remove(string memberId)
+    {
+        if (_members.Remove(memberId, out ShareMember? member)) AddBytes(-GroupBytes.Of(member));
+    }
 
     /// <summary>Partitions that have state.</summary>
     public SharePartitions Initialized() => new(ErrorCode.None, Partitions(State.InitializedTopics));

@@ -70,6 +70,8 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
         instanceId is not null && _staticMembers.TryGetValue(instanceId, out string? memberId)
             ? _members.GetValueOrDefault(memberId) : null;
 
+    internal override bool Knows(string memberId, string? instanceId) => (Member(memberId) ?? StaticMember(instanceId)) is not null;
+
     /// <summary>A member's target assignment; null when it has none yet.</summary>
     public StreamsTasks? Target(string memberId) => _targets.GetValueOrDefault(memberId);
 
@@ -104,7 +106,11 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
     public void SetMetadata(StreamsGroupMetadataValue value) => Metadata = value;
 
-    public void SetTopology(StreamsGroupTopologyValue? value) => Topology = value;
+    public void SetTopology(StreamsGroupTopologyValue? value)
+    {
+        AddBytes(GroupBytes.Of(value) - GroupBytes.Of(Topology));
+        Topology = value;
+    }
 
     public void SetTargetEpoch(int epoch, long timestampMs)
     {
@@ -121,6 +127,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
     {
         if (_members.TryGetValue(member.MemberId, out StreamsMember? old)) Forget(old);
         _members[member.MemberId] = member;
+        AddBytes(GroupBytes.Of(member));
         if (member.InstanceId is not null) _staticMembers[member.InstanceId] = member.MemberId;
         foreach (AssignedTask task in member.Assigned.Active.All.Concat(member.PendingRevocation.Active.All))
         {
@@ -210,6 +217,7 @@ internal sealed class StreamsGroup(StreamsGroups context, string groupId) : Grou
 
     private void Forget(StreamsMember member)
     {
+        AddBytes(-GroupBytes.Of(member));
         if (member.InstanceId is not null && _staticMembers.GetValueOrDefault(member.InstanceId) == member.MemberId)
         {
             _staticMembers.Remove(member.InstanceId);

@@ -1,0 +1,54 @@
+using System.Runtime.InteropServices;
+
+namespace KafkaCompatBroker.Storage.Policies;
+
+/// <summary>Counts the producer entries of all logs of a node. An entry is one producer on one partition. Thread-safe.</summary>
+public sealed class ProducerMemory(long bytesMax)
+{
+    /// <summary>An entry with its places in the tables.</summary>
+    public const int EntryBytes = 280;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, int> _entriesByProducer = [];
+    private long _count;
+    private long _forgottenCount;
+
+    public long BytesMax => bytesMax;
+
+    public long Count => Volatile.Read(ref _count);
+
+    public long Bytes => Count * EntryBytes;
+
+    /// <summary>Entries that were removed before producer.id.expiration.ms had passed.</summary>
+    public long ForgottenCount => Volatile.Read(ref _forgottenCount);
+
+    /// <summary>Monotonic time. Periodic work sets it, so that an append reads no clock.</summary>
+    internal int NowSeconds { get; set; }
+
+    internal long WallClockMs { get; set; }
+
+    /// <summary>Whether any log has an entry of the producer.</summary>
+    public bool Knows(long producerId)
+    {
+        lock (_lock) return _entriesByProducer.ContainsKey(producerId);
+    }
+
+    internal void Add(long producerId)
+    {
+        lock (_lock)
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(_entriesByProducer, producerId, out _)++;
+            _count++;
+        }
+    }
+
+    internal void Remove(long producerId, bool isEarly = false)
+    {
+        lock (_lock)
+        {
+            if (--_entriesByProducer[producerId] == 0) _entriesByProducer.Remove(producerId);
+            if (isEarly) _forgottenCount++;
+            _count--;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Storage.Policies;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace KafkaCompatBroker.Storage.Tests;
+
+public sealed class ProducerEvictionTests : IDisposable
+{
+    private const int EntriesMax = 100;
+    private const long OldMs = 3_600_000;
+
+    private readonly TestDirectory _home = TestDirectory.InMemory();
+    private readonly FakeTimeProvider _time = new();
+    private LogStore _store;
+
+    public ProducerEvictionTests() => _store = Open();
+
+    private long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private PartitionLog Log => _store.GetOrCreate(new("topic", 0), TestLog.TopicId, new LogConfig());
+
+    public void Dispose()
+    {
+        _store.Dispose();
+        _home.Dispose();
+    }
+
+    [Fact]
+    public void The_longest_idle_are_forgotten_only_when_memory_is_short_and_not_within_a_transaction()
+    {
+        Copy(0, 1, isTransactional: true);
+        Copy(1, 30);
+        Pass(minutes: 120);
+        Copy(30, 60);
+        Pass(minutes: 20);
+        Assert.Equal(60, _store.Producers.Count);
+
+        Copy(60, 90);
+        Pass(minutes: 1);
+
+        Assert.Equal([0, .. Enumerable.Range(30, 60)], Known());
+        Assert.Equal((61, 29), (_store.Producers.Count, _store.Producers.ForgottenCount));
+    }
+
+    [Fact]
+    public void A_follower_keeps_producers_for_fifteen_minutes_whatever_their_number_and_timestamps()
+    {
+        Copy(0, 300, OldMs);
+        Pass(minutes: 15);
+        Assert.Equal(300, Known().Length);
+
+        Pass(minutes: 1);
+        Assert.Empty(Known());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_replay_or_a_catch_up_drops_old_producers_but_none_that_wrote_after_a_recent_one(bool isReplay)
+    {
+        if (!isReplay) Log.Producers.CatchUpTo(1_000);
+        Copy(0, 800, OldMs);
+        Copy(800, 801);
+        Copy(801, 1_000, OldMs);
+        if (isReplay)
+        {
+            _store.Dispose();
+            _store = Open();
+        }
+
+        Assert.Equal(Enumerable.Range(800, 200), Known());
+    }
+
+    [Fact]
+    public void The_last_producers_of_a_log_are_not_judged_by_their_timestamps()
+    {
+        Log.Producers.CatchUpTo(90);
+        Copy(0, 90, OldMs);
+        Pass(minutes: 1);
+
+        Assert.Equal(Enumerable.Range(90 - IdleProducers.NewestKept, IdleProducers.NewestKept), Known());
+    }
+
+    [Fact]
+    public void Producers_stop_counting_when_they_are_truncated_or_expire_or_their_log_is_closed()
+    {
+        Copy(0, 50);
+        Pass(minutes: 1);
+        Log.TruncateTo(20, NowMs);
+        Assert.Equal(20, _store.Producers.Count);
+
+        Pass(minutes: 25 * 60);
+        Copy(20, 25);
+        Assert.Equal(5, _store.Producers.Count);
+
+        Log.Dispose();
+        Assert.Equal((0, 0), (_store.Producers.Count, _store.Producers.ForgottenCount));
+    }
+
+    private int[] Known()
+    {
+        int[] known = [.. Enumerable.Range(0, 1_000).Where(id => Log.Producers.Knows(id))];
+        Assert.Equal(known, Enumerable.Range(0, 1_000).Where(id => _store.Producers.Knows(id)));
+        return known;
+    }
+
+    // Each producer writes one record, at the offset of its id.
+    private void Copy(int first, int end, long ageMs = 0, bool isTransactional = false)
+    {
+        for (int id = first; id < end; id++)
+        {
+            byte[] batch = Batches.Produced(id, 0, 0, transactional: isTransactional, timestampMs: NowMs - ageMs);
+            Assert.Equal(ErrorCode.None, Log.AppendFromLeader(Batches.Assigned(batch, id, 0), NowMs).Error);
+        }
+    }
+
+    private void Pass(int minutes)
+    {
+        _time.Advance(TimeSpan.FromMinutes(minutes));
+        _store.Tick(NowMs);
+    }
+
+    private LogStore Open()
+    {
+        LogStoreOptions options = new() { Directories = [_home.Path], ProducerBytesMax = EntriesMax * ProducerMemory.EntryBytes };
+        LogStore store = LogStore.Open(options, _time, NullLogger.Instance);
+        store.Load(static _ => new LogConfig());
+        return store;
+    }
+}
