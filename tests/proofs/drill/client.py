@@ -81,8 +81,9 @@ class Client(wire.Client):
     def ask(self, key: int, version: int, body: bytes, has_throttle_time: bool = True) -> Response:
         return Response(self.call(key, version, body)[4 if has_throttle_time else 0:])
 
-    def placements(self) -> dict[tuple[str, int], Placement]:
-        response, found = self.ask(3, 4, struct.pack(">i?", -1, False)), {}
+    def placements(self, only_topic: str | None = None) -> dict[tuple[str, int], Placement]:
+        topics = array([string(only_topic)]) if only_topic else struct.pack(">i", -1)
+        response, found = self.ask(3, 4, topics + b"\0"), {}
         for _ in range(response.count()):
             response.take("i"), response.text(), response.take("i"), response.text()
         response.text(), response.take("i")

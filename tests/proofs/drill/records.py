@@ -34,6 +34,11 @@ def encode(mark: Mark, key: str, is_tombstone: bool, timestamp_ms: int, producer
     headers = _varint(1) + _sized(b"mark") + _sized(f"<<{mark[0]}:{mark[1]}>>".encode())
     record = _sized(bytes(3) + _sized(key.encode()) + (_varint(-1) if is_tombstone else _sized(VALUE)) + headers)
     body = struct.pack(">hiqqqhii", TRANSACTIONAL if producer[0] >= 0 else 0, 0, timestamp_ms, timestamp_ms, *producer, 1) + record
+    return with_header(body)
+
+
+def with_header(body: bytes) -> bytes:
+    """Completes a batch of which everything after the checksum is given."""
     crc = 0xFFFFFFFF
     for byte in body:
         crc = CRC_TABLE[(crc ^ byte) & 255] ^ crc >> 8
