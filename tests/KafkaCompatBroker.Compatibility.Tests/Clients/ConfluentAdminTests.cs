@@ -84,7 +84,7 @@ public sealed class ConfluentAdminTests(RunningBroker broker) : IClassFixture<Ru
         using var admin = ConfluentClients.Admin(broker.Bootstrap);
 
         var cluster = await admin.DescribeClusterAsync();
-        Assert.Equal(BrokerNode.ClusterId, cluster.ClusterId);
+        Assert.Equal(NodeCluster.ClusterId, cluster.ClusterId);
         Assert.Equal(1, Assert.Single(cluster.Nodes).Id);
         var description = (await admin.DescribeTopicsAsync(TopicCollection.OfTopicNames([topic]))).TopicDescriptions.Single();
         Assert.Equal(2, description.Partitions.Count);

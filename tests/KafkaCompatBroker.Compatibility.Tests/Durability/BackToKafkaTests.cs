@@ -13,7 +13,7 @@ public sealed class BackToKafkaTests
     public async Task Apache_Kafka_compacts_expires_and_restarts_on_two_log_directories_without_an_error()
     {
         using ScratchDirectory disks = new();
-        using BrokerNode node = new(
+        await using var node = NodeCluster.OfOne(
             [
                 "log.roll.ms=1", "log.cleaner.backoff.ms=100", "log.cleaner.min.cleanable.ratio=0",
                 "log.cleaner.dedupe.buffer.size=8388608", "log.retention.check.interval.ms=100",
@@ -22,18 +22,18 @@ public sealed class BackToKafkaTests
                 "log.initial.task.delay.ms=5000",
             ],
             dataDirectory: $"{disks["first"]},{disks["second"]}");
-        await using (BrokerProcess ours = await node.FormatAndStartAsync())
+        await using (BrokerProcess ours = await node.FormatAndLaunchAsync())
         {
-            await ConfluentClients.CreateTopicAsync(node.Bootstrap, "compacted", Partitions, new() { ["cleanup.policy"] = "compact" });
-            await ConfluentClients.CreateTopicAsync(node.Bootstrap, "expiring", Partitions, new() { ["retention.bytes"] = "1" });
-            await WorkAndStopAsync(ours, node.Bootstrap);
+            await ConfluentClients.CreateTopicAsync(node.Bootstrap(), "compacted", Partitions, new() { ["cleanup.policy"] = "compact" });
+            await ConfluentClients.CreateTopicAsync(node.Bootstrap(), "expiring", Partitions, new() { ["retention.bytes"] = "1" });
+            await WorkAndStopAsync(ours, node.Bootstrap());
         }
 
-        Assert.All(node.DataDirectory.Split(','), static path => Assert.Single(Directory.GetDirectories(path, "compacted-*")));
+        Assert.All(node.DataDirectory().Split(','), static path => Assert.Single(Directory.GetDirectories(path, "compacted-*")));
         for (int start = 0; start < 2; start++)
         {
-            await using BrokerProcess kafka = await node.StartAsync(Requirements.KafkaHome);
-            await WorkAndStopAsync(kafka, node.Bootstrap);
+            await using BrokerProcess kafka = await node.LaunchAsync(home: Requirements.KafkaHome);
+            await WorkAndStopAsync(kafka, node.Bootstrap());
         }
     }
 

@@ -17,8 +17,8 @@ public sealed class EarlierReleaseTests
         using ScratchDirectory scratch = new();
         (await CommandResult.RunAsync("tar", ["-xzf", Path.Combine(Archives, archive), "-C", scratch.Path])).Succeeded();
         // The committed offset gets older with every run.
-        using BrokerNode node = new([$"offsets.retention.minutes={int.MaxValue}"], scratch["data"]);
-        await using BrokerProcess process = await node.StartAsync();
+        await using var node = NodeCluster.OfOne([$"offsets.retention.minutes={int.MaxValue}"], scratch["data"]);
+        await using BrokerProcess process = await node.LaunchAsync();
 
         await ToolAsync("console-producer --topic orders", input: "10\n");
 
@@ -38,7 +38,7 @@ public sealed class EarlierReleaseTests
             string[] words = command.Split(' ');
             CommandResult result = await CommandResult.RunAsync(
                 Path.Combine(Requirements.BrokerHome, "kafka-broker"),
-                [words[0], "--bootstrap-server", node.Bootstrap, .. words[1..]],
+                [words[0], "--bootstrap-server", node.Bootstrap(), .. words[1..]],
                 input);
             return result.Succeeded().Output;
         }

@@ -20,20 +20,20 @@ public sealed class ExactlyOnceStreamsTests
     public async Task Every_count_comes_once_and_in_order()
     {
         using var scratch = new ScratchDirectory();
-        using var node = new BrokerNode(["transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"]);
+        await using var node = NodeCluster.OfOne(["transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"]);
         await node.FormatAsync();
-        var process = await node.StartAsync();
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, Input);
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, Output);
+        var process = await node.LaunchAsync();
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Input);
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Output);
         var properties = scratch.Write("streams.properties", string.Join('\n',
-            $"bootstrap.servers={node.Bootstrap}", $"state.dir={scratch["state"]}", "processing.guarantee=exactly_once_v2",
+            $"bootstrap.servers={node.Bootstrap()}", $"state.dir={scratch["state"]}", "processing.guarantee=exactly_once_v2",
             "commit.interval.ms=50", ""));
 
         await using (BackgroundTool.Start("kafka-run-class", "org.apache.kafka.streams.examples.wordcount.WordCountDemo", properties))
         {
             using var counts = new ConsumerBuilder<string, byte[]>(new ConsumerConfig
             {
-                BootstrapServers = node.Bootstrap,
+                BootstrapServers = node.Bootstrap(),
                 GroupId = "reader",
                 EnableAutoCommit = false,
                 IsolationLevel = IsolationLevel.ReadCommitted,
@@ -42,14 +42,14 @@ public sealed class ExactlyOnceStreamsTests
             List<(string Word, long Count)> seen = [];
             for (var round = 1; round <= Kills + 1; round++)
             {
-                await WriteLinesAsync(node.Bootstrap);
+                await WriteLinesAsync(node.Bootstrap());
                 var isLast = round > Kills;
                 ReadUntil(counts, seen, isLast ? round * LinesPerRound * Words.Length : ((round - 1) * LinesPerRound * Words.Length) + 1);
                 if (!isLast)
                 {
                     await process.KillAsync();
                     await process.DisposeAsync();
-                    process = await node.StartAsync();
+                    process = await node.LaunchAsync();
                 }
             }
 

@@ -11,18 +11,18 @@ public sealed class ExactlyOnceTests
     [Fact]
     public async Task Copy_is_exact_although_the_broker_is_killed_again_and_again()
     {
-        using var node = new BrokerNode(["transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"]);
+        await using var node = NodeCluster.OfOne(["transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"]);
         await node.FormatAsync();
-        var process = await node.StartAsync();
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, ExactCopy.Source);
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, ExactCopy.Target, partitions: 2);
-        var copy = await ExactCopy.StartAsync(node.Bootstrap, Records);
+        var process = await node.LaunchAsync();
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), ExactCopy.Source);
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), ExactCopy.Target, partitions: 2);
+        var copy = await ExactCopy.StartAsync(node.Bootstrap(), Records);
         for (var kill = 1; kill <= Kills; kill++)
         {
             await copy.UntilCopiedAsync(kill * Records / (Kills + 1));
             await process.KillAsync();
             await process.DisposeAsync();
-            process = await node.StartAsync();
+            process = await node.LaunchAsync();
         }
 
         await copy.Copying;

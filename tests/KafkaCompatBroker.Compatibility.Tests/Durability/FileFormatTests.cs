@@ -11,7 +11,7 @@ public sealed class FileFormatTests
     [KafkaToolsFact]
     public async Task Every_file_is_accepted_by_the_dump_tool_and_the_metadata_shell()
     {
-        using var node = new BrokerNode(["log.segment.bytes=1048576", "log.index.interval.bytes=256"]);
+        await using var node = NodeCluster.OfOne(["log.segment.bytes=1048576", "log.index.interval.bytes=256"]);
         await WriteAsync(node);
 
         var logs = FilesOf(node, Topic, "*.log");
@@ -38,27 +38,27 @@ public sealed class FileFormatTests
     [KafkaToolsFact]
     public async Task The_real_Kafka_serves_the_directory_and_hands_it_back()
     {
-        using var node = new BrokerNode(["log.segment.bytes=1048576"]);
+        await using var node = NodeCluster.OfOne(["log.segment.bytes=1048576"]);
         await WriteAsync(node);
-        await using (var real = await node.StartAsync(Requirements.KafkaHome))
+        await using (var real = await node.LaunchAsync(home: Requirements.KafkaHome))
         {
             AssertRecords(node, Records);
-            using var producer = ConfluentClients.Producer(node.Bootstrap);
+            using var producer = ConfluentClients.Producer(node.Bootstrap());
             var report = await producer.ProduceAsync(Topic, new() { Value = Value(Records) });
             Assert.Equal(Records, report.Offset.Value);
             await real.StopAsync();
         }
 
-        await using var ours = await node.StartAsync();
+        await using var ours = await node.LaunchAsync();
         AssertRecords(node, Records + 1);
         await ours.StopAsync();
     }
 
-    private static async Task WriteAsync(BrokerNode node)
+    private static async Task WriteAsync(NodeCluster node)
     {
-        await using var broker = await node.FormatAndStartAsync();
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, Topic, configs: new() { ["retention.ms"] = "-1" });
-        using var producer = ConfluentClients.Producer(node.Bootstrap, config =>
+        await using var broker = await node.FormatAndLaunchAsync();
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Topic, configs: new() { ["retention.ms"] = "-1" });
+        using var producer = ConfluentClients.Producer(node.Bootstrap(), config =>
         {
             config.EnableIdempotence = true;
             config.BatchNumMessages = 50;
@@ -72,12 +72,13 @@ public sealed class FileFormatTests
         await broker.StopAsync();
     }
 
-    private static void AssertRecords(BrokerNode node, int count) =>
+    private static void AssertRecords(NodeCluster node, int count) =>
         Assert.Equal(
-            Enumerable.Range(0, count).Select(Value), ConfluentClients.Read(node.Bootstrap, Topic, 0, count).Select(r => r.Message.Value));
+            Enumerable.Range(0, count).Select(Value),
+            ConfluentClients.Read(node.Bootstrap(), Topic, 0, count).Select(r => r.Message.Value));
 
     private static string Value(int i) => $"{i}:" + new string((char)('a' + (i % 26)), 600);
 
-    private static string[] FilesOf(BrokerNode node, string topic, string pattern) =>
-        [.. Directory.GetFiles(Path.Combine(node.DataDirectory, topic + "-0"), pattern).Order(StringComparer.Ordinal)];
+    private static string[] FilesOf(NodeCluster node, string topic, string pattern) =>
+        [.. Directory.GetFiles(Path.Combine(node.DataDirectory(), topic + "-0"), pattern).Order(StringComparer.Ordinal)];
 }

@@ -15,10 +15,11 @@ public sealed class FullDiskTests
     public async Task Produce_is_refused_while_the_disk_is_full_and_works_again_when_there_is_room()
     {
         using var disk = new SmallDisk(megabytes: 48);
-        using var node = new BrokerNode(["log.segment.bytes=1048576", "log.index.size.max.bytes=65536"], Path.Combine(disk.Path, "data"));
-        await using var broker = await node.FormatAndStartAsync();
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, Topic);
-        using var producer = ConfluentClients.Producer(node.Bootstrap, config => config.MessageSendMaxRetries = 0);
+        await using var node = NodeCluster.OfOne(
+            ["log.segment.bytes=1048576", "log.index.size.max.bytes=65536"], Path.Combine(disk.Path, "data"));
+        await using var broker = await node.FormatAndLaunchAsync();
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Topic);
+        using var producer = ConfluentClients.Producer(node.Bootstrap(), config => config.MessageSendMaxRetries = 0);
         Assert.Null(await ErrorOfAsync(producer));
         var filler = Path.Combine(disk.Path, "filler");
         SmallDisk.Fill(filler);
@@ -31,7 +32,7 @@ public sealed class FullDiskTests
         }
 
         Assert.Equal(ErrorCode.KafkaStorageError, error);
-        Assert.Equal(stored, ConfluentClients.Read(node.Bootstrap, Topic, 0, stored).Count);
+        Assert.Equal(stored, ConfluentClients.Read(node.Bootstrap(), Topic, 0, stored).Count);
 
         File.Delete(filler);
         var until = DateTime.UtcNow.AddSeconds(30);

@@ -13,14 +13,14 @@ public sealed class GoldenDataDirTests
         using var scratch = new ScratchDirectory();
         RecordedData recorded = new(variant);
         recorded.UnpackInto(scratch.Path);
-        using var node = new BrokerNode(
+        await using var node = NodeCluster.OfOne(
             [.. OwnProperties(recorded.ReadProperties(1)), "log.cleaner.enable=false"], scratch["1"], staticVoters: true);
 
         var started = DateTime.UtcNow;
-        await using var broker = await node.StartAsync();
-        var verdict = await VerifyAsync(recorded, node.Bootstrap, "--write");
+        await using var broker = await node.LaunchAsync();
+        var verdict = await VerifyAsync(recorded, node.Bootstrap(), "--write");
         Assert.True(verdict.ExitCode == 0, verdict.Output + verdict.Errors);
-        await ShareGroupIsDeletedAsync(node.Bootstrap);
+        await ShareGroupIsDeletedAsync(node.Bootstrap());
         await broker.StopAsync();
         await SnapshotIsReadByTheShellAsync(scratch[Path.Combine("1", "__cluster_metadata-0")], started);
     }
@@ -63,7 +63,7 @@ public sealed class GoldenDataDirTests
 
         var nodes = await Task.WhenAll(
             Enumerable.Range(1, 3)
-            .Select(id => BrokerProcess.StartAsync(BrokerNode.Script("kafka-server-start.sh"), [scratch[$"{id}.properties"]])));
+            .Select(id => BrokerProcess.StartAsync(NodeCluster.Script("kafka-server-start.sh"), [scratch[$"{id}.properties"]])));
         try
         {
             await MetadataSpread.UntilEverywhereAsync(ports[..3]);

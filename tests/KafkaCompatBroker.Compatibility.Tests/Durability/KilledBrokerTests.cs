@@ -14,31 +14,31 @@ public sealed class KilledBrokerTests
     [Fact]
     public async Task Every_acknowledged_record_is_there_after_each_of_several_kills()
     {
-        using var node = new BrokerNode(["log.segment.bytes=1048576", "log.index.interval.bytes=1024"]);
+        await using var node = NodeCluster.OfOne(["log.segment.bytes=1048576", "log.index.interval.bytes=1024"]);
         await node.FormatAsync();
         var acknowledged = new ConcurrentDictionary<long, string>();
         for (var round = 0; round < Rounds; round++)
         {
-            await using var broker = await node.StartAsync();
+            await using var broker = await node.LaunchAsync();
             if (round == 0)
             {
-                await ConfluentClients.CreateTopicAsync(node.Bootstrap, Topic);
+                await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Topic);
             }
 
             AssertStored(node, acknowledged);
             await ProduceUntilKilledAsync(node, broker, round, acknowledged);
         }
 
-        await using var last = await node.StartAsync();
+        await using var last = await node.LaunchAsync();
         AssertStored(node, acknowledged);
         Assert.True(acknowledged.Count >= Rounds * AcknowledgedPerRound);
         await last.StopAsync();
     }
 
     private static async Task ProduceUntilKilledAsync(
-        BrokerNode node, BrokerProcess broker, int round, ConcurrentDictionary<long, string> acknowledged)
+        NodeCluster node, BrokerProcess broker, int round, ConcurrentDictionary<long, string> acknowledged)
     {
-        using var producer = ConfluentClients.Producer(node.Bootstrap, config =>
+        using var producer = ConfluentClients.Producer(node.Bootstrap(), config =>
         {
             config.MessageSendMaxRetries = 0;
             config.LingerMs = 0;
@@ -76,7 +76,7 @@ public sealed class KilledBrokerTests
         producer.Flush(TimeSpan.FromSeconds(5));
     }
 
-    private static void AssertStored(BrokerNode node, ConcurrentDictionary<long, string> acknowledged)
+    private static void AssertStored(NodeCluster node, ConcurrentDictionary<long, string> acknowledged)
     {
         if (acknowledged.IsEmpty)
         {
@@ -84,7 +84,8 @@ public sealed class KilledBrokerTests
         }
 
         var last = acknowledged.Keys.Max();
-        var stored = ConfluentClients.Read(node.Bootstrap, Topic, 0, (int)last + 1).ToDictionary(r => r.Offset.Value, r => r.Message.Value);
+        var stored = ConfluentClients.Read(node.Bootstrap(), Topic, 0, (int)last + 1)
+            .ToDictionary(r => r.Offset.Value, r => r.Message.Value);
         Assert.All(acknowledged, pair => Assert.Equal(pair.Value, stored.GetValueOrDefault(pair.Key)));
     }
 }

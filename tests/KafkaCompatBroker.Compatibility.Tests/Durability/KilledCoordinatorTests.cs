@@ -14,18 +14,18 @@ public sealed class KilledCoordinatorTests
     {
         const int Rounds = 3;
         const int CommitsPerRound = 200;
-        using var node = new BrokerNode(["offsets.topic.num.partitions=3"]);
+        await using var node = NodeCluster.OfOne(["offsets.topic.num.partitions=3"]);
         await node.FormatAsync();
         long committed = -1;
         for (var round = 0; round < Rounds; round++)
         {
-            await using var broker = await node.StartAsync();
+            await using var broker = await node.LaunchAsync();
             if (round == 0)
             {
-                await ConfluentClients.CreateTopicAsync(node.Bootstrap, Topic);
+                await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Topic);
             }
 
-            using var consumer = Committer(node.Bootstrap);
+            using var consumer = Committer(node.Bootstrap());
             Assert.Equal(committed, await ReadAsync(consumer));
             for (var i = 0; i < CommitsPerRound; i++)
             {
@@ -37,8 +37,8 @@ public sealed class KilledCoordinatorTests
             await broker.KillAsync();
         }
 
-        await using var last = await node.StartAsync();
-        using var reader = Committer(node.Bootstrap);
+        await using var last = await node.LaunchAsync();
+        using var reader = Committer(node.Bootstrap());
         Assert.Equal(committed, await ReadAsync(reader));
         await last.StopAsync();
     }
@@ -46,17 +46,17 @@ public sealed class KilledCoordinatorTests
     [Fact]
     public async Task Group_continues_after_its_coordinator_was_killed()
     {
-        using var node = new BrokerNode(["offsets.topic.num.partitions=3"]);
+        await using var node = NodeCluster.OfOne(["offsets.topic.num.partitions=3"]);
         await node.FormatAsync();
-        await using var first = await node.StartAsync();
-        await ConfluentClients.CreateTopicAsync(node.Bootstrap, Topic, partitions: 2);
-        await ProduceAsync(node.Bootstrap, 10);
-        await using var member = new GroupMember(node.Bootstrap, Group, Topic, GroupProtocol.Classic);
+        await using var first = await node.LaunchAsync();
+        await ConfluentClients.CreateTopicAsync(node.Bootstrap(), Topic, partitions: 2);
+        await ProduceAsync(node.Bootstrap(), 10);
+        await using var member = new GroupMember(node.Bootstrap(), Group, Topic, GroupProtocol.Classic);
         await member.UntilReadAsync(10);
 
         await first.KillAsync();
-        await using var second = await node.StartAsync();
-        await ProduceAsync(node.Bootstrap, 10);
+        await using var second = await node.LaunchAsync();
+        await ProduceAsync(node.Bootstrap(), 10);
         await member.UntilReadAsync(20);
         await member.UntilOwnsAsync(2);
         // Dispose before the broker stops, or the member would wait a whole session for a coordinator to send LeaveGroup to.

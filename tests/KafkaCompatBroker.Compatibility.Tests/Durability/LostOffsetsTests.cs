@@ -58,11 +58,11 @@ public sealed class LostOffsetsTests
     [KafkaToolsFact]
     public async Task The_Java_consumer_gets_past_damage_and_Apache_Kafka_starts_on_what_is_left()
     {
-        using BrokerNode node = new();
-        await using (var broker = await node.FormatAndStartAsync())
+        await using var node = NodeCluster.OfOne();
+        await using (var broker = await node.FormatAndLaunchAsync())
         {
-            await ConfluentClients.CreateTopicAsync(node.Bootstrap, "t");
-            using var producer = ConfluentClients.Producer(node.Bootstrap);
+            await ConfluentClients.CreateTopicAsync(node.Bootstrap(), "t");
+            using var producer = ConfluentClients.Producer(node.Bootstrap());
             foreach (string value in (string[])["first", "second", "third", "fourth"])
             {
                 await producer.ProduceAsync("t", new() { Value = value });
@@ -72,17 +72,17 @@ public sealed class LostOffsetsTests
         }
 
         // Damage at the very end of the log is truncated and set aside; damaged records before it are lost.
-        string directory = Path.Combine(node.DataDirectory, "t-0");
+        string directory = Path.Combine(node.DataDirectory(), "t-0");
         DamagedTopic.Flip(directory, "second");
         DamagedTopic.Flip(directory, "fourth");
         foreach (string? home in (string?[])[null, Requirements.KafkaHome])
         {
-            await using var broker = await node.StartAsync(home, "--override", "log.scrub.period.ms=100");
+            await using var broker = await node.LaunchAsync(1, home, "--override", "log.scrub.period.ms=100");
             CommandResult read = await KafkaTools.RunAsync(
-                "kafka-console-consumer", "--bootstrap-server", node.Bootstrap, "--topic", "t", "--partition", "0", "--offset", "0",
+                "kafka-console-consumer", "--bootstrap-server", node.Bootstrap(), "--topic", "t", "--partition", "0", "--offset", "0",
                 "--max-messages", "2");
             Assert.Equal(["first", "third"], read.Lines);
-            await UntilAsync(() => File.Exists(Path.Combine(node.DataDirectory, ".kafka_scrub")));
+            await UntilAsync(() => File.Exists(Path.Combine(node.DataDirectory(), ".kafka_scrub")));
             await broker.KillAsync();
             Assert.Single(Directory.GetFiles(directory, "*.cut"));
             Assert.Single(Directory.GetFiles(directory, "*.lost"));

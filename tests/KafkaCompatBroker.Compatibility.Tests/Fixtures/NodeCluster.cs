@@ -30,10 +30,12 @@ internal sealed record NodePlan(bool IsReal, string Roles)
 }
 
 /// <summary>
-/// Several processes, ours or the real Kafka's, that form one cluster with the ids 1, 2 and so on. Killed and removed when disposed.
+/// The processes, ours or the real Kafka's, of one cluster with the ids 1, 2 and so on. Killed and removed when disposed.
 /// </summary>
 internal sealed partial class NodeCluster : IAsyncDisposable
 {
+    public const string ClusterId = "MkU3OEVBNTcwNTJENDM2Qg";
+
     private readonly ScratchDirectory _scratch = new();
     private readonly List<NodePlan> _plans = [];
     private readonly List<int> _ports = [];
@@ -45,6 +47,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     {
         Array.ForEach(plans, Add);
         _initialVoters = [.. Enumerable.Range(1, plans.Length).Where(id => plans[id - 1].Roles.Split(',').Contains("controller"))];
+        for (int id = 1; id <= plans.Length; id++) WriteProperties(id);
     }
 
     /// <summary>The directory id of an initial voter of a dynamic quorum.</summary>
@@ -53,6 +56,24 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public static NodePlan Ours(string roles = "broker,controller") => new(false, roles);
 
     public static NodePlan Real(string roles = "broker,controller") => new(true, roles);
+
+    public static string Script(string name, string? home = null) => Path.Combine(home ?? Requirements.BrokerHome, "bin", name);
+
+    /// <summary>One node of ours that is neither formatted nor started.</summary>
+    public static NodeCluster OfOne(IEnumerable<string>? properties = null, string? dataDirectory = null, bool staticVoters = false) => new(
+    [
+        Ours() with
+        {
+            HasDynamicQuorum = !staticVoters,
+            DataDirectory = dataDirectory,
+            FormatOptions = ["--standalone", "--ignore-formatted"],
+            Properties =
+            [
+                "share.coordinator.state.topic.replication.factor=1", "share.coordinator.state.topic.min.isr=1", "http.listener=",
+                .. properties ?? [],
+            ],
+        },
+    ]);
 
     /// <summary>Formats and starts all nodes.</summary>
     public static async Task<NodeCluster> StartAsync(params NodePlan[] plans)
@@ -71,13 +92,43 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         }
     }
 
-    public string Bootstrap(int id) => $"{_plans[id - 1].Host}:{_ports[id - 1]}";
+    public string Bootstrap(int id = 1) => $"{_plans[id - 1].Host}:{_ports[id - 1]}";
+
+    public int Port(int id = 1) => _ports[id - 1];
+
+    public int ControllerPort(int id = 1) => _controllerPorts[id - 1];
 
     public string Controller(int id = 1) => $"{_plans[id - 1].Host}:{_controllerPorts[id - 1]}";
 
-    public string PropertiesFile(int id) => _scratch[$"{id}.properties"];
+    public string PropertiesFile(int id = 1) => _scratch[$"{id}.properties"];
 
     public string Write(string name, string text) => _scratch.Write(name, text);
+
+    public async Task FormatAsync(int id = 1)
+    {
+        var plan = _plans[id - 1];
+        string[] quorum = !plan.HasDynamicQuorum || plan.FormatOptions.Contains("--standalone") ? []
+            : !_initialVoters.Contains(id) ? ["--no-initial-controllers"]
+            : ["--initial-controllers", ListVoters(voter => $"{voter}@{Controller(voter)}:{DirectoryId(voter)}")];
+        (await CommandResult.RunAsync(
+            Script("kafka-storage.sh", Home(plan)),
+            ["format", "-t", ClusterId, "-c", PropertiesFile(id), .. quorum, .. plan.FormatOptions],
+            environment: new Dictionary<string, string> { ["KAFKA_RELEASE"] = "4.4", ["KAFKA_OPTS"] = Jvm.Options })).Succeeded();
+    }
+
+    /// <summary>Starts a process that the caller disposes, and waits until it serves. Another folder may run on the node's data.</summary>
+    public Task<BrokerProcess> LaunchAsync(int id = 1, string? home = null, params string[] arguments)
+    {
+        var plan = _plans[id - 1];
+        string[] command = [.. plan.Launcher, Script("kafka-server-start.sh", home ?? Home(plan)), PropertiesFile(id), .. arguments];
+        return BrokerProcess.StartAsync(command[0], command[1..]);
+    }
+
+    public async Task<BrokerProcess> FormatAndLaunchAsync()
+    {
+        await FormatAsync();
+        return await LaunchAsync();
+    }
 
     /// <summary>Formats the next node, or an emptied one, which learns the voters from the running controllers.</summary>
     public Task FormatLateNodeAsync(int id, string property = "")
@@ -85,6 +136,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         NodePlan plan = Ours() with { HasDynamicQuorum = true, Properties = [property] };
         if (id > _plans.Count) Add(plan);
         else _plans[id - 1] = plan;
+        WriteProperties(id);
         return FormatAsync(id);
     }
 
@@ -101,7 +153,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
     public IEnumerable<(string Host, int Port)> Addresses => Enumerable.Range(1, _plans.Count).Select(Address);
 
     /// <summary>Where a node keeps its logs.</summary>
-    public string DataDirectory(int id) => _plans[id - 1].DataDirectory ?? _scratch[$"data-{id}"];
+    public string DataDirectory(int id = 1) => _plans[id - 1].DataDirectory ?? _scratch[$"data-{id}"];
 
     public BrokerProcess Node(int id) => _running[id];
 
@@ -270,24 +322,7 @@ internal sealed partial class NodeCluster : IAsyncDisposable
         _controllerPorts.Add(Ports.Next());
     }
 
-    private async Task FormatAsync(int id)
-    {
-        var plan = _plans[id - 1];
-        _scratch.Write($"{id}.properties", string.Join('\n', Properties(id, plan)) + "\n");
-        string[] quorum = !plan.HasDynamicQuorum ? [] : !_initialVoters.Contains(id) ? ["--no-initial-controllers"]
-            : ["--initial-controllers", ListVoters(voter => $"{voter}@{Controller(voter)}:{DirectoryId(voter)}")];
-        (await CommandResult.RunAsync(
-            BrokerNode.Script("kafka-storage.sh", Home(plan)),
-            ["format", "-t", BrokerNode.ClusterId, "-c", PropertiesFile(id), .. quorum, .. plan.FormatOptions],
-            environment: new Dictionary<string, string> { ["KAFKA_RELEASE"] = "4.4", ["KAFKA_OPTS"] = Jvm.Options })).Succeeded();
-    }
-
-    private Task<BrokerProcess> LaunchAsync(int id)
-    {
-        string[] command =
-            [.. _plans[id - 1].Launcher, BrokerNode.Script("kafka-server-start.sh", Home(_plans[id - 1])), PropertiesFile(id)];
-        return BrokerProcess.StartAsync(command[0], command[1..]);
-    }
+    private void WriteProperties(int id) => File.WriteAllLines(PropertiesFile(id), Properties(id, _plans[id - 1]));
 
     private string ListVoters(Func<int, string> describe) => string.Join(',', _initialVoters.Select(describe));
 

@@ -8,20 +8,20 @@ public sealed class RunningBroker : IAsyncLifetime
 {
     private static int _fixtures;
 
-    private readonly BrokerNode _node = new();
+    private readonly NodeCluster _node = NodeCluster.OfOne();
 
     // Under the suite all classes use one cluster, so their names must differ.
     private readonly string _prefix = SuiteTarget.Bootstrap is null ? "" : $"{SuiteTarget.Prefix}c{Interlocked.Increment(ref _fixtures)}-";
     private BrokerProcess? _process;
     private int _topics;
 
-    public string Bootstrap => SuiteTarget.Bootstrap ?? _node.Bootstrap;
+    public string Bootstrap => SuiteTarget.Bootstrap ?? _node.Bootstrap();
 
-    internal string BootstrapController => SuiteTarget.Controller ?? $"localhost:{_node.ControllerPort}";
+    internal string BootstrapController => SuiteTarget.Controller ?? $"localhost:{_node.ControllerPort()}";
 
     internal int Port => new Uri($"kafka://{Bootstrap}").Port;
 
-    internal string DataDirectory => SuiteTarget.DataDirectory ?? _node.DataDirectory;
+    internal string DataDirectory => SuiteTarget.DataDirectory ?? _node.DataDirectory();
 
     public string NewTopicName(string subject) => $"{_prefix}{subject}-{Interlocked.Increment(ref _topics)}";
 
@@ -32,7 +32,7 @@ public sealed class RunningBroker : IAsyncLifetime
         return topic;
     }
 
-    public async Task InitializeAsync() => _process = SuiteTarget.Bootstrap is null ? await _node.FormatAndStartAsync() : null;
+    public async Task InitializeAsync() => _process = SuiteTarget.Bootstrap is null ? await _node.FormatAndLaunchAsync() : null;
 
     public async Task DisposeAsync()
     {
@@ -42,6 +42,6 @@ public sealed class RunningBroker : IAsyncLifetime
             await _process.DisposeAsync();
         }
 
-        _node.Dispose();
+        await _node.DisposeAsync();
     }
 }

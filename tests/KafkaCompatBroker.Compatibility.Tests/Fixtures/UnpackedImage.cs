@@ -54,7 +54,7 @@ internal sealed class UnpackedImage : IDisposable
 
     /// <summary>Runs kafka-topics.sh as a client with some properties.</summary>
     public Task<CommandResult> TopicsAsync(int port, string[] client, params string[] arguments) => CommandResult.RunAsync(
-        BrokerNode.Script("kafka-topics.sh"),
+        NodeCluster.Script("kafka-topics.sh"),
         ["--bootstrap-server", $"localhost:{port}", "--command-config", Write("client", string.Join('\n', client)), .. arguments]);
 
     public void Dispose() => _root.Dispose();

@@ -18,7 +18,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
         foreach (var entry in (string[][])[ByBroker, ByController])
         {
             var status = (await RunAsync("kafka-metadata-quorum", [.. entry, "describe", "--status"])).Output;
-            Assert.Matches($@"ClusterId:\s+{BrokerNode.ClusterId}", status);
+            Assert.Matches($@"ClusterId:\s+{NodeCluster.ClusterId}", status);
             Assert.Matches(@"LeaderId:\s+[123]\b", status);
             foreach (int id in (int[])[1, 2, 3])
             {
@@ -36,7 +36,7 @@ public sealed class AdministrationTests(AdministeredCluster cluster)
             Assert.Equal(2, replication.Split('\n').Count(static line => line.Contains("Follower", StringComparison.Ordinal)));
             Assert.Contains("kraft.version", (await RunAsync("kafka-features", [.. entry, "describe"])).Output, StringComparison.Ordinal);
             Assert.Contains(
-                BrokerNode.ClusterId, (await RunAsync("kafka-cluster", ["cluster-id", .. entry])).Output, StringComparison.Ordinal);
+                NodeCluster.ClusterId, (await RunAsync("kafka-cluster", ["cluster-id", .. entry])).Output, StringComparison.Ordinal);
         }
     }
 

@@ -36,7 +36,7 @@ public sealed class VoterToolTests
         await cluster.StopAsync(4);
         var lost = await DirectoryIdAsync(cluster, 4);
         Directory.Delete(cluster.DataDirectory(4), recursive: true);
-        var refused = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), [cluster.PropertiesFile(4)]);
+        var refused = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-start.sh"), [cluster.PropertiesFile(4)]);
         Assert.NotEqual(0, refused.ExitCode);
         Assert.Contains("is not formatted", refused.Errors, StringComparison.Ordinal);
         await cluster.FormatLateNodeAsync(4, "controller.quorum.auto.join.enable=true");

@@ -30,7 +30,7 @@ public sealed class CommandLineTests
     public async Task Scripts_work_from_anywhere_and_through_symbolic_links()
     {
         using var scratch = new ScratchDirectory();
-        File.CreateSymbolicLink(scratch["storage"], BrokerNode.Script("kafka-storage.sh"));
+        File.CreateSymbolicLink(scratch["storage"], NodeCluster.Script("kafka-storage.sh"));
         File.CreateSymbolicLink(scratch["again"], "storage");
         var id = (await CommandResult.RunAsync("/usr/bin/env", ["./again", "random-uuid"], workingDirectory: scratch.Path)).Succeeded();
         Assert.Matches("^[A-Za-z0-9_-]{22}$", Assert.Single(id.Lines));
@@ -39,13 +39,13 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task A_harness_may_start_it_by_the_names_of_Kafkas_classes()
     {
-        using var node = new BrokerNode();
-        var script = BrokerNode.Script("kafka-run-class.sh");
+        await using var node = NodeCluster.OfOne();
+        var script = NodeCluster.Script("kafka-run-class.sh");
         (await CommandResult.RunAsync(
-            script, ["kafka.tools.StorageTool", "format", "-t", BrokerNode.ClusterId, "-c", node.PropertiesFile, "--standalone"]))
+            script, ["kafka.tools.StorageTool", "format", "-t", NodeCluster.ClusterId, "-c", node.PropertiesFile(), "--standalone"]))
                 .Succeeded();
         await using var broker = await BrokerProcess.StartAsync(
-            script, ["-name", "kafkaServer", "-loggc", "kafka.Kafka", node.PropertiesFile]);
+            script, ["-name", "kafkaServer", "-loggc", "kafka.Kafka", node.PropertiesFile()]);
         await broker.StopAsync();
 
         var refused = await CommandResult.RunAsync(script, ["org.apache.kafka.connect.cli.ConnectStandalone"]);
@@ -56,7 +56,7 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task A_known_property_with_a_bad_value_stops_the_start_with_one_line()
     {
-        using var node = new BrokerNode(["log.segment.bytes=lots"]);
+        await using var node = NodeCluster.OfOne(["log.segment.bytes=lots"]);
         var line = await RefusedAsync(node, format: false);
         Assert.Contains("log.segment.bytes", line, StringComparison.Ordinal);
         Assert.Contains("lots", line, StringComparison.Ordinal);
@@ -65,7 +65,7 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task A_value_out_of_range_names_the_range()
     {
-        using var node = new BrokerNode(["num.io.threads=0"]);
+        await using var node = NodeCluster.OfOne(["num.io.threads=0"]);
         var line = await RefusedAsync(node, format: false);
         Assert.Contains("num.io.threads", line, StringComparison.Ordinal);
         Assert.Contains("at least 1", line, StringComparison.Ordinal);
@@ -74,7 +74,7 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task A_missing_file_is_reported_in_one_line()
     {
-        var result = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), ["/nowhere/server.properties"]);
+        var result = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-start.sh"), ["/nowhere/server.properties"]);
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("/nowhere/server.properties", Assert.Single(result.Errors.TrimEnd().Split('\n')), StringComparison.Ordinal);
     }
@@ -82,12 +82,12 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task An_unformatted_directory_is_refused_with_the_command_that_formats_it()
     {
-        using var node = new BrokerNode();
+        await using var node = NodeCluster.OfOne();
         var line = await RefusedAsync(node, format: false);
         Assert.Contains("kafka-storage.sh format", line, StringComparison.Ordinal);
-        Assert.Contains(node.PropertiesFile, line, StringComparison.Ordinal);
+        Assert.Contains(node.PropertiesFile(), line, StringComparison.Ordinal);
 
-        await using var formatted = await node.StartAsync(null, "--auto-format");
+        await using var formatted = await node.LaunchAsync(1, null, "--auto-format");
         await formatted.StopAsync();
     }
 
@@ -95,30 +95,30 @@ public sealed class CommandLineTests
     public async Task An_unusable_directory_is_reported_in_one_line()
     {
         using var scratch = new ScratchDirectory();
-        using var node = new BrokerNode(dataDirectory: Path.Combine(scratch.Write("file", ""), "data"));
-        Assert.Contains(node.DataDirectory, await RefusedAsync(node, format: false), StringComparison.Ordinal);
+        await using var node = NodeCluster.OfOne(dataDirectory: Path.Combine(scratch.Write("file", ""), "data"));
+        Assert.Contains(node.DataDirectory(), await RefusedAsync(node, format: false), StringComparison.Ordinal);
     }
 
     [BrokerExecutableFact]
     public async Task A_port_in_use_is_reported_in_one_line_that_names_it()
     {
-        using var node = new BrokerNode();
-        using var other = new TcpListener(IPAddress.Loopback, node.Port);
+        await using var node = NodeCluster.OfOne();
+        using var other = new TcpListener(IPAddress.Loopback, node.Port());
         other.Start();
-        Assert.Contains($"{node.Port}", await RefusedAsync(node), StringComparison.Ordinal);
+        Assert.Contains($"{node.Port()}", await RefusedAsync(node), StringComparison.Ordinal);
     }
 
     [BrokerExecutableFact]
     public async Task Events_are_added_to_a_file_that_others_write_to()
     {
-        using var node = new BrokerNode();
+        await using var node = NodeCluster.OfOne();
         await node.FormatAsync();
-        using var other = new TcpListener(IPAddress.Loopback, node.Port);
+        using var other = new TcpListener(IPAddress.Loopback, node.Port());
         other.Start();
         using var scratch = new ScratchDirectory();
         await CommandResult.RunAsync(
             "/bin/sh", ["-c", "{ echo before; \"$0\" \"$1\"; echo after; } > log 2> errors",
-                BrokerNode.Script("kafka-server-start.sh"), node.PropertiesFile], workingDirectory: scratch.Path);
+                NodeCluster.Script("kafka-server-start.sh"), node.PropertiesFile()], workingDirectory: scratch.Path);
 
         var lines = await File.ReadAllLinesAsync(scratch["log"]);
         Assert.True(lines.Length > 2, string.Join('\n', lines));
@@ -129,23 +129,23 @@ public sealed class CommandLineTests
     [BrokerExecutableFact]
     public async Task A_second_broker_on_the_same_directory_is_refused_and_the_first_serves_on()
     {
-        using var node = new BrokerNode();
-        await using var first = await node.FormatAndStartAsync();
-        using var second = new BrokerNode(dataDirectory: node.DataDirectory);
-        Assert.Contains(node.DataDirectory, await RefusedAsync(second, format: false), StringComparison.Ordinal);
-        using var probe = new TcpClient("localhost", node.Port);
+        await using var node = NodeCluster.OfOne();
+        await using var first = await node.FormatAndLaunchAsync();
+        await using var second = NodeCluster.OfOne(dataDirectory: node.DataDirectory());
+        Assert.Contains(node.DataDirectory(), await RefusedAsync(second, format: false), StringComparison.Ordinal);
+        using var probe = new TcpClient("localhost", node.Port());
         Assert.True(probe.Connected);
         await first.StopAsync();
     }
 
-    private static async Task<string> RefusedAsync(BrokerNode node, bool format = true)
+    private static async Task<string> RefusedAsync(NodeCluster node, bool format = true)
     {
         if (format)
         {
             await node.FormatAsync();
         }
 
-        var result = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), [node.PropertiesFile]);
+        var result = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-start.sh"), [node.PropertiesFile()]);
         Assert.Equal(1, result.ExitCode);
         return Assert.Single(result.Errors.TrimEnd().Split('\n'));
     }

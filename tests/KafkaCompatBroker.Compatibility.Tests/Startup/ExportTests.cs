@@ -18,24 +18,25 @@ public sealed class ExportTests : IDisposable
     [BrokerExecutableFact]
     public async Task A_collector_gets_metrics_of_the_node_and_of_its_clients_the_log_and_the_requests()
     {
-        using var node = new BrokerNode([.. Export, $"otel.exporter.otlp.headers={OtlpReceiver.Headers}", "otel.traces.sampler=always_on",
+        await using var node = NodeCluster.OfOne([
+            .. Export, $"otel.exporter.otlp.headers={OtlpReceiver.Headers}", "otel.traces.sampler=always_on",
             "otel.bsp.schedule.delay=200", "otel.blrp.schedule.delay=200", "offsets.topic.num.partitions=1"]);
-        await using var broker = await node.FormatAndStartAsync();
-        await RunAsync("client-metrics", $"--bootstrap-server {node.Bootstrap} --alter --name all --metrics * --interval 500");
-        using var producer = ConfluentClients.Producer(node.Bootstrap, static config => config.ClientId = "the-shop");
+        await using var broker = await node.FormatAndLaunchAsync();
+        await RunAsync("client-metrics", $"--bootstrap-server {node.Bootstrap()} --alter --name all --metrics * --interval 500");
+        using var producer = ConfluentClients.Producer(node.Bootstrap(), static config => config.ClientId = "the-shop");
         await producer.ProduceAsync("orders", new Message<string, string> { Value = "a" });
-        using (var consumer = ConfluentClients.Consumer(node.Bootstrap, static config => config.GroupId = "billing"))
+        using (var consumer = ConfluentClients.Consumer(node.Bootstrap(), static config => config.GroupId = "billing"))
         {
             await consumer.CommitAsync(new("orders", 0, 0));
         }
 
         await UntilAsync(() => HasCome(Lag, "group", "billing"));
-        await UntilAsync(() => HasCome("kafka.message.count", "kafka.cluster.id", BrokerNode.ClusterId));
+        await UntilAsync(() => HasCome("kafka.message.count", "kafka.cluster.id", NodeCluster.ClusterId));
         await UntilAsync(() => HasCome("dotnet.process.memory.working_set", "service.name", "kafka"));
         await UntilAsync(() => HasCome("org.apache.kafka.producer.node.request.latency.max", "client_id", "the-shop"));
         await UntilAsync(() => _collector.Has("logs", "Created topic orders") && _collector.Has("traces", "the-shop"));
 
-        using var admin = ConfluentClients.Admin(node.Bootstrap);
+        using var admin = ConfluentClients.Admin(node.Bootstrap());
         await admin.DeleteGroupsAsync(["billing"]);
         await UntilAsync(() => _collector.Metrics.Last(static all => all.Exists(static value => value.Name == "kafka.brokers"))
             .TrueForAll(static value => value.Name != Lag));
@@ -44,8 +45,8 @@ public sealed class ExportTests : IDisposable
     [BrokerExecutableFact]
     public async Task A_collector_that_refuses_is_a_warning_and_the_log_is_JSON_on_request()
     {
-        using var node = new BrokerNode([.. Export, "log.format=json"]);
-        await using var broker = await node.FormatAndStartAsync();
+        await using var node = NodeCluster.OfOne([.. Export, "log.format=json"]);
+        await using var broker = await node.FormatAndLaunchAsync();
         await UntilAsync(() => broker.Output.Any(static line => line.Contains("Metrics cannot be sent", StringComparison.Ordinal)));
         await broker.StopAsync();
         Assert.All(broker.Output, static line => Assert.Equal("1", (string?)JsonNode.Parse(line)!["labels"]!["node_id"]));
@@ -56,9 +57,9 @@ public sealed class ExportTests : IDisposable
     {
         const string Bean = "kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec";
         var port = Ports.Next();
-        using var node = new BrokerNode();
+        await using var node = NodeCluster.OfOne();
         await node.FormatAsync();
-        await using var broker = await node.StartAsync(null, "--override", $"http.listener=127.0.0.1:{port}");
+        await using var broker = await node.LaunchAsync(1, null, "--override", $"http.listener=127.0.0.1:{port}");
 
         var table = await RunAsync("jmx", $"--jmx-url service:jmx:rmi:///jndi/rmi://:{port}/jmxrmi --object-name {Bean} --one-time true");
         string[] attributes = ["Count", "EventType", "FifteenMinuteRate", "FiveMinuteRate", "MeanRate", "OneMinuteRate", "RateUnit"];
@@ -72,7 +73,7 @@ public sealed class ExportTests : IDisposable
 
     private static async Task<string> RunAsync(string tool, string arguments)
     {
-        var result = await CommandResult.RunAsync(BrokerNode.Script($"kafka-{tool}.sh"), arguments.Split(' '));
+        var result = await CommandResult.RunAsync(NodeCluster.Script($"kafka-{tool}.sh"), arguments.Split(' '));
         result.Succeeded();
         return result.Output;
     }

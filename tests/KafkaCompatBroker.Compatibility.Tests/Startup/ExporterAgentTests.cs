@@ -10,13 +10,13 @@ public sealed class ExporterAgentTests
     [BrokerExecutableFact]
     public async Task The_port_of_the_JMX_exporter_serves_metrics_and_nothing_else()
     {
-        using var node = new BrokerNode();
+        await using var node = NodeCluster.OfOne();
         int port = Ports.Next();
         await using BrokerProcess broker = await BrokerProcess.StartAsync(
             "env",
             [
                 $"KAFKA_OPTS={Agent}127.0.0.1:{port}:/opt/rules.yml -javaagent:/opt/jolokia.jar=password=hunter2",
-                BrokerNode.Script("kafka-server-start.sh"), node.PropertiesFile, "--auto-format",
+                NodeCluster.Script("kafka-server-start.sh"), node.PropertiesFile(), "--auto-format",
             ]);
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
 

@@ -9,14 +9,14 @@ public sealed class FatalErrorLogTests
     public async Task A_second_start_and_the_loss_of_the_only_directory_are_logged()
     {
         using var scratch = new ScratchDirectory();
-        using var node = new BrokerNode([$"metadata.log.dir={scratch["metadata"]}"]);
-        await using var broker = await node.FormatAndStartAsync();
-        var second = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), [node.PropertiesFile]);
+        await using var node = NodeCluster.OfOne([$"metadata.log.dir={scratch["metadata"]}"]);
+        await using var broker = await node.FormatAndLaunchAsync();
+        var second = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-start.sh"), [node.PropertiesFile()]);
         Assert.Contains(second.Lines, static line => line.Contains("FATAL Exiting Kafka due to fatal exception", StringComparison.Ordinal));
 
-        Directory.Move(node.DataDirectory, $"{node.DataDirectory}-gone");
-        await File.WriteAllTextAsync(node.DataDirectory, "");
-        using var producer = ConfluentClients.Producer(node.Bootstrap);
+        Directory.Move(node.DataDirectory(), $"{node.DataDirectory()}-gone");
+        await File.WriteAllTextAsync(node.DataDirectory(), "");
+        using var producer = ConfluentClients.Producer(node.Bootstrap());
         producer.Produce("orders", new());
 
         Assert.Equal(1, await broker.WaitForExitAsync());

@@ -20,8 +20,8 @@ public sealed class LifecycleTests
     [BrokerExecutableFact]
     public async Task Standard_output_holds_the_lines_that_harnesses_wait_for_one_event_a_line()
     {
-        using var node = new BrokerNode();
-        await using var broker = await node.FormatAndStartAsync();
+        await using var node = NodeCluster.OfOne();
+        await using var broker = await node.FormatAndLaunchAsync();
         await broker.StopAsync();
         Assert.Contains(broker.Output, line => line.Contains("Transitioning from RECOVERY to RUNNING", StringComparison.Ordinal));
         Assert.Contains(broker.Output, line => line.Contains("[KafkaRaftServer nodeId=1] Kafka Server started", StringComparison.Ordinal));
@@ -33,9 +33,9 @@ public sealed class LifecycleTests
     [BrokerExecutableFact]
     public async Task An_unknown_property_warns_and_overrides_win_over_the_file()
     {
-        using var node = new BrokerNode(["no.such.property=1", "node.id=7"]);
+        await using var node = NodeCluster.OfOne(["no.such.property=1", "node.id=7"]);
         await node.FormatAsync();
-        await using var broker = await node.StartAsync(null, "--override", "num.partitions=3");
+        await using var broker = await node.LaunchAsync(1, null, "--override", "num.partitions=3");
         await broker.StopAsync();
         Assert.Contains(
             broker.Output, line => line.Contains(" WARN ", StringComparison.Ordinal)
@@ -49,21 +49,21 @@ public sealed class LifecycleTests
     [InlineData(HangUp)]
     public async Task A_signal_causes_a_clean_shutdown(int signal)
     {
-        using var node = new BrokerNode();
-        await using var broker = await node.FormatAndStartAsync();
+        await using var node = NodeCluster.OfOne();
+        await using var broker = await node.FormatAndLaunchAsync();
         await broker.StopAsync(signal);
-        Assert.True(File.Exists(Path.Combine(node.DataDirectory, ".kafka_cleanshutdown")));
+        Assert.True(File.Exists(Path.Combine(node.DataDirectory(), ".kafka_cleanshutdown")));
     }
 
     [BrokerExecutableFact]
     public async Task A_signal_ends_a_node_that_waits_for_a_quorum()
     {
         var voters = string.Join(',', Enumerable.Range(1, 3).Select(static id => $"{id}@localhost:{Ports.Next()}"));
-        using var node = new BrokerNode([$"controller.quorum.voters={voters}"], staticVoters: true);
+        await using var node = NodeCluster.OfOne([$"controller.quorum.voters={voters}"], staticVoters: true);
         (await CommandResult.RunAsync(
-            BrokerNode.Script("kafka-storage.sh"), ["format", "-t", BrokerNode.ClusterId, "-c", node.PropertiesFile])).Succeeded();
+            NodeCluster.Script("kafka-storage.sh"), ["format", "-t", NodeCluster.ClusterId, "-c", node.PropertiesFile()])).Succeeded();
         await using var broker = await BrokerProcess.StartAsync(
-            BrokerNode.Script("kafka-server-start.sh"), [node.PropertiesFile], awaited: "Transition from STARTING to STARTED");
+            NodeCluster.Script("kafka-server-start.sh"), [node.PropertiesFile()], awaited: "Transition from STARTING to STARTED");
         await broker.StopAsync();
         Assert.Contains(broker.Output, static line => line.Contains("Kafka Server stopped", StringComparison.Ordinal));
         Assert.DoesNotContain(broker.Output, static line => line.Contains(" ERROR ", StringComparison.Ordinal));
@@ -74,18 +74,18 @@ public sealed class LifecycleTests
     {
         // The script looks at all processes; a port is a number that no other run on this machine has.
         var id = Ports.Next();
-        using var node = new BrokerNode([$"node.id={id}"]);
+        await using var node = NodeCluster.OfOne([$"node.id={id}"]);
         await node.FormatAsync();
         using var logs = new ScratchDirectory();
         var start = await CommandResult.RunAsync(
-            BrokerNode.Script("kafka-server-start.sh"), ["-daemon", node.PropertiesFile],
+            NodeCluster.Script("kafka-server-start.sh"), ["-daemon", node.PropertiesFile()],
             environment: new Dictionary<string, string> { ["LOG_DIR"] = logs.Path });
         start.Succeeded();
         await WaitForLineAsync(logs["kafkaServer.out"], "Kafka Server started");
 
-        var other = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), [$"--node-id={Ports.Next()}"]);
+        var other = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-stop.sh"), [$"--node-id={Ports.Next()}"]);
         Assert.Equal((1, "No kafka server to stop\n"), (other.ExitCode, other.Output));
-        (await CommandResult.RunAsync(BrokerNode.Script("kafka-server-stop.sh"), ["--node-id", $"{id}"])).Succeeded();
+        (await CommandResult.RunAsync(NodeCluster.Script("kafka-server-stop.sh"), ["--node-id", $"{id}"])).Succeeded();
         await WaitForLineAsync(logs["kafkaServer.out"], "Kafka Server stopped");
     }
 

@@ -96,7 +96,7 @@ public sealed class S3CredentialTests : IDisposable
         _ = ServeAsync(standIn);
         Directory.CreateDirectory(_home[".aws"]);
         _home.Write(".aws/config", profiles);
-        using BrokerNode node = new(
+        await using var node = NodeCluster.OfOne(
         [
             "remote.log.storage.system.enable=true",
             "remote.log.storage.manager.class.name=s3",
@@ -119,7 +119,7 @@ public sealed class S3CredentialTests : IDisposable
                 .. variables,
                 Path.Combine(Requirements.BrokerHome, "kafka-broker"),
                 "check",
-                node.PropertiesFile,
+                node.PropertiesFile(),
             ]);
 
         Assert.False(_storeRequests.IsEmpty, $"The store got no request:\n{check.Output}\n{check.Errors}");

@@ -37,8 +37,8 @@ public sealed class ServerLogTests : IDisposable
     [BrokerExecutableFact]
     public async Task A_node_logs_its_start_and_why_it_does_not_start()
     {
-        using BrokerNode node = new([]);
-        string[] start = [$"LOG_DIR={_scratch["logs"]}", BrokerNode.Script("kafka-server-start.sh"), node.PropertiesFile];
+        await using var node = NodeCluster.OfOne([]);
+        string[] start = [$"LOG_DIR={_scratch["logs"]}", NodeCluster.Script("kafka-server-start.sh"), node.PropertiesFile()];
         Assert.Equal(1, (await CommandResult.RunAsync("/usr/bin/env", start)).ExitCode);
         Assert.Contains("is not formatted", await File.ReadAllTextAsync(_scratch["logs/server.log"]));
 

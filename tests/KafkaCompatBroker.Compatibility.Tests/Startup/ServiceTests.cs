@@ -12,11 +12,11 @@ public sealed class ServiceTests
         string name = $"notices-{Guid.NewGuid()}";
         using Socket manager = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified) { ReceiveTimeout = 60_000 };
         manager.Bind(new UnixDomainSocketEndPoint('\0' + name));
-        using var node = new BrokerNode();
+        await using var node = NodeCluster.OfOne();
         await node.FormatAsync();
 
         await using var broker = await BrokerProcess.StartAsync(
-            "env", [$"NOTIFY_SOCKET=@{name}", BrokerNode.Script("kafka-server-start.sh"), node.PropertiesFile]);
+            "env", [$"NOTIFY_SOCKET=@{name}", NodeCluster.Script("kafka-server-start.sh"), node.PropertiesFile()]);
         Assert.Equal("READY=1", Next(manager));
 
         await broker.StopAsync();

@@ -70,7 +70,7 @@ public sealed class StopScriptTests
             """;
         CommandResult result = await CommandResult.RunAsync(
             "unshare", [.. PidNamespaceTheoryAttribute.Options, "bash", "-c", script],
-            environment: new Dictionary<string, string> { ["STOP"] = BrokerNode.Script("kafka-server-stop.sh") },
+            environment: new Dictionary<string, string> { ["STOP"] = NodeCluster.Script("kafka-server-stop.sh") },
             workingDirectory: scratch.Path);
         Assert.Equal($"{expected}\n", result.Succeeded().Output);
     }

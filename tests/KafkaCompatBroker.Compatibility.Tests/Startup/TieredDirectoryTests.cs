@@ -15,9 +15,9 @@ public sealed class TieredDirectoryTests
         string checkpoint = scratch["data/log-start-offset-checkpoint"];
         if (!hasCheckpoint) File.Delete(checkpoint);
         string? before = hasCheckpoint ? File.ReadAllText(checkpoint) : null;
-        using var node = new BrokerNode(["remote.log.storage.system.enable=false"], scratch["data"], staticVoters: true);
+        await using var node = NodeCluster.OfOne(["remote.log.storage.system.enable=false"], scratch["data"], staticVoters: true);
 
-        var result = await CommandResult.RunAsync(BrokerNode.Script("kafka-server-start.sh"), [node.PropertiesFile]);
+        var result = await CommandResult.RunAsync(NodeCluster.Script("kafka-server-start.sh"), [node.PropertiesFile()]);
 
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("uses tiered storage", result.Errors, StringComparison.Ordinal);

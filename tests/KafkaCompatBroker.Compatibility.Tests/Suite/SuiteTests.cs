@@ -41,9 +41,9 @@ public sealed class SuiteTests(RunningBroker broker) : IClassFixture<RunningBrok
     public async Task At_an_address_it_finds_a_spoiled_response_and_leaves_the_cluster_as_it_was()
     {
         using SpoilingProxy proxy = new();
-        using BrokerNode node = new([$"advertised.listeners=PLAINTEXT://{proxy.Address}"]);
-        _ = proxy.ServeAsync(node.Port);
-        await using BrokerProcess process = await node.FormatAndStartAsync();
+        await using var node = NodeCluster.OfOne([$"advertised.listeners=PLAINTEXT://{proxy.Address}"]);
+        _ = proxy.ServeAsync(node.Port());
+        await using BrokerProcess process = await node.FormatAndLaunchAsync();
         const string Theirs = "compatibility-theirs";
         await ConfluentClients.CreateTopicAsync(proxy.Address, Theirs);
         using var consumer = ConfluentClients.Consumer(proxy.Address, config => config.GroupId = Theirs);

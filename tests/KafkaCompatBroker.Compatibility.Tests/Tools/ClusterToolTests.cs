@@ -19,12 +19,12 @@ public sealed class ClusterToolTests(RunningBroker broker) : IClassFixture<Runni
     public async Task The_cluster_and_its_quorum_describe_themselves()
     {
         Assert.Contains(
-            $"Cluster ID: {BrokerNode.ClusterId}",
+            $"Cluster ID: {NodeCluster.ClusterId}",
             (await KafkaTools.RunAsync("kafka-cluster", "cluster-id", "--bootstrap-server", broker.Bootstrap)).Output,
             StringComparison.Ordinal);
 
         var status = (await ToolAsync("kafka-metadata-quorum", "describe", "--status")).Output;
-        Assert.Matches($@"ClusterId:\s+{BrokerNode.ClusterId}", status);
+        Assert.Matches($@"ClusterId:\s+{NodeCluster.ClusterId}", status);
         Assert.Matches(@"LeaderId:\s+1\b", status);
         Assert.Matches(@"MaxFollowerLag:\s+0\b", status);
         Assert.Matches(@"CurrentVoters:\s+\[\{""id"": 1, ", status);

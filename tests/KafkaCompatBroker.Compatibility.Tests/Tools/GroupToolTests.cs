@@ -123,11 +123,11 @@ public sealed class GroupToolTests(RunningBroker broker) : IClassFixture<Running
     [KafkaToolsFact]
     public async Task Log_of_groups_is_dumped_after_a_stop()
     {
-        using var node = new BrokerNode(["offsets.topic.num.partitions=1"]);
-        await using (var process = await node.FormatAndStartAsync())
+        await using var node = NodeCluster.OfOne(["offsets.topic.num.partitions=1"]);
+        await using (var process = await node.FormatAndLaunchAsync())
         {
-            await ConfluentClients.CreateTopicAsync(node.Bootstrap, "dumped");
-            await using (var member = new GroupMember(node.Bootstrap, "dumper", "dumped", GroupProtocol.Classic))
+            await ConfluentClients.CreateTopicAsync(node.Bootstrap(), "dumped");
+            await using (var member = new GroupMember(node.Bootstrap(), "dumper", "dumped", GroupProtocol.Classic))
             {
                 await member.UntilOwnsAsync(1);
                 member.Consumer.Commit([new TopicPartitionOffset("dumped", 0, 0)]);
@@ -136,7 +136,7 @@ public sealed class GroupToolTests(RunningBroker broker) : IClassFixture<Running
             await process.StopAsync();
         }
 
-        var log = Path.Combine(node.DataDirectory, "__consumer_offsets-0", "00000000000000000000.log");
+        var log = Path.Combine(node.DataDirectory(), "__consumer_offsets-0", "00000000000000000000.log");
         var dumped = await KafkaTools.RunAsync("kafka-dump-log", "--offsets-decoder", "--files", log);
         Assert.Contains("\"group\":\"dumper\",\"topic\":\"dumped\",\"partition\":0", dumped.Output, StringComparison.Ordinal);
         Assert.Contains("\"assignedPartitions\":[{\"topic\":\"dumped\"", dumped.Output, StringComparison.Ordinal);

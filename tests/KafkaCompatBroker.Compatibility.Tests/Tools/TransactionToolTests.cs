@@ -45,11 +45,11 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
     [KafkaToolsFact]
     public async Task Kafka_reads_the_log_of_the_coordinator_and_the_index_of_aborted_transactions()
     {
-        using var node = new BrokerNode(["transaction.state.log.num.partitions=1"]);
-        await using (var process = await node.FormatAndStartAsync())
+        await using var node = NodeCluster.OfOne(["transaction.state.log.num.partitions=1"]);
+        await using (var process = await node.FormatAndLaunchAsync())
         {
-            await ConfluentClients.CreateTopicAsync(node.Bootstrap, "data");
-            using var producer = ConfluentClients.Producer(node.Bootstrap, config => config.TransactionalId = "dumped");
+            await ConfluentClients.CreateTopicAsync(node.Bootstrap(), "data");
+            using var producer = ConfluentClients.Producer(node.Bootstrap(), config => config.TransactionalId = "dumped");
             producer.InitTransactions(Limit);
             foreach (var isCommit in new[] { true, false })
             {
@@ -66,7 +66,7 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
             }
 
             producer.Dispose();
-            await UntilListedAsync(node.Bootstrap, "dumped", "CompleteAbort");
+            await UntilListedAsync(node.Bootstrap(), "dumped", "CompleteAbort");
             await process.StopAsync();
         }
 
@@ -89,8 +89,8 @@ public sealed class TransactionToolTests(RunningBroker broker) : IClassFixture<R
         (await KafkaTools.RunAsync("kafka-transactions", "--bootstrap-server", bootstrap, "list")).Lines,
         line => line.StartsWith(id, StringComparison.Ordinal) && line.Contains(state, StringComparison.Ordinal)));
 
-    private static string Segment(BrokerNode node, string partition, string suffix) =>
-        Path.Combine(node.DataDirectory, partition, $"00000000000000000000.{suffix}");
+    private static string Segment(NodeCluster node, string partition, string suffix) =>
+        Path.Combine(node.DataDirectory(), partition, $"00000000000000000000.{suffix}");
 
     private List<string> ReadCommitted(string topic)
     {
