@@ -200,7 +200,7 @@ public sealed class BrokerServer : IAsyncDisposable
         HandlerTable controllers = new(ApiListeners.Controller, authorizer);
         ControllerRole? controllerRole = _config.IsController ? new(context, cluster, metadataLog, endpoints, quotas, controllers) : null;
         ControllerShell? shell = controllerRole?.Shell;
-        ActiveController controller = FindController(shell, endpoints, brokers, controllers, cluster);
+        ActiveController controller = ControllerConnections.Create(context, shell, endpoints, brokers, controllers, cluster);
         _controller = controller;
         TopicCreation creation = new(controller, cluster, brokers, _time, _logger)
         {
@@ -288,24 +288,6 @@ public sealed class BrokerServer : IAsyncDisposable
         AuditLog? audit = AuditLog.Open(_config, () => _publisher.Image, _time, _warnings);
         if (audit is not null) _services.Stops.Add("audit log", _ => audit.StopAsync());
         return audit;
-    }
-
-    /// <summary>Creates the channels to the active controller, for this node's own requests and for forwarded client requests.</summary>
-    private ActiveController FindController(
-        ControllerShell? shell, QuorumEndpoints endpoints, HandlerTable brokers, HandlerTable controllers, ClusterView cluster)
-    {
-        ControllerChannel lifecycle = new(endpoints, NodeId, $"broker-{NodeId}-heartbeat", _time);
-        ControllerChannel requests = new(endpoints, NodeId, $"broker-{NodeId}-forwarding", _time);
-        _services.Stops.Add("connections to controllers", _ =>
-        {
-            lifecycle.Dispose();
-            requests.Dispose();
-        });
-        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(_config.Values.Get(NetworkDefinitions.RequestTimeoutMs));
-        ControllerHandlers.Forward(brokers, requests, shell is null ? null : controllers, requestTimeout, cluster);
-        // Half of the session timeout, so that a lost heartbeat leaves time for another.
-        TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(_config.Values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / 2.0);
-        return new ActiveController(shell, lifecycle, requests, heartbeatTimeout, requestTimeout);
     }
 
     /// <summary>Joins the quorum, as a voter or as an observer.</summary>
