@@ -129,6 +129,10 @@ public static class Findings
         "ignoredAcls", IsCritical: false, "The cluster has ACLs that a node does not enforce.",
         "Set authorizer.class.name in its file, and restart it.");
 
+    public static readonly Finding FailingWork = new(
+        "failingWork", IsCritical: false, "Background work has failed unexpectedly, and is retried with growing pauses.",
+        "The node's log has the cause. If that is a lack of memory, give the node more. Otherwise please report it.");
+
     public static readonly Finding StateMemory = new(
         "stateMemory", IsCritical: false, "State that clients create is near its bound, from which new state is refused.",
         "Correct the application that creates it. Or give the node more memory, or raise state.memory.bytes.");
@@ -171,7 +175,7 @@ public static class Findings
     public static readonly Finding[] All =
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
-        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory,
+        VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork,
         SingleInternalReplica, SingleReplica, SingleDefault,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,

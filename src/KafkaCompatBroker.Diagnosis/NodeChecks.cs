@@ -30,6 +30,7 @@ public static class NodeChecks
                 Findings.StrayLog,
                 node.Strays.OrderByDescending(static log => log.Bytes).Select(static log => $"{log.Path}, {log.Bytes} bytes")),
             Of(Findings.StateMemory, node.StateNearBounds),
+            Of(Findings.FailingWork, node.FailingWork),
             Of(Findings.ExpiredCertificate, node.ExpiredCertificates),
             Of(Findings.ExpiringCertificate, node.ExpiringCertificates),
             Of(Findings.PeerFault, node.PeerFaults.Select(static fault => $"cannot use {fault}")),

@@ -27,6 +27,9 @@ public sealed record NodeFacts(int Id)
     /// <summary>For each kind of state that is near its bound: how near, who creates it, and how to get less.</summary>
     public IReadOnlyList<string> StateNearBounds { get; init; } = [];
 
+    /// <summary>The work whose last attempt has ended with an unexpected exception.</summary>
+    public IReadOnlyList<string> FailingWork { get; init; } = [];
+
     /// <summary>The stray logs that do not expire.</summary>
     public IReadOnlyList<StrayFacts> Strays { get; init; } = [];
 

@@ -7,6 +7,7 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node.Doctor;
 
@@ -34,6 +35,7 @@ internal static class LocalFacts
                 .. (host?.LostOffsets ?? []).Where(range => image.Topic(range.Partition.Topic) is not null)
                     .Select(static range => new DamageFacts(range.Partition, range.FirstOffset, range.LastOffset, IsLost: true)),
             ],
+            FailingWork = node.Services.Supervisor.Failing.Describe(),
             StateNearBounds = host?.Bounds.All.Where(static bound => bound.IsNear).ToArray(static bound => bound.Describe()) ?? [],
             HeldTombstones = [.. TombstoneHolds.FindHeld(host)],
             MissedTombstones = host?.CatchUps.FindReported().ToArray(static replica => (replica.Name, replica.Log.DirectoryPath)) ?? [],

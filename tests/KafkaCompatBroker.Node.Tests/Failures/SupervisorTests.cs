@@ -76,7 +76,8 @@ public sealed class SupervisorTests
         await UntilAsync(FetchOffsetsAsync, static error => error == ErrorCode.None);
         Assert.False(await IsNamedAsync());
 
-        Task<bool> IsNamedAsync() => Task.FromResult(node.Server.Supervisor.Failing.Describe().Length > 0);
+        async Task<bool> IsNamedAsync() => (await client.CallAsync(new DescribeFindingsRequest(), 0)).Findings
+            .Any(static finding => finding.Kind == "failingWork" && finding.Details[0].Contains("load of __consumer_offsets-0"));
 
         async Task<ErrorCode> FetchOffsetsAsync() => (await client.CallAsync(new OffsetFetchRequest { GroupId = "g" }, 5)).ErrorCode;
     }
