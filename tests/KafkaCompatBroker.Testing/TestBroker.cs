@@ -95,6 +95,7 @@ public sealed class TestBroker : IAsyncDisposable
 
     public async Task RunAsync(CancellationToken token)
     {
+        ThrowIfFailedUnexpectedly();
         await _node.RunAsync(token: token);
         if (_getsMetadataLate) DelayMetadata();
     }
@@ -126,6 +127,14 @@ public sealed class TestBroker : IAsyncDisposable
         await _node.DisposeAsync();
         foreach (FileInfo file in files) DocumentedFiles.Require(file.Name);
         _loggers.ThrowIfEndless();
+        ThrowIfFailedUnexpectedly();
+    }
+
+    // The node only stops, which a test of failover or of a restart would not notice.
+    private void ThrowIfFailedUnexpectedly()
+    {
+        if (_node.Server?.Supervisor.Failure is not { } cause || cause.GetBaseException() is InjectedFailure) return;
+        throw new InvalidOperationException("A node has failed unexpectedly.", cause);
     }
 
     private void Format(string[] options)

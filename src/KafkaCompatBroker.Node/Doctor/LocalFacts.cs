@@ -7,7 +7,6 @@ using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Node.Doctor;
 
