@@ -59,13 +59,17 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
     /// </summary>
     public int ResumedLeaderEpoch { get; set; }
 
+    /// <summary>Whether a leader's log is being restored, so that its offsets are not yet those of the replica.</summary>
+    public bool IsRestoring { get; set; }
+
     /// <summary>
     /// Whether the replica leads with a log that may have to continue after remote segments: it is empty or has lost records, or it has
     /// just been loaded and no other replica could show that it is outdated.
     /// </summary>
     public bool AwaitsRemoteEnd =>
         Log.Config.Tiering is not null && Replica.IsLeader && Replica.LeaderEpoch > ResumedLeaderEpoch
-        && (Log.Tier.MayEndTooEarly || (ResumedLeaderEpoch == 0 && Replica.Assignment.Replicas.Count == 1 && Log.Tier.IsAsLoaded));
+        && (IsRestoring || Log.Tier.MayEndTooEarly
+            || (ResumedLeaderEpoch == 0 && Replica.Assignment.Replicas.Count == 1 && Log.Tier.IsAsLoaded));
 
     /// <summary>The error that every request gets now; None while requests are served.</summary>
     public ErrorCode RequestError =>
@@ -86,7 +90,7 @@ internal sealed class PartitionState(PartitionLog log, LocalReplica replica, Mir
     /// </summary>
     public void PublishLeaderOffsets()
     {
-        if (Replica.IsLeader) PublishOffsets();
+        if (Replica.IsLeader && !IsRestoring) PublishOffsets();
     }
 
     /// <summary>

@@ -5,6 +5,7 @@ using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
+using KafkaCompatBroker.Storage.Files;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace KafkaCompatBroker.Broker.Tests.Partitions;
@@ -26,6 +27,24 @@ public sealed class PartitionTests : IDisposable
         _timers.Dispose();
         _logs.Dispose();
         Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public void A_tiered_leader_follows_its_log_also_when_its_restore_fails_halfway()
+    {
+        Partition partition = Open([Local], [Local]);
+        partition.Assign(new(Local, 1, 1, [Local], [Local]), minInSyncReplicas: 1, nowMs: 0);
+        partition.Configure(partition.Log.Config with { Tiering = new() }, minInSyncReplicas: 1);
+        partition.Log.TruncateFullyAndStartAt(5, nowMs: 0);
+        partition.View(-1, mustLead: true, ReadLimit.HighWatermark);
+        Assert.Throws<DiskFullException>(() => partition.RemoteEnd.Resume(partition.RemoteEnd.Role.LeaderEpoch, log =>
+        {
+            log.TruncateFullyAndStartAt(0, nowMs: 0);
+            partition.MaybeShrinkIsr(nowMs: 0);
+            throw new DiskFullException("snapshot");
+        }));
+        partition.MaybeShrinkIsr(nowMs: 0);
+        Assert.Equal((0, true), (partition.HighWatermark, partition.RemoteEnd.Role.AwaitsRemoteEnd));
     }
 
     [Fact]

@@ -24,14 +24,24 @@ internal sealed class RemoteEndWait(PartitionState state, PartitionWriter writer
     {
         if (Role is not { AwaitsRemoteEnd: true } role || role.LeaderEpoch != leaderEpoch) return false;
         PartitionLog log = state.Log;
-        restore(log);
-        lock (state.Lock)
+        bool isRestored = false;
+        lock (state.Lock) state.IsRestoring = true;
+        try
         {
-            state.Replica.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
-            state.Replica.Appended(log.LogEndOffset, bytes: 0);
-            state.ResumedLeaderEpoch = leaderEpoch;
-            state.PublishOffsets();
-            return true;
+            restore(log);
+            return isRestored = true;
+        }
+        finally
+        {
+            // A restore that meets a full disk has emptied the log already.
+            lock (state.Lock)
+            {
+                state.IsRestoring = false;
+                state.Replica.Open(log.LogStartOffset, log.LogEndOffset, log.HighWatermark);
+                state.Replica.Appended(log.LogEndOffset, bytes: 0);
+                if (isRestored) state.ResumedLeaderEpoch = leaderEpoch;
+                state.PublishOffsets();
+            }
         }
     });
 }
