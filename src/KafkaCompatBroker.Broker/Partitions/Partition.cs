@@ -211,7 +211,7 @@ public sealed class Partition
             ready = _state.HasLostLeadership ? _replica.TakeAll(ErrorCode.NotLeaderOrFollower) : default;
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
     }
 
     /// <summary>Applies topic properties that changed.</summary>
@@ -226,7 +226,7 @@ public sealed class Partition
             ready = _replica.TakeReady();
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
     }
 
     /// <summary>Appends a producer's records. <paramref name="after"/> has the high watermark and the leader after the append.</summary>
@@ -368,7 +368,7 @@ public sealed class Partition
             ready = _replica.TakeReady();
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
         return mustRetry;
     }
 
@@ -399,7 +399,7 @@ public sealed class Partition
             ready = _replica.TakeReady();
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
         return ErrorCode.None;
     }
 
@@ -512,7 +512,7 @@ public sealed class Partition
             deletions = _deletions.Take(long.MaxValue);
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
         DeletionWaits.Complete(deletions, result, -1);
     }
 

@@ -72,7 +72,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         }
 
         if (needsSync) after = after with { Sync = RequestSync() };
-        ready.Complete();
+        ready.CompleteOrStop();
         if (isAwaited) log.EndSharing();
         ReportIfDiskFull(outcome.Error);
         return outcome;
@@ -118,7 +118,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
         finally
         {
             if (needsSync) RequestSync().IgnoreFailure();
-            ready.Complete();
+            ready.CompleteOrStop();
             ReportIfDiskFull(error);
         }
     }
@@ -311,7 +311,7 @@ internal sealed class PartitionWriter(PartitionState state, TopicIdPartition id,
             if (error == ErrorCode.None) error = state.Abandoned;
         }
 
-        ready.Complete();
+        ready.CompleteOrStop();
         ReportIfDiskFull(error);
         return error;
     }
