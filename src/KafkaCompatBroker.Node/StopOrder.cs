@@ -27,7 +27,7 @@ internal sealed class StopOrder(Supervisor supervisor)
         while (_stops.TryPop(out (string Part, Func<bool, Task> Stop) stop))
         {
             // A part that fails to stop must not keep the others from closing their files.
-            Task stopping = RunAsync(stop.Stop, isClean && supervisor.Failure is null).Observed();
+            Task stopping = supervisor.Failure is null ? RunAsync(stop.Stop, isClean).Observed() : KillOnWorkerAsync(stop.Stop);
             do
             {
                 await stopping.WaitAsync(TimeoutAfterFailure, Workers.Time).SuppressThrowing();
@@ -39,6 +39,9 @@ internal sealed class StopOrder(Supervisor supervisor)
             if (stopping.Exception?.InnerException is { } cause) NodeLog.StopFailed(logger, cause, stop.Part);
         }
     }
+
+    // So that the timeout also covers a part that blocks.
+    private static Task KillOnWorkerAsync(Func<bool, Task> stop) => Workers.Run(() => stop(false));
 
     private static async Task RunAsync(Func<bool, Task> stop, bool isClean) => await stop(isClean).WithoutHostPool();
 }

@@ -52,7 +52,10 @@ internal sealed class SocketWatcher
 
     private static void Complete(List<TaskCompletionSource> waits)
     {
-        foreach (TaskCompletionSource wait in waits) Workers.Queue(static wait => wait.SetResult(), wait);
+        foreach (TaskCompletionSource wait in waits)
+        {
+            Workers.RetryWithoutMemory(static wait => Workers.Queue(static wait => wait.TrySetResult(), wait), wait);
+        }
     }
 
     private Socket StartThread()
@@ -112,7 +115,9 @@ internal sealed class SocketWatcher
             Thread.Sleep(1);
         }
 
-        List<TaskCompletionSource> ended = [];
+        // Allocated first, so that a full heap loses no wait that has been taken.
+        writable.AddRange(failed);
+        List<TaskCompletionSource> ended = new(readable.Count + writable.Count);
         lock (_waits)
         {
             bool isIdle = _isSelecting && _selected.Count == 0;
@@ -126,7 +131,7 @@ internal sealed class SocketWatcher
             }
 
             foreach (Socket socket in readable) Take(socket, SelectMode.SelectRead, ended);
-            foreach (Socket socket in writable.Concat(failed)) Take(socket, SelectMode.SelectWrite, ended);
+            foreach (Socket socket in writable) Take(socket, SelectMode.SelectWrite, ended);
         }
 
         if (readable.Contains(wakeup)) wakeup.Receive(stackalloc byte[1], SocketFlags.None, out _);

@@ -38,7 +38,9 @@ internal sealed class WorkerPool : TaskScheduler
 
     public void Start(Thread thread) => ExecutionContext.Run(Context, static thread => ((Thread)thread!).Start(), thread);
 
-    protected override void QueueTask(Task task) => Queue(() => TryExecuteTask(task));
+    // .NET would drop the task, which may be the one that stops a node whose heap is full.
+    protected override void QueueTask(Task task) => Workers.RetryWithoutMemory(
+        static state => state.Pool.Queue(() => state.Pool.TryExecuteTask(state.Task)), (Pool: this, Task: task));
 
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
 

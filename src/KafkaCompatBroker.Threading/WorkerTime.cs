@@ -63,7 +63,7 @@ internal sealed class WorkerTime : TimeProvider
             _timers.Remove(timer);
             if (timer.PeriodMs <= 0) continue;
             timer.DueMs = nowMs + timer.PeriodMs;
-            _timers.Add(timer);
+            Workers.RetryWithoutMemory(static state => state.All.Add(state.Timer), (All: _timers, Timer: timer));
         }
 
         return long.MaxValue;

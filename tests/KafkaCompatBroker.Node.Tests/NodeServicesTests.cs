@@ -9,6 +9,20 @@ public sealed class NodeServicesTests
     private readonly List<string> _events = [];
 
     [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_part_of_a_failed_node_that_blocks_does_not_keep_the_logs_open()
+    {
+        ManualResetEventSlim released = new();
+        bool? isClosedCleanly = null;
+        _services.Stops.Add("logs", isClean => isClosedCleanly = isClean);
+        _services.Stops.Add("blocked", _ => released.Wait());
+        _services.Fail(new InjectedFailure("test"));
+        await Task.Run(() => _services.Stops.StopAsync(isClean: true, NullLogger.Instance)).WaitAsync(TimeSpan.FromMinutes(1));
+        released.Set();
+        Assert.False(isClosedCleanly);
+    }
+
+    [Fact]
     public async Task Services_start_by_phase_and_those_that_started_stop_in_reverse()
     {
         _services.Add(StartPhase.Serving, Service("never"));
