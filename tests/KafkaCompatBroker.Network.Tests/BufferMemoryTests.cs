@@ -7,6 +7,18 @@ public sealed class BufferMemoryTests
     private const int MiB = 1024 * 1024;
 
     [Fact]
+    public void Small_users_that_stay_do_not_starve_large_ones()
+    {
+        MemoryQueue queue = new(new(MiB), headroomBytes: 2 * MiB);
+        for (int count = 0; count < 16; count++) Assert.True(queue.TryTake(MiB / 8));
+        Assert.True(queue.TryTake(MiB));
+        MemoryQueue.Reservation next = queue.Reserve(MiB);
+        Assert.Equal((false, true, false), (next.Task.IsCompleted, queue.HoldsTurn(MiB), queue.HoldsTurn(MiB / 8)));
+        queue.Resize(MiB, 0);
+        Assert.True(next.Task.IsCompleted);
+    }
+
+    [Fact]
     public void The_pool_reuses_a_bounded_amount_of_arrays_and_drops_them_when_idle()
     {
         FakeTimeProvider time = new();

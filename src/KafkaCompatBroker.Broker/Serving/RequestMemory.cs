@@ -26,6 +26,9 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
     /// <summary>The most that one request may take.</summary>
     public long BytesMax => 2 * budget.BytesMax;
 
+    /// <summary>How long a fetch may wait for records. Large requests take turns when memory is short.</summary>
+    public int IdleMsMax => !budget.HoldsTurn(_heldBytes) ? int.MaxValue : budget.HasWaiters ? 20 : 500;
+
     /// <summary>Set once the request may have changed state. It then gets its memory even if the budget is spent.</summary>
     protected bool MustFinish { get; set; }
 
@@ -44,7 +47,7 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
     {
         if (_heldBytes == 0) return false;
         long keptBytes = bytes <= _freeBytes ? 0 : bytes;
-        budget.Give(_heldBytes - keptBytes);
+        budget.Resize(_heldBytes, keptBytes);
         _heldBytes = keptBytes;
         return keptBytes > 0;
     }
@@ -78,7 +81,7 @@ internal abstract class RequestMemory(MemoryQueue budget, ApiKey api, int openRe
         }
 
         long bytes = _chargedBytes - _heldBytes;
-        if (MustFinish) budget.Take(bytes);
+        if (MustFinish) budget.Resize(_heldBytes, _chargedBytes);
         else if (!budget.TryTake(bytes, _heldBytes)) throw new MemorySpentException();
         _heldBytes += bytes;
 

@@ -60,6 +60,7 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         if (mayPark) connection!.ParkIdlePartitions(plan.Session!, operation, parameters);
 
         int waitMsMax = plan.Partitions.Length == 0 && (plan.Session is null || connection is null) ? 0 : request.MaxWaitMs;
+        if (context.Memory is { } memory) waitMsMax = Math.Min(waitMsMax, memory.IdleMsMax);
         return operation.IsComplete(waitMsMax)
             ? new(Respond(context, parameters, plan, operation))
             : WaitAsync(context, parameters, plan, operation, connection, waitMsMax, token);
