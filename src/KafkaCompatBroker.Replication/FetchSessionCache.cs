@@ -9,7 +9,8 @@ namespace KafkaCompatBroker.Replication;
 /// </summary>
 /// <param name="slots"><c>max.incremental.fetch.session.cache.slots</c>; 0 turns sessions off.</param>
 /// <param name="evictionMs">A session may be replaced when it is older, or unused for longer, than this many milliseconds.</param>
-public sealed class FetchSessionCache(int slots, long evictionMs)
+/// <param name="partitionsMax">While all sessions together have more partitions, those of consumers neither open nor grow.</param>
+public sealed class FetchSessionCache(int slots, long evictionMs, long partitionsMax = long.MaxValue)
 {
     // The time of the last use is kept to a hundredth of the eviction time.
     private const int UsesNotedPerEviction = 100;
@@ -40,6 +41,7 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
     public FetchSession? TryOpen(int id, IReadOnlyList<FetchedPartition> partitions, bool isPrivileged, bool usesTopicIds, long nowMs)
     {
         FetchSession session = new(id, isPrivileged, usesTopicIds, nowMs);
+        if (!isPrivileged && !HasRoomFor(partitions.Count, nowMs)) return null;
         if (Count >= slots && !TryMakeRoom(isPrivileged, partitions.Count, nowMs)) return null;
 
         foreach (FetchedPartition partition in partitions) session.AddOrUpdate(partition);
@@ -63,8 +65,10 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
 
         Unindex(session);
         session.LastUsedMs = nowMs;
+        bool hasGrown = session.Count > session.CachedCount;
         session.CachedCount = session.Count;
         Index(session);
+        if (hasGrown && !session.IsPrivileged && !HasRoomFor(0, nowMs)) Evict(session);
     }
 
     /// <summary>Closes a session.</summary>
@@ -89,6 +93,17 @@ public sealed class FetchSessionCache(int slots, long evictionMs)
         int order = left.IsPrivileged.CompareTo(right.IsPrivileged);
         if (order == 0) order = left.CachedCount.CompareTo(right.CachedCount);
         return order != 0 ? order : left.Id.CompareTo(right.Id);
+    }
+
+    private bool HasRoomFor(int partitionCount, long nowMs)
+    {
+        while (PartitionCount + partitionCount > partitionsMax)
+        {
+            if (_byLastUse.Min is not { } oldest || nowMs - oldest.LastUsedMs <= evictionMs) return false;
+            Evict(oldest);
+        }
+
+        return true;
     }
 
     private bool TryMakeRoom(bool isPrivileged, int partitionCount, long nowMs)

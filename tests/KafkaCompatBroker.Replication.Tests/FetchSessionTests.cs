@@ -8,6 +8,22 @@ public sealed class FetchSessionTests
     private static readonly FetchedPartitionResult Nothing = new(false, false, 0, 10, 0);
 
     [Fact]
+    public void Sessions_of_consumers_are_bounded_by_their_partitions()
+    {
+        FetchSessionCache cache = new(slots: 10, evictionMs: 100, partitionsMax: 1);
+        FetchSession first = Assert.IsType<FetchSession>(TryOpen(1, isFollower: false, nowMs: 0));
+        Assert.Null(TryOpen(2, isFollower: false, nowMs: 0));
+        Assert.NotNull(TryOpen(3, isFollower: true, nowMs: 0));
+        first.AddOrUpdate(new(new(default, "t", 1)));
+        cache.Touch(first, nowMs: 1);
+        Assert.Null(cache.Find(1));
+        Assert.NotNull(TryOpen(4, isFollower: false, nowMs: 200));
+
+        FetchSession? TryOpen(int id, bool isFollower, long nowMs) =>
+            cache.TryOpen(id, [new(new(default, "t", 0))], isFollower, usesTopicIds: false, nowMs);
+    }
+
+    [Fact]
     public void A_follower_that_had_to_truncate_gets_the_high_watermark_again()
     {
         FetchedPartition partition = new(new(default, "t", 0));
