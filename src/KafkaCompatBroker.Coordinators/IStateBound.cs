@@ -6,6 +6,9 @@ public interface IStateBound
     /// <summary>While this is false, everything is admitted and nobody needs to ask.</summary>
     bool IsNear { get; }
 
+    /// <summary>Whether the headroom for existing clients is used up too, so that their state must not grow either.</summary>
+    bool IsExhausted { get; }
+
     /// <summary>The part of state.memory.bytes for this kind of state.</summary>
     long ShareBytes { get; }
 

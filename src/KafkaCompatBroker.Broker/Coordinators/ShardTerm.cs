@@ -60,7 +60,7 @@ internal sealed class ShardTerm<TShard>
         _commits = new CommitQueue(RunEffects);
         _wait = new TermCommitWait(mailbox, new ShardAction(CommitsMoved)) { LeaderEpoch = leaderEpoch };
         _flushing = new ShardAction(FlushPosted);
-        _memory = context.Options.Bound?.AddShard();
+        _memory = context.Options.Bound?.AddShard(shard.EstimatedBytes);
     }
 
     /// <summary>When <see cref="Tick"/> is due.</summary>

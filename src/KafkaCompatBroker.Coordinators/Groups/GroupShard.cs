@@ -119,13 +119,17 @@ public sealed class GroupShard : ICoordinatorShard
     public void JoinGroup(ShardStep step, GroupClient client, JoinGroupRequest request, Reply<JoinGroupResponse> reply)
     {
         string? refusal = _admission.AdmitMember(client, request.GroupId, request.MemberId, request.GroupInstanceId);
+        refusal ??= _admission.AdmitSize(client, request.GroupId, request);
         if (refusal is null) _classic.Join(step, client, request, reply);
         else step.Respond(reply, ClassicJoin.ErrorResponse(client.ApiVersion, "", ErrorCode.GroupMaxSizeReached));
     }
 
     /// <summary>Fetches a member's assignment. The response is sent once the leader has provided it.</summary>
-    public void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply) =>
-        _classic.Sync(step, client, request, reply);
+    public void SyncGroup(ShardStep step, GroupClient client, SyncGroupRequest request, Reply<SyncGroupResponse> reply)
+    {
+        if (_admission.AdmitSize(client, request.GroupId, request) is null) _classic.Sync(step, client, request, reply);
+        else step.Respond(reply, new() { ErrorCode = ErrorCode.GroupMaxSizeReached });
+    }
 
     /// <summary>Handles the heartbeat of a classic member.</summary>
     public void Heartbeat(ShardStep step, GroupClient client, HeartbeatRequest request, Reply<HeartbeatResponse> reply) =>
@@ -141,6 +145,7 @@ public sealed class GroupShard : ICoordinatorShard
     {
         string? refusal = request.MemberEpoch == 0
             ? _admission.AdmitMember(client, request.GroupId, request.MemberId, request.InstanceId) : null;
+        refusal ??= _admission.AdmitSize(client, request.GroupId, request);
         if (refusal is null) ConsumerHeartbeat.Run(_consumers, step, client, request, reply);
         else step.Respond(reply, new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal });
     }
@@ -165,6 +170,7 @@ public sealed class GroupShard : ICoordinatorShard
     {
         string? refusal = request.MemberEpoch == 0
             ? _admission.AdmitMember(client, request.GroupId, request.MemberId, null) : null;
+        refusal ??= _admission.AdmitSize(client, request.GroupId, request);
         if (refusal is null) ShareHeartbeat.Run(_shares, step, client, request, reply);
         else step.Respond(reply, new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal });
     }
@@ -220,6 +226,7 @@ public sealed class GroupShard : ICoordinatorShard
     {
         string? refusal = request.MemberEpoch == 0
             ? _admission.AdmitMember(client, request.GroupId, request.MemberId, request.InstanceId) : null;
+        refusal ??= _admission.AdmitSize(client, request.GroupId, request);
         if (refusal is null) StreamsHeartbeat.Run(_streams, step, client, request, reply);
         else step.Respond(reply, new(new() { ErrorCode = ErrorCode.GroupMaxSizeReached, ErrorMessage = refusal }, []));
     }

@@ -12,6 +12,19 @@ public sealed class StateBoundTests
     private static readonly string LongName = new('n', 10_000);
 
     [Fact]
+    public async Task Existing_offsets_stop_growing_and_can_still_be_committed()
+    {
+        await using TestBroker node = await StateClient.StartAsync(StateBytes);
+        using TestClient client = await node.ConnectAsync();
+        int count = await FillAsync(at => client.CommitOffsetAsync($"g{at}"), ErrorCode.PolicyViolation);
+        await FillAsync(at => client.CommitOffsetAsync($"g{at}", metadataLength: 4_000), ErrorCode.OffsetMetadataTooLarge);
+        Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("g0", metadataLength: 4_000));
+        Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync($"g{count - 1}"));
+        Assert.Equal(ErrorCode.None, await client.JoinAsync("consumer", "g1", "restarted"));
+        Assert.Equal(ErrorCode.GroupMaxSizeReached, await client.JoinAsync("consumer", "g2", LongName));
+    }
+
+    [Fact]
     public async Task New_groups_are_refused_while_old_ones_work_also_after_a_restart_until_some_are_deleted()
     {
         await using TestBroker node = await StateClient.StartAsync(StateBytes);

@@ -10,6 +10,7 @@ public sealed class CoordinatorBound(string kind, string cure, long shareBytes, 
     : StateBound(kind, cure, shareBytes, time, logger)
 {
     private long _usedBytes;
+    private long _bytesAtLoad;
     private int _loadedCount;
 
     public override long UsedBytes => Volatile.Read(ref _usedBytes);
@@ -18,16 +19,20 @@ public sealed class CoordinatorBound(string kind, string cure, long shareBytes, 
     public override long LimitBytes =>
         Math.Clamp(ShareBytes / Math.Max(1, ReplicaCount) * Volatile.Read(ref _loadedCount), ShareBytes / 4, ShareBytes);
 
+    // The clients of state that was above the bound when it was loaded get headroom too.
+    public override bool IsExhausted => base.IsExhausted && UsedBytes >= Volatile.Read(ref _bytesAtLoad) + (ShareBytes / 4);
+
     internal int ReplicaCount { get; set; }
 
-    internal LoadedShard AddShard()
+    internal LoadedShard AddShard(long bytesAtLoad = 0)
     {
         Interlocked.Increment(ref _loadedCount);
-        return new(this);
+        Interlocked.Add(ref _bytesAtLoad, bytesAtLoad);
+        return new(this, bytesAtLoad);
     }
 
     /// <summary>What one shard adds to the total. Used inside its mailbox only.</summary>
-    internal sealed class LoadedShard(CoordinatorBound bound)
+    internal sealed class LoadedShard(CoordinatorBound bound, long bytesAtLoad)
     {
         private long _bytes;
         private bool _isUnloaded;
@@ -41,8 +46,10 @@ public sealed class CoordinatorBound(string kind, string cure, long shareBytes, 
 
         public void Unload()
         {
+            if (_isUnloaded) return;
             Resize(0);
-            if (!_isUnloaded) Interlocked.Decrement(ref bound._loadedCount);
+            Interlocked.Add(ref bound._bytesAtLoad, -bytesAtLoad);
+            Interlocked.Decrement(ref bound._loadedCount);
             _isUnloaded = true;
         }
     }

@@ -32,6 +32,8 @@ public abstract partial class StateBound(string kind, string cure, long shareByt
     /// <summary>Whether four fifths are in use. From there on the doctor warns.</summary>
     public bool IsNear => UsedBytes * 5 >= LimitBytes * 4;
 
+    public virtual bool IsExhausted => UsedBytes >= LimitBytes + shareBytes;
+
     public long RefusedCount => Volatile.Read(ref _refusedCount);
 
     public string? Admit(string clientId, string clientHost, long headroomBytes = 0)

@@ -125,6 +125,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, Grou
     private ErrorCode Write(ShardStep step, string groupId, Uuid topicId, TopicPartition partition, Position position)
     {
         if (position.Metadata.Length > table.Settings.OffsetMetadataMaxBytes) return ErrorCode.OffsetMetadataTooLarge;
+        if (!admission.AdmitsMetadata(groupId, partition, position.Metadata)) return ErrorCode.OffsetMetadataTooLarge;
         step.Write(OffsetRecords.Commit(groupId, partition, new OffsetCommitValue
         {
             Offset = position.Offset,
