@@ -26,6 +26,16 @@ public sealed class ProducerEvictionTests : IDisposable
     }
 
     [Fact]
+    public void Verifications_that_lead_to_no_append_do_not_pile_up()
+    {
+        VerificationGuard?[] guards = [.. Enumerable.Range(0, 1_000).Select(Begin)];
+        Assert.Same(guards[^1], Begin(999));
+        Assert.NotSame(guards[0], Begin(0));
+
+        VerificationGuard? Begin(int id) => Log.Producers.BeginVerification(id, 0, 0, startsAtZero: false, NowMs + id);
+    }
+
+    [Fact]
     public void The_longest_idle_are_forgotten_only_when_memory_is_short_and_not_within_a_transaction()
     {
         Copy(0, 1, isTransactional: true);

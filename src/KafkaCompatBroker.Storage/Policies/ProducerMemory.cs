@@ -11,6 +11,7 @@ public sealed class ProducerMemory(long bytesMax)
     private readonly Lock _lock = new();
     private readonly Dictionary<long, int> _entriesByProducer = [];
     private long _count;
+    private long _guardCount;
     private long _forgottenCount;
 
     public long BytesMax => bytesMax;
@@ -32,6 +33,11 @@ public sealed class ProducerMemory(long bytesMax)
     {
         lock (_lock) return _entriesByProducer.ContainsKey(producerId);
     }
+
+    /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
+    internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > bytesMax / 4;
+
+    internal void AddGuards(int count) => Interlocked.Add(ref _guardCount, count);
 
     internal void Add(long producerId)
     {

@@ -14,7 +14,7 @@ public sealed class ProducerStates
     private const long CopiedProducerIdMin = 1L << 62;
 
     private readonly Dictionary<long, ProducerEntry> _producers = [];
-    private readonly Dictionary<long, VerificationGuard> _guards = [];
+    private readonly VerificationGuards _guards = new();
     private readonly SortedDictionary<long, long> _ongoing = [];
     private readonly SortedDictionary<long, long> _unreplicated = [];
     private int _forgetAtCount;
@@ -51,7 +51,7 @@ public sealed class ProducerStates
         set
         {
             foreach ((long producerId, _) in _producers) field?.Remove(producerId);
-            field = value;
+            _guards.Memory = field = value;
             foreach ((long producerId, _) in _producers) field?.Add(producerId);
         }
     }
@@ -91,13 +91,13 @@ public sealed class ProducerStates
             return null;
         }
 
-        if (_guards.TryGetValue(producerId, out VerificationGuard? guard) && guard.StartsAtZero == startsAtZero)
+        if (_guards.Find(producerId) is { } guard && guard.StartsAtZero == startsAtZero)
         {
             guard.Include(producerEpoch, baseSequence);
             return guard;
         }
 
-        return _guards[producerId] = new VerificationGuard(producerEpoch, baseSequence, startsAtZero, nowMs);
+        return _guards.Put(producerId, new VerificationGuard(producerEpoch, baseSequence, startsAtZero, nowMs));
     }
 
     /// <summary>Whether a transactional batch may come: its transaction is open here, or may begin under this guard.</summary>
@@ -108,7 +108,7 @@ public sealed class ProducerStates
     public bool IsVerified(long producerId, short producerEpoch, VerificationGuard? guard)
         => IsOngoing(producerId, producerEpoch)
             || (guard is not null
-                && _guards.GetValueOrDefault(producerId) == guard
+                && _guards.Find(producerId) == guard
                 && !(_producers.TryGetValue(producerId, out ProducerEntry? entry) && producerEpoch < entry.ProducerEpoch));
 
     /// <summary>Decides about a batch; changes nothing. Replication is never refused.</summary>
@@ -241,13 +241,7 @@ public sealed class ProducerStates
         }
 
         Shrink();
-        foreach ((long producerId, VerificationGuard guard) in _guards)
-        {
-            if (nowMs - guard.CreatedMs >= expirationMs)
-            {
-                _guards.Remove(producerId);
-            }
-        }
+        _guards.RemoveExpired(nowMs, expirationMs);
     }
 
     public void Clear(long endOffset)
@@ -365,12 +359,12 @@ public sealed class ProducerStates
     // already has the new epoch.
     private bool IsEndBeforeGuarded(in ProducerBatch batch)
         => batch.Marker is not null
-            && _guards.TryGetValue(batch.ProducerId, out VerificationGuard? guard)
+            && _guards.Find(batch.ProducerId) is { } guard
             && guard.StartsAtZero
             && guard.ProducerEpoch >= batch.ProducerEpoch;
 
     private bool IsOutOfTurn(ProducerEntry? entry, in ProducerBatch batch)
-        => _guards.TryGetValue(batch.ProducerId, out VerificationGuard? guard)
+        => _guards.Find(batch.ProducerId) is { } guard
             && guard.ProducerEpoch == batch.ProducerEpoch
             && (batch.BaseSequence > guard.LowestSequence || (guard.StartsAtZero && entry is null && batch.BaseSequence != 0));
 
