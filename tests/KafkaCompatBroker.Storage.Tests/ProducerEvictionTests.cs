@@ -26,6 +26,16 @@ public sealed class ProducerEvictionTests : IDisposable
     }
 
     [Fact]
+    public void A_restart_keeps_all_producers_that_a_leader_has_admitted_whatever_their_timestamps()
+    {
+        Copy(0, 150, OldMs);
+        _store.Dispose();
+        _store = Open();
+        Pass(minutes: 1);
+        Assert.Equal(150, Known().Length);
+    }
+
+    [Fact]
     public void Verifications_that_lead_to_no_append_do_not_pile_up()
     {
         VerificationGuard?[] guards = [.. Enumerable.Range(0, 1_000).Select(Begin)];
@@ -84,11 +94,11 @@ public sealed class ProducerEvictionTests : IDisposable
     [Fact]
     public void The_last_producers_of_a_log_are_not_judged_by_their_timestamps()
     {
-        Log.Producers.CatchUpTo(90);
-        Copy(0, 90, OldMs);
+        Log.Producers.CatchUpTo(176);
+        Copy(0, 176, OldMs);
         Pass(minutes: 1);
 
-        Assert.Equal(Enumerable.Range(90 - IdleProducers.NewestKept, IdleProducers.NewestKept), Known());
+        Assert.Equal(Enumerable.Range(176 - IdleProducers.NewestKept, IdleProducers.NewestKept), Known());
     }
 
     [Fact]

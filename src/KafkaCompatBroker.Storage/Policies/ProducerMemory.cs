@@ -34,6 +34,9 @@ public sealed class ProducerMemory(long bytesMax)
         lock (_lock) return _entriesByProducer.ContainsKey(producerId);
     }
 
+    /// <summary>Whether there are more entries than leaders admit, so that a replay must have brought forgotten ones back.</summary>
+    internal bool IsAboveHeadroom => Bytes - bytesMax > bytesMax / 4 * 3;
+
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
     internal bool HasManyGuards => Volatile.Read(ref _guardCount) * EntryBytes > bytesMax / 4;
 
