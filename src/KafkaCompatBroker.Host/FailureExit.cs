@@ -44,6 +44,12 @@ internal sealed class FailureExit
         });
     }
 
+    /// <summary>While a failure is being logged, the main thread must neither report its consequences nor exit with 0.</summary>
+    public static void WaitIfEnding()
+    {
+        if (Supervisor.Current.Failure is not null) Thread.Sleep(Timeout.Infinite);
+    }
+
     private unsafe delegate* unmanaged<int, void> ExitAtOnce { get; set; }
 
     private unsafe void FindExit() =>

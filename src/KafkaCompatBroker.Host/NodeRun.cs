@@ -66,6 +66,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             using var running = new CancellationTokenSource();
             if (config.IsBroker) topics.RetryAsync(server.CreateTopicsAsync, logger, time, running.Token).LogFailure("initial topics");
             await Task.WhenAny(signals.First, server.Failure);
+            FailureExit.WaitIfEnding();
             await running.CancelAsync();
             if (server.Failure.IsCompleted)
             {
@@ -77,6 +78,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
             notice.Stopping();
         }
 
+        FailureExit.WaitIfEnding();
         HostLog.Stopped(logger, config.NodeId);
     }
 

@@ -111,7 +111,7 @@ internal static partial class BrokerLog
     public static partial void CoordinatorLoaded(
         ILogger logger, TopicPartition partition, int epoch, long records, long bytes, long ms, long unknown);
 
-    [LoggerMessage(301, LogLevel.Error, "The log of {Partition} cannot be loaded; its coordinator does not serve until another election")]
+    [LoggerMessage(301, LogLevel.Error, "The log of {Partition} cannot be loaded; its coordinator retries with growing pauses")]
     public static partial void CoordinatorLoadFailed(ILogger logger, Exception cause, TopicPartition partition);
 
     [LoggerMessage(302, LogLevel.Warning, "{Partition} refused records of its coordinator: {Error}")]

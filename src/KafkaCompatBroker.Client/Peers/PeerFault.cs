@@ -39,6 +39,8 @@ internal sealed record PeerFault(string Cause, string Remedy, bool MayPass = fal
     /// <summary>The fault of a connection that failed before its first response.</summary>
     public static PeerFault Of(ConnectionStage stage, Exception cause) => (stage, cause) switch
     {
+        _ when cause.GetBaseException() is OutOfMemoryException =>
+            new("this node has no memory for its response", "Give this node more memory."),
         (ConnectionStage.Resolving, _) => new("its name does not resolve", $"Correct the name service, or {CheckAddress}.", MayPass: true),
         (ConnectionStage.Connecting, SocketException { SocketErrorCode: SocketError.ConnectionRefused }) =>
             new("the connection is refused", $"Start that node, or correct {CheckAddress}.", MayPass: true),

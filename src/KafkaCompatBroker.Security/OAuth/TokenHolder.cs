@@ -55,6 +55,8 @@ public sealed class TokenHolder
     {
         lock (_gate)
         {
+            // An unexpected failure of one renewal must not fail every later connection.
+            if (_held.IsFaulted) _held = Workers.Run(() => RenewAsync(new Held("", EndsMs: 0, DueMs: 0)));
             if (_held is { IsCompletedSuccessfully: true, Result: var old } && IsDue(old))
             {
                 _held = Workers.Run(() => RenewAsync(old));
