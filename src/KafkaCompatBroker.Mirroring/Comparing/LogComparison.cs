@@ -43,10 +43,14 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
                 return destination.Topics.Read(here, offset);
             });
             string? found = null;
+            bool isLastGone = false;
             LogRange range = new(readsAll ? theirs.Start : theirs.End - 1, theirs.End);
-            string? failure = report.Attempt(() => found = FindOtherRecord(topic, new(source.OpenLog(key)), ours, range));
+            string? failure = report.Attempt(() => found = FindOtherRecord(topic, new(source.OpenLog(key)), ours, range, out isLastGone));
             if (failure is not null) yield return new(IsLoss: true, $"{here}: the records cannot be compared. {failure}", here.Topic);
             if (found is not null) yield return Lasting(topic, $"{here}: {found}");
+            if (found is not null || !(isLastGone && readsAll && topic.Note.IsStopped)) continue;
+            yield return new(IsLoss: true, $"{here}: the source's last offset is compacted or deleted here, so it is not known whether "
+                + "its last records were copied.", here.Topic);
         }
     }
 
@@ -109,8 +113,9 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         Difference Found(bool isLoss, string text) => new(isLoss, $"{here}: {text}", here.Topic);
     }
 
-    private string? FindOtherRecord(CopiedTopic topic, LogRecords theirs, LogRecords ours, LogRange range)
+    private string? FindOtherRecord(CopiedTopic topic, LogRecords theirs, LogRecords ours, LogRange range, out bool isLastGone)
     {
+        isLastGone = false;
         bool isCompacted = TopicProperties.IsCompacted(topic.Source.Properties);
         using IEnumerator<(long Offset, UInt128 Hash)> copied = ours.Read(range.Start, Digest, range.End).GetEnumerator();
         bool hasMore = copied.MoveNext();
@@ -118,6 +123,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
         {
             while (hasMore && copied.Current.Offset < offset) hasMore = copied.MoveNext();
             bool isHere = hasMore && copied.Current.Offset == offset;
+            isLastGone = !isHere;
             if (isHere && copied.Current.Hash != hash) return $"the source has another record at offset {offset}, which is not here.";
             if (!isHere && !isCompacted && offset >= ours.Start) return $"the record at offset {offset} is only at the source.";
         }

@@ -101,8 +101,9 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         topics = Array.FindAll(topics, topic => _refused.Add(topic.Name));
         foreach (PointTopic topic in topics.Where(topic => _stopped.ContainsKey(topic.Name)))
         {
-            report.Problem($"{topic.Name} was promoted or stopped here, and the source has a new topic of that name. This cluster "
-                + "has none of its records. Delete that at the source once you have saved them, or leave it out with topics.exclude.");
+            report.Problem($"{topic.Name} was promoted or stopped here, and the source has a new topic of that name. Each side may "
+                    + "have records that the other lacks. Leave it out with topics.exclude. Or save it with kafka-broker backup at the "
+                    + "side that the applications do not use, and delete it there.");
         }
 
         topics = Array.FindAll(topics, topic => !_stopped.ContainsKey(topic.Name));

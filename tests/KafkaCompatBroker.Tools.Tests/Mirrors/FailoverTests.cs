@@ -26,5 +26,9 @@ public sealed class FailoverTests : MirroredClusters
         await New.WriteAsync("orders", "later", "still later");
 
         await New.FailsAsync($"mirror verify {Source()} --records", "orders-0");
+
+        string json = Files.Write("delete.json", """{"version": 1, "partitions": [{"topic": "orders", "partition": 0, "offset": -1}]}""");
+        await New.RunAsync($"delete-records --offset-json-file {json}");
+        await New.FailsAsync($"mirror verify {Source()} --records", "not known whether its last records were copied");
     }
 }

@@ -255,7 +255,7 @@ public sealed class MirrorTests : MirroredClusters
         await MirrorUntilAsync("mirror describe", "held back: billing");
 
         Assert.Equal(-1, New.Committed("billing", "orders"));
-        await New.FailsAsync($"mirror promote {Source()}", "has none of its records. Delete that at the source");
+        await New.FailsAsync($"mirror promote {Source()}", "Each side may have records that the other lacks");
     }
 
     [Fact]
