@@ -16,6 +16,10 @@ public sealed class OwnCommandLineTests
         new TierCommand(_ => throw new InvalidOperationException("Parsing opens no store.")).Commands,
     ];
 
+    [Fact]
+    public void An_empty_variable_for_the_client_file_means_no_file() =>
+        ForEach(option => option.Name == "command-config", "COMMAND --NAME ", (name, parse) => Assert.Equal("", parse().Value(name)));
+
     [Theory]
     [InlineData("restore --stray --topics orders --discard-restored=false")]
     [InlineData("restore --from missing --accept-loss=false")]

@@ -7,7 +7,9 @@ namespace KafkaCompatBroker.Tools.CommandLine;
 internal sealed record Option(string Name, string? Value, string Help)
 {
     public static readonly Option Server = new("bootstrap-server", "SERVERS", "REQUIRED: where to connect, as host:port,host:port.");
-    public static readonly Option Config = new("command-config", "FILE", "Properties of the client, such as security.protocol.");
+    public static readonly Option Config =
+        new("command-config", "FILE", "Properties of the client, such as security.protocol.") { MayBeEmpty = true };
+
     public static readonly Option Property = new("command-property", "NAME=VALUE", "A property of the client, over those of the file.");
 
     /// <summary>Whether a <see cref="CommandGroup"/> accepts an empty value.</summary>
