@@ -11,6 +11,7 @@ namespace KafkaCompatBroker.Tools.Machines;
 internal sealed class NodeInstallation(ToolContext context, GivenOptions given, NodeFolder folder)
 {
     private readonly Machine _machine = new(context);
+    private bool _hadProperties;
 
     public static GroupCommand Command { get; } = new(
         "install FOLDER", "on a node: installs its folder from cluster init or add, formats an empty disk, and starts",
@@ -32,6 +33,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         RequireNoOtherNode(planned);
         if (!given.Has("other-address")) RequireOwnHost(planned);
         foreach (string name in NodeFolder.Certificates.Where(folder.Has)) Install(name, _machine.Files[name]);
+        _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
         Install(NodeFolder.Properties, _machine.Unit.PropertiesFile);
         BrokerConfig node = _machine.Check();
         if (given.Has("files-only"))
@@ -52,7 +54,8 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         }
         else if (isFounding)
         {
-            context.Say("A new cluster begins when all its first voters run. If it has run before, start the node that has its data.");
+            context.Say("A new cluster begins when all its first voters run. If it has run before, this node has the properties of the "
+                + "first day, which can delete records: stop it, give it a surviving node's properties, and see recover majority.");
         }
     }
 
@@ -121,8 +124,17 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
     private void CompareProperties(BrokerConfig node, Membership membership)
     {
         using BalanceClient client = membership.Connect();
-        string file = _machine.ClusterId is null ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
-        new PropertyCheck(context, given, node).Run(client.Cluster, file);
+        string file = _machine.ClusterId is null || !_hadProperties ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
+        try
+        {
+            new PropertyCheck(context, given, node).Run(client.Cluster, file);
+        }
+        catch (ToolFailure) when (!_hadProperties)
+        {
+            // The next installation would keep the refused copy, and a start would use it.
+            File.Delete(_machine.Unit.PropertiesFile);
+            throw;
+        }
     }
 
     /// <returns>The id of the cluster.</returns>

@@ -37,7 +37,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
             [.. endpoints.Where(each => each.NodeId != node.NodeId).GroupBy(static each => each.NodeId).Select(Ask).OfType<string>()];
         if (_brokers.Count == 0)
         {
-            if (failures is []) context.Say("The properties were not compared, because the controller has named no other running broker.");
+            if (failures is []) context.Say("The properties were not compared: no other broker runs, or the controller is an older one.");
             return Report("cannot be compared with those of any running broker", failures);
         }
 

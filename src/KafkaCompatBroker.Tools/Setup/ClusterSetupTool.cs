@@ -132,6 +132,8 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         else if (Directory.Exists(folder.Root)) Fill(folder, host);
         else PrivateFiles.CreateDirectory(folder.Root, unfinished => Fill(new(unfinished), host));
         context.Say($"{host} is node {folder.NodeId}. Copy {folder.Root} to it, and run there: kafka-broker nodes install FOLDER");
+        if (NodeFolder.AllIn(_directory).FirstOrDefault(static each => each.Voters?.Contains(',') == false) is not { } first) return;
+        context.Say($"{first.Root} still founds a new cluster by itself. Once that node runs, end that: cluster add {first.Host}");
     }
 
     private void PrepareReplacement(NodeFolder folder)
