@@ -34,10 +34,11 @@ public readonly record struct Obstacle(string? Topic, int Partition, BalanceGoal
             ObstacleKind.NoRoom => "no suitable broker has room. Add a broker, free disk space, or raise balance.disk.percent",
             ObstacleKind.TargetUnavailable =>
                 "the brokers or the rack that could take the replica are down, in maintenance or cordoned. Put one of them back in service",
-            ObstacleKind.NoLeader => "there is no leader to copy from. Start a broker that has a replica, or delete the topic",
+            ObstacleKind.NoLeader =>
+                "there is no leader to copy from. Start a broker that has a replica, or delete the topic and lose its records",
             ObstacleKind.OtherPartitionOffline =>
                 "another partition of the topic has no leader, so min.insync.replicas cannot be lowered for the move. Start the broker "
-                + "of that partition, or delete the topic",
+                + "of that partition, or delete the topic and lose its records",
             ObstacleKind.OutOfSync => "a replica that would remain is not in the ISR. Start its broker, or wait until it has caught up",
             ObstacleKind.ReassignedByOperator => "an operator's reassignment has priority. Repeat the command when that has ended",
             _ => "its disk is above balance.disk.percent, and no other broker can take its replicas",
