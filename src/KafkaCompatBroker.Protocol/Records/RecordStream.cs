@@ -157,7 +157,11 @@ internal ref struct RecordStream
         int length = (int)Math.Min(2L * filled, count);
 
         // The old buffer, and later the reader's copy of the record, take up to as much again.
-        if (length > DecompressionMemory.UncountedBytesMax) DecompressionMemory.OfProcess.Grow(ref _heldBytes, 2L * length);
+        if (length > DecompressionMemory.UncountedBytesMax)
+        {
+            DecompressionMemory.OfProcess.Grow(ref _heldBytes, 2L * length, mayUseFreeHeap: true);
+        }
+
         byte[] larger = ProtocolBuffers.Pool.Rent(length);
         _buffer.AsSpan(0, filled).CopyTo(larger);
         ProtocolBuffers.Pool.Return(_buffer!);

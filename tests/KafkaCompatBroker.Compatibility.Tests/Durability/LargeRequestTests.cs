@@ -27,6 +27,7 @@ public sealed class LargeRequestTests
         // This level asks the reader for a window of 32 MiB.
         Assert.Equal(ErrorCode.MessageTooLarge, await ProduceAsync(Compressed(CompressionType.Zstd, 20, 1 << 20, level: 20)));
         Assert.Equal(ErrorCode.None, await ProduceAsync(Compressed(CompressionType.Gzip, 1, 5 << 20)));
+        Assert.Equal(ErrorCode.None, await ProduceAsync(Compressed(CompressionType.Gzip, 1, 6 << 20)));
         Assert.DoesNotContain(cluster.Node(1).Output, static line => line.Contains("OutOfMemory", StringComparison.Ordinal));
 
         async Task<ErrorCode> ProduceAsync(byte[] batch) =>

@@ -14,11 +14,13 @@ internal sealed class DecompressionMemory(long bytesMax)
     internal static DecompressionMemory OfProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 6);
 
     /// <summary>Counts a buffer that grows to <paramref name="bytes"/>, of which <paramref name="heldBytes"/> are counted.</summary>
+    /// <param name="mayUseFreeHeap">For a record that a log may hold already, and that compaction must therefore be able to read.</param>
     /// <exception cref="DecompressionMemoryException">There is no room for it.</exception>
-    internal void Grow(ref long heldBytes, long bytes)
+    internal void Grow(ref long heldBytes, long bytes, bool mayUseFreeHeap = false)
     {
         if (bytes <= Math.Max(heldBytes, UncountedBytesMax)) return;
-        if (Interlocked.Add(ref _usedBytes, bytes - heldBytes) > bytesMax)
+        long usedBytes = Interlocked.Add(ref _usedBytes, bytes - heldBytes);
+        if (usedBytes > bytesMax && !(mayUseFreeHeap && FitsFreeHeap(usedBytes)))
         {
             Interlocked.Add(ref _usedBytes, heldBytes - bytes);
             throw new DecompressionMemoryException(bytes, bytesMax);
@@ -32,6 +34,11 @@ internal sealed class DecompressionMemory(long bytesMax)
         if (heldBytes > 0) Interlocked.Add(ref _usedBytes, -heldBytes);
         heldBytes = 0;
     }
+
+    // A third of the heap stays free for the other threads.
+    private bool FitsFreeHeap(long bytes) =>
+        GC.GetTotalMemory(forceFullCollection: false) + bytes <= 4 * bytesMax
+        || (bytes < 4 * bytesMax && GC.GetTotalMemory(forceFullCollection: true) + bytes <= 4 * bytesMax);
 }
 
 /// <summary>A batch may be valid, but this process has no memory to decompress it.</summary>
