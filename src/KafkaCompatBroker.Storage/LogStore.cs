@@ -180,6 +180,7 @@ public sealed class LogStore : IDisposable
         }
 
         _housekeeping.AreLogsOpen = true;
+        Producers.LoadedBytes = Producers.Bytes;
         JudgeLastRun(loaded.OfType<PartitionLog>().ToLookup(static log => log.Environment, static log => log.Verdict));
     }
 

@@ -34,6 +34,14 @@ public sealed class ProducerMemory(long bytesMax)
         lock (_lock) return _entriesByProducer.ContainsKey(producerId);
     }
 
+    /// <summary>
+    /// How far new producers may exceed the bound. Those that a start has loaded count as active at first, although most may be long gone.
+    /// </summary>
+    public long HeadroomAfterStartBytes =>
+        NowSeconds * 1000L > 2 * IdleProducers.IdleMsMin ? 0 : Math.Clamp(LoadedBytes - (bytesMax / 4 * 3), 0, bytesMax / 4 * 3);
+
+    internal long LoadedBytes { get; set; }
+
     /// <summary>Whether there are more entries than leaders admit, so that a replay must have brought forgotten ones back.</summary>
     internal bool IsAboveHeadroom => Bytes - bytesMax > bytesMax / 4 * 3;
 

@@ -90,6 +90,11 @@ public sealed class StateBoundTests
         Assert.Equal(ErrorCode.None, await client.WriteAsync(producerId: 0, partition: 1));
         Assert.Equal(count + 1, (await node.ScrapeAsync())["kafka_server_replicamanager_produceridcount"]);
         Assert.Contains("producers take 100 %", await WarningAsync(client), StringComparison.Ordinal);
+
+        // A start does not know which of them are idle.
+        await node.RestartAsync();
+        using TestClient later = await node.ConnectAsync();
+        await UntilAsync(() => later.WriteAsync(producerId: count), static error => error == ErrorCode.None);
     }
 
     [Fact]

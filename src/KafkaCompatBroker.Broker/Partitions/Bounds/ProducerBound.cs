@@ -26,6 +26,6 @@ public sealed class ProducerBound(ProducerMemory memory, TimeProvider time, ILog
 
         // A transactional producer was admitted with its transactional id.
         bool isKnown = batch.IsTransactional || memory.Knows(batch.ProducerId);
-        return Admit(context.ClientId ?? "", context.ClientHost, isKnown ? ShareBytes / 2 : 0);
+        return Admit(context.ClientId ?? "", context.ClientHost, memory.HeadroomAfterStartBytes + (isKnown ? ShareBytes / 2 : 0));
     }
 }
