@@ -342,6 +342,12 @@ export default {
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         'Abgelaufene Tombstones und Transaktionsmarker bleiben für nicht synchrone Replikate erhalten.',
     'Replicas may have erased keys or aborted records.': 'Replikate enthalten womöglich gelöschte Schlüssel oder abgebrochene Nachrichten.',
+    'Background work has failed unexpectedly, and is retried with growing pauses.':
+        'Eine Hintergrundaufgabe ist unerwartet fehlgeschlagen und wird mit wachsenden Pausen wiederholt.',
+    'State that clients create is near its bound, from which new state is refused.':
+        'Von Clients erzeugter Zustand ist nahe an seiner Grenze, ab der neuer Zustand abgelehnt wird.',
+    'Brokers differ in properties that decide retention, durability or access.':
+        'Broker unterscheiden sich in Einstellungen zu Aufbewahrung, Dauerhaftigkeit oder Zugriff.',
     'Damaged records wait for a repair.': 'Beschädigte Nachrichten warten auf eine Reparatur.',
     'A disk is nearly full.': 'Eine Platte ist fast voll.',
     'Internal topics have one replica: without that broker, groups or transactions stop.':

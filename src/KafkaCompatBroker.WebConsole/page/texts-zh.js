@@ -327,6 +327,12 @@ export default {
     'Expired tombstones and transaction markers are kept for replicas that are not in sync.':
         '已过期的墓碑消息和事务标记正为未同步的副本保留。',
     'Replicas may have erased keys or aborted records.': '副本中可能仍有已删除的键或已中止的消息。',
+    'Background work has failed unexpectedly, and is retried with growing pauses.':
+        '后台任务意外失败，正以逐渐增加的间隔重试。',
+    'State that clients create is near its bound, from which new state is refused.':
+        '客户端创建的状态已接近上限，达到上限后将拒绝新的状态。',
+    'Brokers differ in properties that decide retention, durability or access.':
+        '各 Broker 在决定保留、持久性或访问权限的配置上不一致。',
     'Damaged records wait for a repair.': '损坏的消息正在等待修复。',
     'A disk is nearly full.': '磁盘即将写满。',
     'Internal topics have one replica: without that broker, groups or transactions stop.': '内部 Topic 只有一个副本：该 Broker 停止后消费组或事务将中断。',
