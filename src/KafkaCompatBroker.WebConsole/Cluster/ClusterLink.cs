@@ -95,6 +95,14 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
     {
         PartitionFetch fetch = new(partition, offset, bytesMax) { IsReadCommitted = isCommitted };
         FetchResponse.PartitionData data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();
+
+        // A remote read that takes longer than remote.fetch.max.wait.ms returns nothing, and a later fetch gets its records.
+        const int RetriesMax = 20;
+        for (int retries = 0; retries < RetriesMax && IsPending(); retries++)
+        {
+            data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();
+        }
+
         if (data.ErrorCode == ErrorCode.ThrottlingQuotaExceeded)
         {
             throw new RefusedCallException(HttpStatusCode.ServiceUnavailable, "Your quota for reading is used up; go on in a moment.");
@@ -102,6 +110,9 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
 
         if (data.ErrorCode != ErrorCode.OffsetOutOfRange) RefusedCallException.ThrowIfError(data.ErrorCode);
         return data;
+
+        bool IsPending() => data.ErrorCode == ErrorCode.None && data.Records.GetValueOrDefault().IsEmpty
+            && offset < (isCommitted ? data.LastStableOffset : data.HighWatermark);
     }
 
     public void Dispose() => _brokers.Dispose();
