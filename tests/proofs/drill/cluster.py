@@ -84,20 +84,23 @@ class Cluster:
         self.gone: set[int] = set()
         for node in self.nodes.values():
             self._configure(node)
-            node.format()
+            self._format(node)
         self.sync()
 
     def host(self, id: int) -> str:
         return "127.0.0.1"
 
+    def endpoint(self, id: int, port: int) -> str:
+        return f"[{host}]:{port}" if ":" in (host := self.host(id)) else f"{host}:{port}"
+
     def _configure(self, node: Node) -> None:
         history, copies = self.history, len(self.history.brokers)
         is_broker, is_voter = node.id in history.brokers, node.id in history.voters
-        node.address = f"{self.host(node.id)}:{node.port}"
-        listeners = [f"PLAINTEXT://{node.address}"] * is_broker + [f"CONTROLLER://{self.host(node.id)}:{node.port + 1}"] * is_voter
+        node.address = self.endpoint(node.id, node.port)
+        listeners = [f"PLAINTEXT://{node.address}"] * is_broker + [f"CONTROLLER://{self.endpoint(node.id, node.port + 1)}"] * is_voter
         node.set(*PROPERTIES, "process.roles=" + ",".join(["broker"] * is_broker + ["controller"] * is_voter),
                  "listeners=" + ",".join(listeners), f"log.dirs={self.disks[node.id].data.directory}",
-                 "controller.quorum.voters=" + ",".join(f"{id}@{self.host(id)}:{self.nodes[id].port + 1}" for id in history.voters),
+                 "controller.quorum.voters=" + ",".join(f"{id}@{self.endpoint(id, self.nodes[id].port + 1)}" for id in history.voters),
                  f"min.insync.replicas={max(1, copies - 1)}", f"transaction.state.log.min.isr={max(1, copies - 1)}",
                  f"transaction.state.log.replication.factor={copies}")
         if history.has_metadata_volume:
@@ -111,6 +114,9 @@ class Cluster:
                      f"rlmm.config.remote.log.metadata.topic.min.isr={max(1, copies - 1)}")
             if self.site.kafka_home:
                 node.set(f"remote.log.storage.manager.class.path={self.site.storage_test_jar}")
+
+    def _format(self, node: Node) -> None:
+        node.format()
 
     @property
     def present(self) -> list[int]:

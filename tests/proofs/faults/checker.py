@@ -200,6 +200,10 @@ def unread_records(facts: Facts) -> Anomalies:
             yield Anomaly(f"{'the group ' * bool(read.group)}{who} has not got {unseen[0]}", [facts.final[unseen[0]], read])
 
 
+def missing_recoveries(facts: Facts) -> Anomalies:
+    return (Anomaly(event.detail, [event]) for event in facts.calls("not-recovered"))
+
+
 def exits(facts: Facts) -> Anomalies:
     return (Anomaly(event.detail, [event]) for event in facts.calls("exit"))
 
@@ -241,7 +245,7 @@ CHECKS: dict[str, Callable[[Facts], Anomalies]] = {
     "Nonmonotonic send": nonmonotonic_sends, "Aborted read (G1a)": aborted_reads, "Precommitted read": precommitted_reads,
     "Torn transaction": torn_transactions, "Cycle of reads (G1c)": read_cycles, "Processed twice": processed_twice,
     "Poll skip": skipped_records, "Nonmonotonic poll": nonmonotonic_polls, "Committed offset goes back": offsets_going_back,
-    "No progress": stuck_clients, "Unseen record": unread_records, "Node ends by itself": exits}
+    "No progress": stuck_clients, "No recovery": missing_recoveries, "Unseen record": unread_records, "Node ends by itself": exits}
 
 
 def check(facts: Facts) -> dict[str, list[Anomaly]]:

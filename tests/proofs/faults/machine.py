@@ -1,4 +1,4 @@
-"""Finds out which clients and faults this machine allows, and builds the clients."""
+"""Finds out which clients, faults and surroundings this machine allows, and builds the clients."""
 import contextlib
 import hashlib
 import os
@@ -8,29 +8,62 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
+from drill.cluster import until
 from drill.stage import JAVA_OPTIONS, has_volumes
 from harness import clocks
+from harness.cgroups import limited_cgroup
+from harness.model import BenchmarkError
 from harness.programs import client_jars, client_libraries
 
-from . import network
+from . import resolver
 from .clients import CONFLUENT, JAVA
-from .faults import OF_NETWORK
+from .faults import OF_NAMES, OF_NETWORK
+from .network import V4, V6
+from .surroundings import IPV6, NAMES, SECURED, SMALLEST_MIB
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 BUILD = "dotnet build -c Release -v q --nologo -clp:NoSummary -p:RunAnalyzers=false".split()
 
 
-def impossible_faults() -> dict[str, str]:
-    """Each with the reason."""
-    reasons = {} if network.is_possible() else dict.fromkeys(OF_NETWORK, "needs root, ip, namespaces and loop devices")
+def impossible() -> dict[str, str]:
+    """Faults and choices of surroundings, each with the reason."""
+    reasons = {}
+    if not V4.is_possible():
+        reasons = dict.fromkeys([*OF_NETWORK, *OF_NAMES, IPV6, NAMES, SECURED], "needs root, ip, namespaces and loop devices")
+    elif not resolver.is_possible():
+        reasons = dict.fromkeys([*OF_NAMES, IPV6, NAMES], "needs to mount over /etc/hosts, /etc/resolv.conf and /etc/nsswitch.conf")
+    elif not V6.is_possible():
+        reasons[IPV6] = "needs a kernel that routes IPv6"
+    try:
+        build_slow_syncs()
+    except (OSError, subprocess.CalledProcessError):
+        reasons["slow-syncs"] = "needs cc and the headers of the C library"
     if not has_volumes():
         reasons["power-cut"] = "needs root and loop devices"
     if not clocks.LIBRARIES:
         reasons["clock-step"] = "needs faketime, which is not installed"
     return reasons
+
+
+@contextlib.contextmanager
+def smallest_cgroups(count: int) -> Iterator[list[str]]:
+    """Empty if this machine does not allow them."""
+    with contextlib.ExitStack() as stack:
+        try:
+            cgroups = [stack.enter_context(limited_cgroup(SMALLEST_MIB)) for _ in range(count)]
+        except (OSError, BenchmarkError):
+            cgroups = []
+        # The nodes of a round that was killed end a moment later, and only an empty cgroup can be removed.
+        stack.callback(until, lambda: not any((cgroup / "tasks").read_text() for cgroup in cgroups), 30)
+        yield list(map(str, cgroups))
+
+
+def build_slow_syncs() -> pathlib.Path:
+    source = HERE / "slow_syncs.c"
+    return _built([source], lambda library: ["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"])
 
 
 def name_of(home: pathlib.Path) -> str:
@@ -55,11 +88,12 @@ def build_libraries(targets: list[pathlib.Path]) -> dict[str, list[str]]:
     built = _built([source, jar], lambda work: ["javac", "-J-XX:TieredStopAtLevel=1", "-cp", jar, "-d", work, source])
     path = ":".join(map(str, [built, *client_libraries(kafka)]))
     options = ["-Xmx256m", *JAVA_OPTIONS.split(), f"-Dlog4j2.configurationFile={ROOT / 'tests/kafka-log4j2.properties'}", "-cp", path]
-    return {JAVA: ["java", *options, "JavaClients", name_of(kafka).split()[-1]], **commands}
+    # By default a JVM would keep the old address of a node for 30 seconds.
+    return {JAVA: ["java", "-Dsun.net.inetaddr.ttl=1", *options, "JavaClients", name_of(kafka).split()[-1]], **commands}
 
 
 def _built(sources: list[pathlib.Path], command: Callable[[str], list[object]]) -> pathlib.Path:
-    """The folder is named by its sources and appears by a rename, so runs side by side do not disturb each other."""
+    """The folder or file is named by its sources and appears by a rename, so runs side by side do not disturb each other."""
     folder = ROOT / "artifacts/fault-clients" / hashlib.sha256(b"".join(path.read_bytes() for path in sorted(sources))).hexdigest()[:24]
     if not folder.exists():
         folder.parent.mkdir(parents=True, exist_ok=True)

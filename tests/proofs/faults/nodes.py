@@ -1,14 +1,20 @@
-"""The drill's three nodes, with addresses and clocks of their own, and with what groups need."""
+"""The drill's three nodes, with the addresses and the security of the round, and with what groups need."""
+import pathlib
 import socket
+import ssl
 import struct
 
 from drill.client import TIMEOUT_MS, TOPIC_ALREADY_EXISTS, Client, Refused, array
-from drill.cluster import Cluster, Site
+from drill.cluster import Cluster, Site, until
 from drill.history import History
-from harness.wire import string
+from harness.nodes import Node
+from harness.wire import BATCH, string
 
-from . import network
-from .history import COMPACTED, TOPICS, WIDTH
+from .history import COMPACTED, TOPICS, WIDTH, Plan
+from .network import V4, V6, Network
+from .resolver import Resolver, name_of
+from .security import CLIENT_PORT, NODE_PORT, ClusterFiles
+from .surroundings import IPV4, IPV6, NAMES, SECURED
 from .workload import SHARE_GROUP
 
 PROPERTIES = """
@@ -22,8 +28,17 @@ GROUP_RESOURCE = b"\x20"
 
 
 class Admin(Client):
-    def __init__(self, host: str, port: int) -> None:
+    def __init__(self, host: str, port: int, tls: ssl.SSLContext | None) -> None:
         self.client_id, self.socket = "faults", socket.create_connection((host, port), TIMEOUT_MS / 1000 + 1)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_hostname=host)
+
+    def create_if_missing(self, topic: str, replicas: list[list[int]], configs: dict[str, str]) -> None:
+        try:
+            self.create(topic, replicas, configs)
+        except Refused as refusal:
+            if refusal.code != TOPIC_ALREADY_EXISTS:
+                raise
 
     def share_from_start(self, group: str) -> None:
         setting = string("share.auto.offset.reset") + b"\0" + string("earliest")
@@ -39,32 +54,80 @@ class Admin(Client):
 
 
 class Nodes(Cluster):
-    def __init__(self, site: Site, properties: list[str], has_network: bool, syncs_every_record: bool) -> None:
-        self._has_network = has_network
-        super().__init__(History("three voters", (), (), syncs_every_record=syncs_every_record), site)
+    def __init__(self, site: Site, plan: Plan) -> None:
+        history = History("three voters", (), (), syncs_every_record="power-cut" in plan.faults)
+        addresses, is_secured, work = plan.surroundings["addresses"], plan.surroundings["security"] == SECURED, pathlib.Path(site.work)
+        families = [family for family in {IPV4: [V4], IPV6: [V6], NAMES: [V4, V6]}[addresses] if site.has_volumes and family.is_possible()]
+        self.network = Network(families) if families else None
+        # `cluster init` takes no IPv6 address, so it gets names that have only one.
+        self.resolver = Resolver(self.network, work) if addresses == NAMES or addresses == IPV6 and is_secured else None
+        self.files = ClusterFiles(plan.our_home, work / "cluster", {id: self.host(id) for id in history.nodes}) if is_secured else None
+        super().__init__(history, site)
         for node in self.nodes.values():
-            node.set(*PROPERTIES, *properties)
-        if has_network:
-            network.connect(self.nodes.values())
+            node.set(*PROPERTIES, *plan.properties)
 
     def host(self, id: int) -> str:
-        return network.host(id) if self._has_network else super().host(id)
+        if self.resolver:
+            return name_of(id)
+        return self.network.addresses(id)[0] if self.network else super().host(id)
+
+    def replication_port(self, id: int) -> int:
+        return NODE_PORT if self.files else self.nodes[id].port
+
+    def controller_port(self, id: int) -> int:
+        return self.nodes[id].port + 1
+
+    def ports_for_nodes(self, id: int) -> tuple[int, int]:
+        return self.replication_port(id), self.controller_port(id)
+
+    def client_properties(self, library: str) -> str:
+        if self.files:
+            # On a busy machine, a shorter timeout makes all clients repeat their handshakes.
+            return "socket.connection.setup.timeout.ms=10000 " + self.files.of_clients()[library]
+        return "socket.connection.setup.timeout.ms=3000 bootstrap.servers=" + ",".join(node.address for node in self.nodes.values())
+
+    def _configure(self, node: Node) -> None:
+        if self.network:
+            self.network.connect(node)
+        if self.files:
+            node.port = CLIENT_PORT
+        super()._configure(node)
+        if self.resolver:
+            node.set(f"listeners=PLAINTEXT://:{node.port},CONTROLLER://:{node.port + 1}",
+                     f"advertised.listeners=PLAINTEXT://{node.address},CONTROLLER://{self.endpoint(node.id, node.port + 1)}")
+
+    def _format(self, node: Node) -> None:
+        if self.files:
+            self.files.install(node)
+        else:
+            node.format()
 
     def _connect(self, id: int) -> Admin:
-        return Admin(self.host(id), self.nodes[id].port)
+        return Admin(self.host(id), self.replication_port(id), self.files.tls if self.files else None)
 
     def create_topics(self) -> bool:
         ids = list(self.nodes)
         with self.client() as admin:
             for topic in TOPICS:
-                try:
-                    admin.create(topic, [ids[index:] + ids[:index] for index in range(WIDTH)],
-                                 {"cleanup.policy": "compact" if topic == COMPACTED else "delete"})
-                except Refused as refusal:
-                    if refusal.code != TOPIC_ALREADY_EXISTS:
-                        raise
+                admin.create_if_missing(topic, [ids[index:] + ids[:index] for index in range(WIDTH)],
+                                        {"cleanup.policy": "compact" if topic == COMPACTED else "delete"})
             admin.share_from_start(SHARE_GROUP)
         return True
+
+    def failures(self, topic_prefix: str) -> list[str]:
+        """Empty if a topic can be created through each broker and then written, and all replicas are in sync."""
+        found = []
+        for id in self.nodes:
+            topic, step = f"{topic_prefix}-{id}", f"create a topic through node {id}"
+            try:
+                with self.client(id) as admin:
+                    admin.create_if_missing(topic, [[id, *self.nodes.keys() - {id}]], {"retention.ms": "-1"})
+                step = f"write to {topic}"
+                with self.leader(topic, 0) as leader:
+                    leader.produce(topic, 0, BATCH)
+            except OSError as error:
+                found.append(f"cannot {step} ({error})")
+        return found or ([] if until(self.are_in_sync, 0) else ["some replicas are not in the ISR"])
 
     def are_in_sync(self) -> bool:
         views = (self.placements(id) for id in self.nodes)

@@ -6,6 +6,7 @@ from html import escape
 
 from .facts import Facts
 from .history import Operation, Plan
+from .surroundings import as_options
 
 WIDTH, HEIGHT, LEFT, TOP = 1100, 200, 60, 40
 # Each is ten times the one before.
@@ -24,7 +25,8 @@ def of_run(table: str, links: dict[str, str]) -> str:
 def of_round(plan: Plan, facts: Facts, examples: dict[str, str]) -> str:
     faults = facts.calls("fault")
     errors = Counter(re.sub(r"\d+", "N", f"{each.client}: {each.call}: {each.error}") for each in facts.operations if each.error)
-    texts = {**examples, "Faults": "\n".join(f"{fault.began:6.1f} to {fault.ended:6.1f} s  {fault.detail}" for fault in faults),
+    texts = {**examples, "Surroundings": as_options(plan.surroundings),
+             "Faults": "\n".join(f"{fault.began:6.1f} to {fault.ended:6.1f} s  {fault.detail}" for fault in faults),
              "Calls that failed": "\n".join(f"{count:5}  {error}" for error, count in errors.most_common())}
     return _document(f"{plan.name}, seed {plan.seed}: {', '.join(examples) or 'no anomaly'}", "".join([
         '<p>Each dot is a call, at the time when it began. Red ones failed. <a href=".">The history and the logs</a></p>',

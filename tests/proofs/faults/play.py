@@ -11,14 +11,17 @@ import time
 from collections.abc import Callable, Iterator
 
 from drill.cluster import Site, until
+from harness.cgroups import launcher_in
 from harness.clocks import give_own_clock
+from harness.nodes import Node
 
-from . import checker, history
+from . import checker, history, machine
 from .clients import Library, Recorder
 from .facts import Facts
-from .faults import FAULTS, OF_NETWORK, WAIT_SECONDS
+from .faults import FAULTS, LASTING, SYNC_DELAY_FILE, WAIT_SECONDS
 from .history import Plan
 from .nodes import Nodes
+from .surroundings import SMALLEST, SMALLEST_MIB
 from .workload import Workload
 
 # A broker's session lasts 3 seconds, a follower may lag for 5, a member's session lasts 8, and a transaction 15.
@@ -31,11 +34,23 @@ PROGRESS_SECONDS = 120
 class Play:
     def __init__(self, plan: Plan, site: Site) -> None:
         self.plan, self.recorder = plan, Recorder()
-        has_network = site.has_volumes and any(name in OF_NETWORK for name in plan.faults)
-        self.cluster = Nodes(site, plan.properties, has_network, syncs_every_record="power-cut" in plan.faults)
+        self.cluster = Nodes(site, plan)
+        for node in self.cluster.nodes.values():
+            self._set_up_machine(node)
+
+    def _set_up_machine(self, node: Node) -> None:
+        plan = self.plan
+        node.launcher += ["env", f"DOTNET_PROCESSOR_COUNT={plan.surroundings['processors']}"]
+        if plan.cgroups:
+            node.launcher += launcher_in(pathlib.Path(plan.cgroups[node.id - 1]))
+        elif plan.surroundings["memory"] == SMALLEST:
+            # The share of a limit that the runtime would give to the heap.
+            node.launcher += ["env", f"DOTNET_GCHeapHardLimit={(SMALLEST_MIB << 20) * 3 // 4:x}"]
         if "clock-step" in plan.faults:
-            for node in self.cluster.nodes.values():
-                give_own_clock(node)
+            give_own_clock(node)
+        if "slow-syncs" in plan.faults:
+            node.launcher += ["env", f"SYNC_DELAY_FILE={node.work / SYNC_DELAY_FILE}",
+                              "sh", "-c", 'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"', str(machine.build_slow_syncs())]
 
     def run(self, output: pathlib.Path) -> None:
         cluster = self.cluster
@@ -44,7 +59,7 @@ class Play:
         until(lambda: not cluster.can_serve or cluster.create_topics() and cluster.are_in_sync(), cluster.patience(PROGRESS_SECONDS))
         if not cluster.can_serve or not until(cluster.create_topics, WAIT_SECONDS):
             sys.exit(f"the nodes did not form a cluster with share groups: {cluster.nodes[1].log_tail()[-1000:]}")
-        workload = Workload(self.plan, libraries, self.recorder, ",".join(node.address for node in cluster.nodes.values()))
+        workload = Workload(self.plan, libraries, self.recorder, cluster.client_properties)
         self._note("started", ", ".join(library.version for library in libraries))
         workload.start()
         self._wait_for_no(checker.stuck_clients)
@@ -66,6 +81,8 @@ class Play:
         with contextlib.contextmanager(FAULTS[name])(self.cluster, dice) as detail:
             fault.detail += f": {detail}"
             self.cluster.note(fault.detail)
+            if name in LASTING:
+                self._wait_for_recovery(name)
             time.sleep(max(0, fault.began + seconds - self.recorder.now()))
         fault.ended = self.recorder.now()
         self.cluster.note(f"end of {name}")
@@ -74,6 +91,16 @@ class Play:
             until(self.cluster.are_in_sync, self.cluster.patience(WAIT_SECONDS))
             time.sleep(CALM_SECONDS)
             self._restart_ended_nodes()
+
+    def _wait_for_recovery(self, fault: str) -> None:
+        def has_recovered() -> bool:
+            self._restart_ended_nodes()
+            failures[:] = self.cluster.failures(topic_prefix)
+            return not failures
+
+        failures, topic_prefix = [], f"{fault}-{next(self.recorder.numbers)}"
+        if not until(has_recovered, self.cluster.patience(PROGRESS_SECONDS)):
+            self._note("not-recovered", f"during {fault}: {'; '.join(failures)}")
 
     def _restart_ended_nodes(self) -> None:
         """As a service manager would."""

@@ -7,6 +7,7 @@ from . import checker, history, page
 from .facts import READS, Facts
 from .faults import FAULTS
 from .history import Operation, Plan, Record
+from .surroundings import DIMENSIONS
 
 EXAMPLES_PER_KIND, RECORDS_PER_OPERATION = 2, 4
 
@@ -29,10 +30,10 @@ def check_round(directory: pathlib.Path) -> Round:
     examples = {kind: "\n".join(map(_describe, anomalies[:EXAMPLES_PER_KIND])) for kind, anomalies in found.items()}
     (directory / "index.html").write_text(page.of_round(plan, facts, examples))
     counts = Counter({kind: len(anomalies) for kind, anomalies in found.items()})
-    return Round(directory, plan, facts.calls("started")[0].detail, _figures(facts), counts, examples)
+    return Round(directory, plan, facts.calls("started")[0].detail, _figures(plan, facts), counts, examples)
 
 
-def _figures(facts: Facts) -> dict[str, float]:
+def _figures(plan: Plan, facts: Facts) -> dict[str, float]:
     written = [record for record, send in facts.results("send") if facts.counts(send)]
     faults = Counter(fault.detail.partition(":")[0] for fault in facts.calls("fault") if not fault.detail.endswith("not accepted"))
     return {"Rounds": 1, "Minutes under load": (facts.operations[-1].began - facts.calls("started")[0].began) / 60,
@@ -42,6 +43,8 @@ def _figures(facts: Facts) -> dict[str, float]:
             "Transactions committed": len(facts.committed), "Transactions aborted": len(facts.transactions) - len(facts.committed),
             "Calls that failed": sum(bool(operation.error) for operation in facts.operations),
             "Stale offsets fetched": sum(is_stale for _, is_stale in checker.low_offset_fetches(facts)),
+            **{f"Rounds with `--{dimension} {choice}`": plan.surroundings.get(dimension) == choice
+               for dimension, choices in DIMENSIONS.items() for choice in choices[1:]},
             **{f"Fault `{name}`": faults[name] for name in FAULTS}}
 
 

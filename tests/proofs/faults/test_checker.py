@@ -234,6 +234,10 @@ class CheckerTests(unittest.TestCase):
         self.call("poll", Record("transactional-0", 0), group="g", transaction=1), self.call("commit", transaction=1)
         self.assertEqual(2, len(self.found("Unseen record")))
 
+    def test_progress_after_a_lasting_fault_does_not_excuse_its_lack_during_it(self) -> None:
+        self.call("not-recovered"), self.call("healed"), self.send(A)
+        self.expect("No recovery")
+
     def test_no_node_may_end_by_itself(self) -> None:
         self.call("exit")
         self.expect("Node ends by itself")

@@ -13,7 +13,7 @@ LONGEST_PAUSE_SECONDS = 0.5
 KEYS = (20, 20, 20, 10**9)
 ABORT_CHANCE, CRASH_CHANCE, LEAVE_CHANCE = 1 / 8, 1 / 200, 1 / 200
 # The timeouts are shorter than most faults, so that clients retry and give up.
-COMMON = "reconnect.backoff.max.ms=1000 socket.connection.setup.timeout.ms=3000 enable.metrics.push=false"
+COMMON = "reconnect.backoff.max.ms=1000 enable.metrics.push=false"
 OF_LIBRARY = {JAVA: "request.timeout.ms=4000 default.api.timeout.ms=15000 max.block.ms=15000 metadata.max.age.ms=5000 metric.reporters=",
               CONFLUENT: "socket.timeout.ms=4000 topic.metadata.refresh.interval.ms=5000"}
 PRODUCER = "linger.ms=0 delivery.timeout.ms=15000"
@@ -25,8 +25,9 @@ Steps = Iterator[None]
 
 
 class Workload:
-    def __init__(self, plan: Plan, libraries: list[Library], recorder: Recorder, servers: str) -> None:
-        self._plan, self._libraries, self._recorder, self._servers = plan, libraries, recorder, servers
+    def __init__(self, plan: Plan, libraries: list[Library], recorder: Recorder, access: Callable[[str], str]) -> None:
+        """`access` gives the properties with which a library reaches the cluster."""
+        self._plan, self._libraries, self._recorder, self._access = plan, libraries, recorder, access
         self._writers: list[threading.Thread] = []
         self._writers_stop, self._all_stop = threading.Event(), threading.Event()
 
@@ -78,7 +79,7 @@ class Workload:
             self._writers.append(thread)
 
     def _open(self, session: Session, kind: str, properties: str) -> None:
-        common = f"bootstrap.servers={self._servers} client.id={session.client} {COMMON} {OF_LIBRARY[session.library.name]}"
+        common = f"{self._access(session.library.name)} client.id={session.client} {COMMON} {OF_LIBRARY[session.library.name]}"
         session.require(kind, detail=f"{common} {properties}")
 
     def _new_records(self, dice: random.Random, partitions: list[str]) -> list[Record]:
