@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Network.Connecting;
 
 namespace KafkaCompatBroker.Client;
 
@@ -17,6 +18,8 @@ public sealed record ClientSettings(IReadOnlyList<DnsEndPoint> Servers)
     public int ApiTimeoutMs { get; init; } = 60_000;
 
     public int RetryBackoffMs { get; init; } = 100;
+
+    public Connector Connector { get; init; } = new();
 
     /// <summary>TLS and SASL; null for neither.</summary>
     public IConnectionSecurity? Security { get; init; }

@@ -7,7 +7,6 @@ using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Client.Peers;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
-using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client;
 
@@ -62,7 +61,9 @@ public sealed class ServerConnection : IDisposable
     /// <exception cref="ServerErrorException">Authentication failed.</exception>
     public static ServerConnection Open(DnsEndPoint address, ClientSettings settings, int? stepMs = null)
     {
-        Socket socket = Connect(address, stepMs ?? settings.RequestTimeoutMs);
+        SetupProgress progress = new(address);
+        int silenceMs = stepMs ?? Math.Max(settings.ApiTimeoutMs, settings.RequestTimeoutMs);
+        Socket socket = settings.Connector.Connect(address, new() { SilenceMsMax = silenceMs, OnResolved = progress.OnResolved });
         try
         {
             NetworkStream stream = new(socket, ownsSocket: false)
@@ -70,8 +71,11 @@ public sealed class ServerConnection : IDisposable
                 ReadTimeout = stepMs ?? settings.RequestTimeoutMs,
                 WriteTimeout = settings.RequestTimeoutMs,
             };
+            progress.Stage = ConnectionStage.TlsHandshake;
             ServerConnection connection = new(address, socket, settings.Security?.Secure(stream, address.Host) ?? stream, settings);
+            progress.Stage = ConnectionStage.Authenticating;
             connection.Authenticate();
+            progress.Stage = ConnectionStage.Negotiating;
             connection._versions = new(connection.Exchange(VersionNegotiation.Request(SoftwareName), VersionNegotiation.FirstVersion));
             stream.ReadTimeout = settings.RequestTimeoutMs;
             return connection;
@@ -80,13 +84,19 @@ public sealed class ServerConnection : IDisposable
         {
             // A certificate error is not retriable.
             socket.Dispose();
-            throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: {cause.Message}", cause);
+            throw new AuthenticationException($"SSL handshake failed with {progress.Server}: {cause.Message}", cause);
         }
         catch (IOException cause) when (cause.GetBaseException() is CryptographicException)
         {
             // In TLS 1.3 the server validates the client's certificate after the client has finished the handshake.
             socket.Dispose();
-            throw new AuthenticationException($"SSL handshake failed with {address.Host}:{address.Port}: is this client trusted?", cause);
+            throw new AuthenticationException($"SSL handshake failed with {progress.Server}: is this client trusted?", cause);
+        }
+        catch (Exception cause) when (cause is IOException or TimeoutException)
+        {
+            socket.Dispose();
+            string message = $"During {progress.Step}: {cause.Message}";
+            throw cause is IOException ? new IOException(message, cause) : new TimeoutException(message, cause);
         }
         catch
         {
@@ -186,38 +196,6 @@ public sealed class ServerConnection : IDisposable
     {
         Send(request, version);
         return Receive(request, version);
-    }
-
-    private static Socket Connect(DnsEndPoint address, int timeoutMs)
-    {
-        SocketException? refusal = null;
-        try
-        {
-            foreach (IPAddress pAddress in Dns.GetHostAddresses(address.Host))
-            {
-                Socket socket = new(pAddress.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-                try
-                {
-                    // A loopback connection succeeds or fails at once; a remote host may never respond.
-                    using ITimer? limit = IPAddress.IsLoopback(pAddress) ? null
-                        : Supervisor.Current.StartTimer(
-                TimeProvider.System, socket.Dispose, TimeSpan.FromMilliseconds(timeoutMs), Timeout.InfiniteTimeSpan);
-                    socket.Connect(pAddress, address.Port);
-                    return socket;
-                }
-                catch (Exception cause) when (cause is SocketException or ObjectDisposedException)
-                {
-                    refusal = cause as SocketException ?? new SocketException((int)SocketError.TimedOut);
-                    socket.Dispose();
-                }
-            }
-        }
-        catch (SocketException unknown)
-        {
-            refusal = unknown;
-        }
-
-        throw new IOException($"{address.Host}:{address.Port}: {refusal?.Message ?? "no address"}", refusal);
     }
 
     private void Authenticate()

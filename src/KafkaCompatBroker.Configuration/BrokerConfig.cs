@@ -1,6 +1,7 @@
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Network.Limits;
 using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Storage;
@@ -21,6 +22,9 @@ public sealed record BrokerConfig
     {
         Resolver = resolver;
         Values = values;
+        Connector = new(
+            values.Get(NetworkDefinitions.SocketConnectionSetupTimeoutMs),
+            values.Get(NetworkDefinitions.SocketConnectionSetupTimeoutMaxMs));
     }
 
     /// <summary>All properties as given, and their effective values for every resource.</summary>
@@ -28,6 +32,9 @@ public sealed record BrokerConfig
 
     /// <summary>The node's static values, without dynamic configs.</summary>
     public ConfigValues Values { get; }
+
+    /// <summary>Connects to other nodes.</summary>
+    public Connector Connector { get; }
 
     public required int NodeId { get; init; }
 

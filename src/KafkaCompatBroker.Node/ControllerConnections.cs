@@ -16,14 +16,15 @@ internal static class ControllerConnections
         ClusterView cluster)
     {
         ConfigValues values = node.Config.Values;
+        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(values.Get(NetworkDefinitions.RequestTimeoutMs));
         ControllerChannel lifecycle = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-heartbeat", node.Time);
-        ControllerChannel requests = new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-forwarding", node.Time);
+        ControllerChannel requests =
+            new(endpoints, cluster.NodeId, $"broker-{cluster.NodeId}-forwarding", node.Time) { ResponseTimeout = requestTimeout };
         node.Stops.Add("connections to controllers", _ =>
         {
             lifecycle.Dispose();
             requests.Dispose();
         });
-        TimeSpan requestTimeout = TimeSpan.FromMilliseconds(values.Get(NetworkDefinitions.RequestTimeoutMs));
         ControllerHandlers.Forward(brokers, requests, shell is null ? null : controllers, requestTimeout, cluster);
         // Half of the session timeout, so that a lost heartbeat leaves time for another.
         TimeSpan heartbeatTimeout = TimeSpan.FromMilliseconds(values.Get(ControllerDefinitions.BrokerSessionTimeoutMs) / 2.0);

@@ -98,9 +98,6 @@ public sealed class RaftTransport(QuorumEndpoints endpoints, string clusterId, i
         catch (Exception cause)
         {
             if (!RequestFailures.IsNoResponse(cause)) Supervisor.Current.Log("request to the quorum", cause);
-
-            // The core retries after its backoff. Close the connection, because a response to another request may still be in flight on it.
-            connection.Dispose();
         }
         response(received ?? DisconnectedResponse(request));
     }

@@ -1,6 +1,7 @@
 using System.Net.Http.Headers;
 using System.Net.Security;
 using System.Text;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.RegistryClient;
@@ -29,6 +30,7 @@ public sealed class HttpRegistryTransport : IRegistryTransport, IDisposable
             // Credentials are sent only to the configured address.
             SocketsHttpHandler handler =
                 new() { AllowAutoRedirect = false, UseProxy = false, UseCookies = false, ConnectTimeout = timeout };
+            handler.ConnectCallback = Connector.ConnectHttpAsync;
             if (tls is not null && address.Scheme == "https") handler.SslOptions = tls(address.IdnHost);
             HttpClient client = new(handler) { Timeout = timeout, MaxResponseContentBufferSize = ResponseBytesMax };
             client.DefaultRequestHeaders.Accept.ParseAdd($"{MediaType}, application/json");

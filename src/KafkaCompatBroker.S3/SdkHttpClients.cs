@@ -1,4 +1,5 @@
 using Amazon.Runtime;
+using KafkaCompatBroker.Network.Connecting;
 
 namespace KafkaCompatBroker.S3;
 
@@ -29,6 +30,7 @@ internal sealed class SdkHttpClients(bool watchesProgress) : HttpClientFactory, 
         AllowAutoRedirect = false,
         UseCookies = false,
         PooledConnectionLifetime = ConnectionLifetime,
+        ConnectCallback = Connector.ConnectHttpAsync,
         ConnectTimeout = ConnectTimeout,
     };
 }

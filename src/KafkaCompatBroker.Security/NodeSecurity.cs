@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Security.Kerberos;
 using KafkaCompatBroker.Security.OAuth;
 using KafkaCompatBroker.Security.Sasl;
@@ -27,6 +28,9 @@ public sealed class NodeSecurity
 
     /// <summary>Neither TLS nor SASL.</summary>
     public static NodeSecurity None { get; } = new(null, null);
+
+    /// <summary>Opens the sockets that are then secured.</summary>
+    public Connector Connector { get; private init; } = new();
 
     public bool HasSasl => _createSaslClient is not null;
 
@@ -69,6 +73,8 @@ public sealed class NodeSecurity
     /// <summary>For connections that a node makes on behalf of a user.</summary>
     public static NodeSecurity ForUser(TlsClient? tls, Func<ISaslClient>? createSaslClient) =>
         new(tls, createSaslClient is null ? null : (_, _) => Task.FromResult(createSaslClient()));
+
+    public NodeSecurity With(Connector connector) => new(_tls, _createSaslClient) { Connector = connector };
 
     /// <summary>A random nonce for one SCRAM authentication.</summary>
     public static string NewNonce() => RandomNumberGenerator.GetHexString(NonceDigits);

@@ -37,6 +37,14 @@ public static class SocketCalls
         return new WatchedStream(socket, Watcher);
     }
 
+    /// <summary>A stream that does not own the connected socket.</summary>
+    public static Stream StreamOf(Socket socket)
+    {
+        if (Watcher is null) return new NetworkStream(socket);
+        socket.Blocking = false;
+        return new WatchedStream(socket, Watcher);
+    }
+
     /// <summary>
     /// Returns false if <paramref name="accept"/> has the result already. Otherwise either that completes later, or
     /// <paramref name="retry"/> is called.

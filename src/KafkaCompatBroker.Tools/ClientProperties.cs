@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
 
@@ -72,6 +73,9 @@ internal static class ClientProperties
             ApiTimeoutMs = apiMs,
             RequestTimeoutMs = Math.Max(1, Math.Min(requestMs, apiMs)),
             RetryBackoffMs = Whole(properties, "retry.backoff.ms") ?? 100,
+            Connector = new(
+                Whole(properties, "socket.connection.setup.timeout.ms") ?? Connector.DefaultTimeoutMs,
+                Whole(properties, "socket.connection.setup.timeout.max.ms") ?? Connector.DefaultTimeoutMsMax),
             Security = ClientSecurity.Read(context, properties),
             Unreachable = problem => context.Log("WARN", $"A connection could not be established or was lost: {problem}"),
         };

@@ -8,16 +8,34 @@ namespace KafkaCompatBroker.Client.Tests;
 
 public sealed class NodeConnectionTests
 {
-    [Fact]
-    public void Receive_buffer_has_the_configured_size_or_the_system_default()
-    {
-        using Socket usual = new(SocketType.Stream, ProtocolType.Tcp);
-        using Socket small = PeerSocket.Create(20_000);
-        using Socket unchanged = PeerSocket.Create(-1);
+    // ApiVersions v3 with the correlation id 1, which lists Metadata v0 to v12.
+    private static readonly byte[] Versions =
+        Convert.FromHexString("00000013" + "00000001" + "0000" + "02" + "00030000000C00" + "00000000" + "00");
 
-        // Linux doubles it, for what it needs itself.
-        Assert.InRange(small.ReceiveBufferSize, 20_000, 40_000);
-        Assert.Equal(usual.ReceiveBufferSize, unchanged.ReceiveBufferSize);
+    [Theory]
+    [InlineData(null)]
+    [InlineData("fetcher")]
+    public async Task A_connection_that_opens_too_late_for_one_request_serves_the_next(string? threadName)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        TaskCompletionSource<IPAddress[]> answer = new();
+        NodeSecurity security = NodeSecurity.None.With(new(300_000, 300_000) { Names = new(_ => answer.Task.Result) });
+        DnsEndPoint address = new("node.test", ((IPEndPoint)listener.LocalEndpoint).Port);
+        using NodeConnection connection = new(address, "test", security) { ThreadName = threadName };
+        Assert.Contains($"resolving node.test:{address.Port} timed out", await TimeOutAsync());
+
+        Task<short> next = connection.VersionOfAsync(ApiKey.Metadata, TimeSpan.FromMinutes(5));
+        answer.SetResult([IPAddress.Loopback]);
+        using Socket accepted = await listener.AcceptSocketAsync();
+        await accepted.ReceiveAsync(new byte[1000]);
+        Assert.Contains($"handshake with node.test:{address.Port} (127.0.0.1) timed out", await TimeOutAsync());
+
+        await accepted.SendAsync(Versions);
+        Assert.Equal(12, await next);
+
+        async Task<string> TimeOutAsync() => (await Assert.ThrowsAsync<TimeoutException>(
+            () => connection.CallAsync(new MetadataRequest(), TimeSpan.FromMilliseconds(20)))).Message;
     }
 
     [Theory]
@@ -63,7 +81,7 @@ public sealed class NodeConnectionTests
     [Theory]
     [InlineData(null)]
     [InlineData("fetcher")]
-    public async Task On_an_open_connection_each_request_has_its_own_timeout_also_in_the_middle_of_its_response(string? threadName)
+    public async Task A_request_that_times_out_closes_its_connection_also_in_the_middle_of_its_response(string? threadName)
     {
         using TcpListener listener = new(IPAddress.Loopback, 0);
         listener.Start();
@@ -72,19 +90,15 @@ public sealed class NodeConnectionTests
         Task opening = connection.VersionOfAsync(ApiKey.Metadata, TimeSpan.FromMinutes(5));
         using Socket accepted = await listener.AcceptSocketAsync();
         await accepted.ReceiveAsync(new byte[1000]);
-        // ApiVersions v3 with the correlation id 1, which lists Metadata v0 to v12.
-        await accepted.SendAsync(Convert.FromHexString("00000013" + "00000001" + "0000" + "02" + "00030000000C00" + "00000000" + "00"));
+        await accepted.SendAsync(Versions);
         await opening;
 
         Task patient = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMinutes(5));
         Task halfReceived = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMilliseconds(200));
-        Task silent = connection.CallAsync(new MetadataRequest(), TimeSpan.FromMilliseconds(20));
         await accepted.SendAsync(Convert.FromHexString("00000100" + "00000003"));
 
-        await Assert.ThrowsAsync<TimeoutException>(() => silent);
         await Assert.ThrowsAsync<TimeoutException>(() => halfReceived);
-        Assert.False(patient.IsCompleted);
-        accepted.Close();
+        Assert.True(connection.IsBroken);
         await Assert.ThrowsAsync<IOException>(() => patient);
     }
 }

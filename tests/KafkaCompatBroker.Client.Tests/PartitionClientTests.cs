@@ -70,7 +70,7 @@ public sealed class PartitionClientTests
     }
 
     [Fact]
-    public async Task A_timeout_closes_the_connection_to_that_broker()
+    public async Task A_timeout_fails_a_fetch_and_a_produce_and_leaves_an_offset_out()
     {
         Brokers brokers = new((_, _) => throw new TimeoutException());
         PartitionClient client = new(brokers, Long);
@@ -79,7 +79,7 @@ public sealed class PartitionClientTests
         await Assert.ThrowsAsync<TimeoutException>(() => client.ProduceAsync(Led(0, 2), default, 0));
         Assert.Empty(await client.FindOffsetsAsync([Led(0, 3)], OffsetListing.Latest));
 
-        Assert.Equal([1, 2, 3], brokers.Dropped);
+        Assert.Equal([1, 2, 3], brokers.Called);
     }
 
     [Theory]
@@ -129,15 +129,11 @@ public sealed class PartitionClientTests
     {
         public List<int> Called { get; } = [];
 
-        public List<int> Dropped { get; } = [];
-
         public Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame)
             where TResponse : IMessage<TResponse>
         {
             Called.Add(brokerId);
             return Task.FromResult((TResponse)respond(brokerId, request));
         }
-
-        public void Drop(int brokerId) => Dropped.Add(brokerId);
     }
 }

@@ -27,7 +27,7 @@ public sealed class ReferenceGraphTests
         ["Security"] = ["Configuration", "Metadata"],
         ["Client"] = ["Protocol", "Network", "Security"],
         ["Schemas"] = ["Protocol"],
-        ["RegistryClient"] = ["Schemas", "Threading"],
+        ["RegistryClient"] = ["Network", "Schemas"],
         ["Http"] = ["Network"],
         ["Quorum"] = ["Client", "Raft", "Storage"],
         ["Tiering"] = ["Client", "ObjectStorage", "Storage"],

@@ -22,6 +22,9 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     private readonly Lock _gate = new();
     private NodeConnection? _connection;
 
+    /// <summary>The least time that the controller has for a response before the connection is closed.</summary>
+    public TimeSpan ResponseTimeout { get; init; }
+
     /// <summary>Sends a request to the active controller.</summary>
     /// <param name="request">Builds the request for a remote controller.</param>
     /// <param name="here">Calls this node's controller; null if the node has none.</param>
@@ -55,8 +58,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
 
                 if (Connection() is { } connection)
                 {
-                    TRequest sent = request();
-                    Task<TResponse> call = connection.CallAsync<TResponse>(TRequest.ApiKey, _ => sent, left).Observed();
+                    Task<TResponse> call = SendAsync<TResponse>(connection, TRequest.ApiKey, request(), timeout, left).Observed();
                     TResponse response = await UnlessDeposedAsync(call, connection.Address, change, token).WithoutHostPool();
                     // The error in the response to a forwarded request is about its client.
                     if (TRequest.ApiKey is ApiKey.BrokerRegistration or ApiKey.BrokerHeartbeat or ApiKey.ControllerRegistration)
@@ -82,6 +84,19 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
     {
         bool[] areDown = await Task.WhenAll(endpoints.VoterIds.ToArray(IsDownAsync)).WithoutHostPool();
         return areDown.Length > 0 && 2 * areDown.Count(static isDown => isDown) >= areDown.Length;
+    }
+
+    // A caller with little time left only stops waiting. Closing the connection would make others repeat requests that were carried out.
+    private async Task<TResponse> SendAsync<TResponse>(
+        NodeConnection connection, ApiKey api, IMessage sent, TimeSpan timeout, TimeSpan left)
+        where TResponse : IMessage<TResponse>
+    {
+        using CancellationTokenSource waiting = new(left, Workers.Time);
+        await connection.VersionOfAsync(api, left).WithoutHostPool();
+        Task<TResponse> call = connection.CallAsync<TResponse>(api, _ => sent, timeout > ResponseTimeout ? timeout : ResponseTimeout);
+        await call.Observed().WaitAsync(waiting.Token).SuppressThrowing();
+        return call.IsCompleted ? await call.WithoutHostPool() : throw new TimeoutException(
+            $"{api}: no response from {connection.Address.Host}:{connection.Address.Port} in {timeout.TotalMilliseconds} ms.");
     }
 
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter

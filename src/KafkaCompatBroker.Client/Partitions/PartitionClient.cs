@@ -24,19 +24,7 @@ public sealed class PartitionClient(IBrokerConnections brokers, TimeSpan timeout
 
     /// <summary>Sends any request to a broker.</summary>
     public async Task<TResponse> CallAsync<TResponse>(int brokerId, IRequestFor<TResponse> request, PooledFrame? frame = null)
-        where TResponse : IMessage<TResponse>
-    {
-        try
-        {
-            return await brokers.CallAsync(brokerId, request, timeout, frame).WithoutHostPool();
-        }
-        catch (Exception cause) when (cause is TimeoutException or WireFormatException)
-        {
-            // Responses come in order, so the late one would delay all that follow.
-            brokers.Drop(brokerId);
-            throw;
-        }
-    }
+        where TResponse : IMessage<TResponse> => await brokers.CallAsync(brokerId, request, timeout, frame).WithoutHostPool();
 
     /// <summary>Appends one batch with acks=all. The leader waits for its followers for <paramref name="timeoutMs"/>.</summary>
     public async Task<ProduceResult> ProduceAsync(LedPartition partition, ReadOnlyMemory<byte> batch, int timeoutMs)

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Connections;
@@ -14,7 +13,8 @@ namespace KafkaCompatBroker.Client.Peers;
 /// <summary>
 /// A connection from this node to another. It connects at the first request and negotiates API versions (KIP-35); after that several
 /// requests may be in flight. With SASL it authenticates first, and re-authenticates before the session expires (KIP-368). Any failure
-/// breaks the connection permanently and fails all pending requests. Thread-safe.
+/// breaks the connection permanently and fails all pending requests, and so does a request without a response in time. A request that times
+/// out before the connection is open closes nothing: the connection serves the next one. Thread-safe.
 /// </summary>
 public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSecurity security, int receiveBufferBytes = -1)
     : IDisposable
@@ -22,20 +22,17 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <summary>The client software name by which a broker recognizes the connections of nodes.</summary>
     public const string SoftwareName = "kafka-compat-broker";
 
-    // A small response then takes one system call, not one for its size and one for its body.
-    private const int ReadAheadBytes = 8 * 1024;
-
     private readonly PeerSocket _socket = new(receiveBufferBytes);
     private readonly Completion _broken = new();
     private readonly SemaphoreSlim _opening = new(1, 1);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly PendingResponses _pending = new();
+    private readonly SetupProgress _progress = new(address);
     private volatile VersionNegotiation? _versions;
     private Stream? _stream;
     private long _reauthenticateAtMs = long.MaxValue;
     private int _lastCorrelationId;
-    private bool _hasTried;
-    private volatile ConnectionStage _stage;
+    private Task? _opened;
     private int _isReported;
 
     public DnsEndPoint Address { get; } = address;
@@ -58,7 +55,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// </summary>
     public string? ThreadName { get; init; }
 
-    // On macOS nothing interrupts a blocking connect.
+    // See BlockingSocket in Network.
     private bool HasThread => ThreadName is not null && OperatingSystem.IsLinux();
 
     private bool IsClosed => _broken.Task.IsCompleted;
@@ -76,7 +73,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     /// <exception cref="IOException">The connection failed, or the other side does not serve the API.</exception>
     /// <exception cref="TimeoutException">The request timed out.</exception>
     /// <exception cref="WireFormatException">The response is malformed.</exception>
-    /// <param name="timeout">The timeout of the whole call, including connecting.</param>
+    /// <param name="timeout">How long to wait for the connection to open, and then for the response.</param>
     /// <param name="frame">The buffer for the response, which is valid until the buffer is reused; null to allocate one.</param>
     public Task<TResponse> CallAsync<TResponse>(IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame = null)
         where TResponse : IMessage<TResponse> =>
@@ -93,7 +90,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         using CancellationTokenSource deadline = new(timeout, Workers.Time);
         try
         {
-            short version = await OpenAsync(api, deadline.Token).WithoutHostPool();
+            short version = await OpenAsync(api, timeout, deadline).WithoutHostPool();
             ReadOnlyMemory<byte> response =
                 await ExchangeAsync(api, request(version), version, frame, isInTurn: false, deadline.Token).WithoutHostPool();
             Report(null);
@@ -111,7 +108,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         using CancellationTokenSource deadline = new(timeout, Workers.Time);
         try
         {
-            return await OpenAsync(api, deadline.Token).WithoutHostPool();
+            return await OpenAsync(api, timeout, deadline).WithoutHostPool();
         }
         catch (Exception cause) when (IsCallFailure(cause))
         {
@@ -167,82 +164,100 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
     }
 
     private static bool IsCallFailure(Exception cause) =>
-        cause is OperationCanceledException or IOException or SocketException or ObjectDisposedException or ServerErrorException;
+        cause is OperationCanceledException or IOException or SocketException or ObjectDisposedException or ServerErrorException
+            or WireFormatException;
 
     private void Report(PeerFault? fault)
     {
         if (_isReported == 0 && Interlocked.Exchange(ref _isReported, 1) == 0) Peer?.Faults.Note(Peer, api: null, fault);
     }
 
-    /// <summary>The exception for the caller. All but a timeout break the connection.</summary>
+    /// <summary>Breaks the connection, and returns the exception for the caller.</summary>
     private Exception Fail(ApiKey api, TimeSpan timeout, Exception cause)
     {
-        if (_stage == ConnectionStage.FirstRequest) Report(PeerFault.Of(_stage, cause));
+        Report(PeerFault.Of(_progress, cause));
         if (cause is OperationCanceledException)
         {
-            return new TimeoutException($"{api}: no response from {Address.Host}:{Address.Port} in {timeout.TotalMilliseconds} ms.", cause);
+            if (!IsClosed) Peer?.Faults.NoteTimeout(Peer, api, timeout);
+            cause = new TimeoutException($"{api}: no response from {_progress.Server} in {timeout.TotalMilliseconds} ms.", cause);
         }
 
         Break(cause);
-        return new IOException($"{api}: the connection to {Address.Host}:{Address.Port} failed: {cause.Message}", cause);
+        if (cause is TimeoutException or WireFormatException) return cause;
+
+        // The errors of the connector name their step themselves.
+        string step = _progress.Stage > ConnectionStage.Connecting ? $"{_progress.Step} failed: " : "";
+        return new IOException($"{api}: {step}{cause.Message}", cause);
     }
 
     /// <summary>Connects if necessary and returns the negotiated version of an API.</summary>
-    private async ValueTask<short> OpenAsync(ApiKey api, CancellationToken token)
+    private async ValueTask<short> OpenAsync(ApiKey api, TimeSpan timeout, CancellationTokenSource deadline)
     {
         if (_versions is null)
         {
-            await _opening.EnterAsync(token).WithoutHostPool();
-            try
-            {
-                _versions ??= await ConnectAsync(token).WithoutHostPool();
-                _stage = ConnectionStage.FirstRequest;
-            }
-            catch (Exception cause) when (IsCallFailure(cause) || cause is WireFormatException)
-            {
-                Report(PeerFault.Of(_stage, cause));
-                throw;
-            }
-            finally
-            {
-                _opening.Release();
-            }
+            await WaitUntilOpenAsync(api, timeout, deadline.Token).WithoutHostPool();
+
+            // With only the rest of its time, the request could close every connection that is slow to open.
+            deadline.CancelAfter(timeout);
         }
 
-        if (_versions.Choose(api) is { } version) return version;
+        if (_versions!.Choose(api) is { } version) return version;
         Report(api is ApiKey.Vote or ApiKey.BeginQuorumEpoch ? PeerFault.NoControllerListener : null);
         throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
     }
 
-    private async Task<VersionNegotiation> ConnectAsync(CancellationToken token)
+    private async Task WaitUntilOpenAsync(ApiKey api, TimeSpan timeout, CancellationToken token)
     {
-        // Callers that waited for a failed or timed-out attempt do not retry it.
-        if (IsClosed || _hasTried) throw Closed();
-        _hasTried = true;
-        Link?.Add(this);
-        IPAddress[] addresses = await SocketCalls.ResolveAsync(Address.Host, token).WithoutHostPool();
-        _stage = ConnectionStage.Connecting;
-        Completion<Stream> connected = new();
-        void Run() => ConnectAndReceiveAsync(addresses, connected, token).OnFailure(Break);
-        Thread? thread = HasThread ? Supervisor.Current.NewThread(ThreadName!, Run) : null;
-        if (thread is null) Run();
-        else if (!thread.TryStartDetached()) throw new IOException("The system refuses another thread.");
-
+        // Callers go on in the order in which they came.
+        Task entering = _opening.EnterAsync(token);
         try
         {
-            _stream = await connected.Task.WaitAsync(token).WithoutHostPool();
+            await entering.WithoutHostPool();
+            await (_opened ??= ConnectAsync(timeout).Observed()).WaitAsync(token).WithoutHostPool();
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException cause)
         {
-            // A blocking call does not observe the token.
-            _socket.Dispose();
-            throw;
+            if (_isReported == 0) Peer?.Faults.Note(Peer, api: null, PeerFault.Of(_progress, cause));
+            throw new TimeoutException($"{api}: {_progress.Step} timed out after {timeout.TotalMilliseconds} ms.", cause);
         }
+        finally
+        {
+            if (entering.IsCompletedSuccessfully) _opening.Release();
+        }
+    }
 
-        _stage = security.HasSasl ? ConnectionStage.Authenticating : ConnectionStage.Negotiating;
-        await AuthenticateAsync(token).WithoutHostPool();
-        if (Introduction is not null) await IntroduceAsync(Introduction, token).WithoutHostPool();
-        return new(await SetUpAsync(CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token).WithoutHostPool());
+    private async Task ConnectAsync(TimeSpan requestTimeout)
+    {
+        // It runs from when the socket is connected. A short setup timeout is meant for silent machines, not for a slow log-in.
+        using CancellationTokenSource deadline = new(Timeout.InfiniteTimeSpan, Workers.Time);
+        var limit = TimeSpan.FromMilliseconds(Math.Max(security.Connector.TimeoutMsOf(Address), requestTimeout.TotalMilliseconds));
+        CancellationToken token = deadline.Token;
+        try
+        {
+            if (IsClosed) throw Closed();
+            Link?.Add(this);
+            Completion<Stream> connected = new();
+            void Run() => ConnectAndReceiveAsync(connected, () => deadline.CancelAfter(limit), token).OnFailure(Break);
+            Thread? thread = HasThread ? Supervisor.Current.NewThread(ThreadName!, Run) : null;
+            if (thread is null) Run();
+            else if (!thread.TryStartDetached()) throw new IOException("The system refuses another thread.");
+
+            _stream = await connected.Task.WaitAsync(token).WithoutHostPool();
+            _progress.Stage = security.HasSasl ? ConnectionStage.Authenticating : ConnectionStage.Negotiating;
+            await AuthenticateAsync(token).WithoutHostPool();
+            if (Introduction is not null) await IntroduceAsync(Introduction, token).WithoutHostPool();
+            var served = await SetUpAsync(CreateApiVersionsRequest(), VersionNegotiation.FirstVersion, isInTurn: false, token)
+                .WithoutHostPool();
+            _progress.Stage = ConnectionStage.FirstRequest;
+            _versions = new(served);
+        }
+        catch (Exception cause)
+        {
+            Report(PeerFault.Of(_progress, cause));
+            Break(cause);
+            if (cause is not OperationCanceledException) throw;
+            throw token.IsCancellationRequested ? new IOException($"It timed out after {limit.TotalMilliseconds} ms.", cause) : Closed();
+        }
     }
 
     private async Task IntroduceAsync(EnvelopeRequest user, CancellationToken token)
@@ -261,18 +276,20 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         throw new IOException(Refusal);
     }
 
-    private async Task ConnectAndReceiveAsync(IPAddress[] addresses, Completion<Stream> connected, CancellationToken token)
+    private async Task ConnectAndReceiveAsync(Completion<Stream> connected, Action startDeadline, CancellationToken token)
     {
         Task<Stream> connecting = OpenStreamAsync();
         await connecting.SuppressThrowing();
         connected.SetFromTask(connecting);
         if (!connecting.IsCompletedSuccessfully) return;
-        await ReceiveAsync(HasThread ? new BufferedStream(connecting.Result, ReadAheadBytes) : connecting.Result).WithoutHostPool();
+        ResponseReceiver receiver = new(Address, _pending, HasThread, _broken.Task) { Link = Link, Traffic = Traffic };
+        await receiver.RunAsync(connecting.Result).WithoutHostPool();
 
         async Task<Stream> OpenStreamAsync()
         {
-            Stream plain = await _socket.ConnectAsync(addresses, Address.Port, HasThread, token).WithoutHostPool();
-            _stage = ConnectionStage.TlsHandshake;
+            Stream plain = await _socket.ConnectAsync(security.Connector, Address, HasThread, _progress.OnResolved).WithoutHostPool();
+            startDeadline();
+            _progress.Stage = ConnectionStage.TlsHandshake;
             return await security.SecureAsync(plain, CertifiedHost ?? Address.Host, token).WithoutHostPool();
         }
     }
@@ -342,53 +359,6 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         }
 
         _reauthenticateAtMs = sasl.ReauthenticateAtMs(Environment.TickCount64);
-    }
-
-    private async Task ReceiveAsync(Stream stream)
-    {
-        try
-        {
-            byte[] start = new byte[ClientFrames.LengthBytes + ClientFrames.CorrelationIdBytes];
-            while (true)
-            {
-                await ReadAsync(stream, start).WithoutHostPool();
-                if (Link is not null) await WaitAsync(Link.PassAsync()).WithoutHostPool();
-                int size = BinaryPrimitives.ReadInt32BigEndian(start);
-                if (!ClientFrames.IsResponseSize(size))
-                {
-                    throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes.");
-                }
-
-                int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
-                PendingResponse? waiter = _pending.Find(correlationId);
-                if (waiter?.Frame?.Reserve(size) is { } reservation) await WaitAsync(reservation.Task).WithoutHostPool();
-                Memory<byte> frame = waiter?.Frame?.Room(size) ?? GC.AllocateUninitializedArray<byte>(size);
-                start.AsMemory(ClientFrames.LengthBytes).CopyTo(frame);
-                await ReadAsync(stream, frame[ClientFrames.CorrelationIdBytes..]).WithoutHostPool();
-                Traffic?.Received(ClientFrames.LengthBytes + size);
-                waiter?.TrySetResult(frame);
-            }
-        }
-        catch (Exception cause) when (cause is IOException or ObjectDisposedException)
-        {
-            Break(cause);
-        }
-    }
-
-    private ValueTask ReadAsync(Stream stream, Memory<byte> target)
-    {
-        if (!HasThread) return stream.FillAsync(target);
-        stream.ReadExactly(target.Span);
-        return default;
-    }
-
-    private Task WaitAsync(Task condition)
-    {
-        if (!HasThread) return condition;
-
-        // After an await, the blocking receives would continue on a pool thread.
-        Task.WaitAny(condition, _broken.Task);
-        return Task.CompletedTask;
     }
 
     private void Break(Exception cause)

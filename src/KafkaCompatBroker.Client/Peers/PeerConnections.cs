@@ -36,6 +36,7 @@ public sealed class PeerConnections(PeerListener listener, string clientId, Func
         peer?.Responded(api, error);
     }
 
+    /// <summary>Closes a connection that is no longer needed. One that fails closes itself.</summary>
     public void Drop(int brokerId)
     {
         lock (_lock)

@@ -1,19 +1,9 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Client.Peers;
-
-/// <summary>How far a new connection has come.</summary>
-internal enum ConnectionStage
-{
-    Resolving,
-    Connecting,
-    TlsHandshake,
-    Authenticating,
-    Negotiating,
-    FirstRequest,
-}
 
 /// <summary>Why another node cannot be used, and what an operator can do about it.</summary>
 /// <param name="Cause">A clause without a full stop.</param>
@@ -37,12 +27,20 @@ internal sealed record PeerFault(string Cause, string Remedy, bool MayPass = fal
         $"it has no listener {name}", "Every broker needs the listener that inter.broker.listener.name of any other names.", MayPass: true);
 
     /// <summary>The fault of a connection that failed before its first response.</summary>
-    public static PeerFault Of(ConnectionStage stage, Exception cause) => (stage, cause) switch
+    public static PeerFault Of(SetupProgress progress, Exception cause)
+    {
+        PeerFault fault = Of(progress.Stage, cause);
+        return fault with { Cause = fault.Cause + progress.Addresses };
+    }
+
+    private static PeerFault Of(ConnectionStage stage, Exception cause) => (stage, cause) switch
     {
         _ when cause.GetBaseException() is OutOfMemoryException =>
             new("this node has no memory for its response", "Give this node more memory."),
+        (ConnectionStage.Resolving, OperationCanceledException or { InnerException: TimeoutException }) =>
+            new("its name does not resolve in time", "Check the name servers of this machine.", MayPass: true),
         (ConnectionStage.Resolving, _) => new("its name does not resolve", $"Correct the name service, or {CheckAddress}.", MayPass: true),
-        (ConnectionStage.Connecting, SocketException { SocketErrorCode: SocketError.ConnectionRefused }) =>
+        (ConnectionStage.Connecting, { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } }) =>
             new("the connection is refused", $"Start that node, or correct {CheckAddress}.", MayPass: true),
         (ConnectionStage.Connecting, _) =>
             new("its machine cannot be reached", $"Check that machine, the firewalls on the way, and {CheckAddress}.", MayPass: true),

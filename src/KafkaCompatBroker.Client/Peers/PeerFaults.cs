@@ -51,6 +51,8 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
         }
     }
 
+    internal void NoteTimeout(WatchedPeer peer, ApiKey api, TimeSpan timeout) => TimedOut(logger, peer, api, timeout.TotalMilliseconds);
+
     /// <returns>Whether the last fault of the peer that was logged has ended.</returns>
     private bool Clear(DnsEndPoint address, ApiKey? api)
     {
@@ -92,6 +94,9 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
 
     [LoggerMessage(7321, LogLevel.Information, "The connection to {Peer} works again")]
     private static partial void Recovered(ILogger logger, WatchedPeer peer);
+
+    [LoggerMessage(7329, LogLevel.Information, "Disconnecting from {Peer} due to request timeout: no response to {Api} in {Ms} ms")]
+    private static partial void TimedOut(ILogger logger, WatchedPeer peer, ApiKey api, double ms);
 
     // Logged has remedies, not causes, because a cause may quote a peer's text that changes with each attempt.
     private sealed record Entry(WatchedPeer Peer, PeerFault Fault, long SinceMs, long LastMs, HashSet<string> Logged)

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Client.Peers;
@@ -16,43 +16,21 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
     private volatile Socket? _socket;
     private volatile bool _isDisposed;
 
-    public static Socket Create(int receiveBufferBytes, AddressFamily family = AddressFamily.InterNetwork)
-    {
-        Socket socket = new(family, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        // Must be set before connecting, when TCP fixes the largest window.
-        if (receiveBufferBytes > 0) socket.ReceiveBufferSize = receiveBufferBytes;
-        if (!OperatingSystem.IsLinux()) return socket;
-        Span<byte> value = stackalloc byte[sizeof(int)];
-        MemoryMarshal.Write(value, UnacknowledgedMsMax);
-        socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeoutOption, value);
-        return socket;
-    }
-
-    /// <summary>Tries each address in turn, each with a new socket, because a socket cannot be reused after a failure.</summary>
-    /// <param name="addresses">The addresses of the host.</param>
     /// <param name="blocks">Whether this call and all calls of the stream block their thread, and so complete on it.</param>
-    /// <param name="token">Ends the attempt.</param>
-    public async Task<Stream> ConnectAsync(IPAddress[] addresses, int port, bool blocks, CancellationToken token)
+    public async Task<Stream> ConnectAsync(Connector connector, DnsEndPoint server, bool blocks, Action<IPAddress[]> onResolved)
     {
-        SocketException? last = null;
-        foreach (IPAddress address in addresses)
+        ConnectOptions options =
+            new() { ReceiveBufferBytes = receiveBufferBytes, OnResolved = onResolved, ShouldAbort = () => _isDisposed };
+        Socket socket = blocks ? connector.Connect(server, options) : await connector.ConnectAsync(server, options).WithoutHostPool();
+        _socket = socket;
+        Interlocked.MemoryBarrier();
+        if (_isDisposed) socket.Dispose();
+        if (OperatingSystem.IsLinux())
         {
-            try
-            {
-                Socket socket = _socket = Create(receiveBufferBytes, address.AddressFamily);
-                Interlocked.MemoryBarrier();
-                if (_isDisposed) socket.Dispose();
-                if (blocks) return BlockingStream.Connect(socket, new IPEndPoint(address, port));
-                return await SocketCalls.ConnectAsync(socket, new IPEndPoint(address, port), token).WithoutHostPool();
-            }
-            catch (SocketException cause)
-            {
-                if (_socket is { } failed) SocketCalls.Close(failed);
-                last = cause;
-            }
+            socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeoutOption, BitConverter.GetBytes(UnacknowledgedMsMax));
         }
 
-        throw last ?? new SocketException((int)SocketError.HostNotFound);
+        return blocks ? new BlockingStream(socket) : SocketCalls.StreamOf(socket);
     }
 
     public void Dispose()
@@ -65,12 +43,6 @@ public sealed class PeerSocket(int receiveBufferBytes) : IDisposable
     // After one asynchronous call on a socket, .NET would route every later wait through its own event thread.
     private sealed class BlockingStream(Socket socket) : NetworkStream(socket)
     {
-        public static BlockingStream Connect(Socket socket, IPEndPoint address)
-        {
-            socket.Connect(address);
-            return new(socket);
-        }
-
         // In a derived class, NetworkStream copies every span through a pooled array.
         public override int Read(Span<byte> buffer)
         {

@@ -84,10 +84,6 @@ internal sealed class GroupCalls(ClusterAccess cluster) : IGroupCalls, IBrokerCo
         int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame) =>
         Task.FromResult(cluster.Admin.CallBroker("describeGroups", brokerId, request));
 
-    void IBrokerConnections.Drop(int brokerId)
-    {
-    }
-
     /// <summary>A topic of null stands for any: a classic group shows no assignments while it rebalances.</summary>
     private IEnumerable<(string Group, string? Topic)> ReadAssignments(int broker, string type, string[] ids) =>
         from each in Describe(broker, type, ids)

@@ -51,11 +51,6 @@ internal sealed class PooledConnections(ClientSettings settings, Func<int, DnsEn
         return result.Task;
     }
 
-    /// <summary>Does nothing: a connection is closed by the request that fails on it.</summary>
-    public void Drop(int brokerId)
-    {
-    }
-
     /// <summary>No request may be in flight.</summary>
     public void Dispose()
     {

@@ -23,7 +23,7 @@ public static class PropertiesWithoutEffect
         "remote.log.manager.task.retry.backoff.ms", "remote.log.manager.task.retry.jitter", "remote.log.manager.thread.pool.size",
         "remote.log.metadata.custom.metadata.max.bytes", "remote.log.metadata.manager.class.path",
         "remote.log.metadata.manager.listener.name", "remote.log.storage.manager.class.path", "server.max.startup.time.ms",
-        "share.fetch.purgatory.purge.interval.requests", "socket.connection.setup.timeout.max.ms", "socket.connection.setup.timeout.ms",
+        "share.fetch.purgatory.purge.interval.requests",
         "ssl.keymanager.algorithm", "ssl.keystore.type", "ssl.protocol", "ssl.provider", "ssl.secure.random.implementation",
         "ssl.trustmanager.algorithm", "ssl.truststore.type",
     ];

@@ -202,7 +202,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     private NodeSecurity ForConnectionsTo(string listener, ConfigDefinition<string?> mechanism, bool mayBeAlone) =>
         _clients[listener] = NodeSecurity.From(
         PropertiesOf(listener), config.SecurityProtocolOf(listener), config.Values.Get(mechanism) ?? "", time, warn,
-        mayBeAlone);
+        mayBeAlone).With(config.Connector);
 
     private ListenerProperties PropertiesOf(string listener) =>
         new(listener, config.Resolver, () => _provided.Current(image().DynamicConfigsOf(config.NodeId)));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
@@ -77,6 +78,7 @@ internal sealed class IssuerEndpoint
         using SocketsHttpHandler handler = new()
         {
             SslOptions = _tls!.Options(_address.IdnHost, problem => distrust = problem),
+            ConnectCallback = Connector.ConnectHttpAsync,
             ConnectTimeout = _connectTimeout,
             // Secrets are sent only to the configured address.
             AllowAutoRedirect = fill is null,

@@ -22,7 +22,7 @@ internal sealed class QuorumSurvey
         foreach (DnsEndPoint server in controllers.Servers.TakeWhile(_ => Leader is null))
         {
             ClientSettings settings = controllers with { Servers = [server] };
-            Exception? failure = Ask(settings with { RequestTimeoutMs = FirstTimeoutMs });
+            Exception? failure = Ask(settings with { RequestTimeoutMs = FirstTimeoutMs, ApiTimeoutMs = FirstTimeoutMs });
             if (failure is not null && !IsDown(failure)) failure = Ask(settings);
             if (failure is not null) _failures.Add(failure);
         }

@@ -92,7 +92,8 @@ internal sealed class ConsoleListener
     }
 
     /// <param name="logIn">How the user logs in; null where nobody does.</param>
-    public ClusterLink Connect(Func<ISaslClient>? logIn) => new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn)));
+    public ClusterLink Connect(Func<ISaslClient>? logIn) =>
+        new(_node, new PeerListener(Listener.Name, NodeSecurity.ForUser(_tls, logIn).With(_node.Config.Connector)));
 
     /// <summary>Uses connections that this node authenticates and then hands over to the user.</summary>
     public ClusterLink Introduce(Principal user, IPAddress host) => new(_node, _node.ListenerFor(user, host));

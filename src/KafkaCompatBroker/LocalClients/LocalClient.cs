@@ -95,11 +95,6 @@ internal sealed class LocalClient(IReadOnlyList<LocalNode> nodes) : IBrokerConne
     Task<TResponse> IBrokerConnections.CallAsync<TResponse>(
         int brokerId, IRequestFor<TResponse> request, TimeSpan timeout, PooledFrame? frame) => SendAsync(request, brokerId);
 
-    // There is no connection.
-    void IBrokerConnections.Drop(int brokerId)
-    {
-    }
-
     // The response is encoded before the leases end, because fetched records still refer to their segments.
     private static async Task<byte[]> HandleAsync(HandlerEntry handler, RequestContext context, IMessage request)
     {

@@ -174,7 +174,6 @@ internal sealed class ReplicaFetcher(int leaderId, PeerConnections peers, Replic
         {
             if (_isReachable && !_isStopped && cause is IOException) context.LostTouchWith?.Invoke(leaderId, context.Time);
             lock (_lock) _fetches.HandleLostResponse();
-            peers.Drop(leaderId);
             if (_isReachable && !_isStopped) BrokerLog.LeaderUnreachable(context.Logger, leaderId, cause.Message);
             _isReachable = false;
             return false;

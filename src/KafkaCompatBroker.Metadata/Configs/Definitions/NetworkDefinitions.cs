@@ -30,6 +30,10 @@ public static class NetworkDefinitions
         new("max.request.partition.size.limit", "2000", Medium, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<long> QueuedMaxRequestBytes = new("queued.max.request.bytes", "-1", Medium, ReadOnly, null);
     public static readonly ConfigDefinition<int> RequestTimeoutMs = new("request.timeout.ms", "30000", High, ReadOnly, null);
+    public static readonly ConfigDefinition<long> SocketConnectionSetupTimeoutMaxMs =
+        new("socket.connection.setup.timeout.max.ms", "30000", Medium, ReadOnly, null);
+    public static readonly ConfigDefinition<long> SocketConnectionSetupTimeoutMs =
+        new("socket.connection.setup.timeout.ms", "10000", Medium, ReadOnly, null);
     public static readonly ConfigDefinition<int> SocketListenBacklogSize =
         new("socket.listen.backlog.size", "50", Medium, ReadOnly, AtLeast(1));
     public static readonly ConfigDefinition<int> SocketReceiveBufferBytes =
@@ -43,11 +47,9 @@ public static class NetworkDefinitions
         AdvertisedListeners, ConnectionsMaxIdleMs, EarlyStartListeners, InterBrokerListenerName, ListenerSecurityProtocolMap, Listeners,
         MaxConnectionCreationRate, MaxConnections, MaxConnectionsPerIp, MaxConnectionsPerIpOverrides, MaxRequestPartitionSizeLimit,
         QueuedMaxRequestBytes, RequestTimeoutMs, SocketListenBacklogSize, SocketReceiveBufferBytes, SocketRequestMaxBytes,
-        SocketSendBufferBytes,
+        SocketSendBufferBytes, SocketConnectionSetupTimeoutMaxMs, SocketConnectionSetupTimeoutMs,
         new("num.io.threads", ConfigType.Int, "8", High, ClusterWide, AtLeast(1)),
         new("num.network.threads", ConfigType.Int, "3", High, ClusterWide, AtLeast(1)),
         new("queued.max.requests", ConfigType.Int, "500", High, ReadOnly, AtLeast(1)),
-        new("socket.connection.setup.timeout.max.ms", ConfigType.Long, "30000", Medium, ReadOnly, null),
-        new("socket.connection.setup.timeout.ms", ConfigType.Long, "10000", Medium, ReadOnly, null),
     ];
 }

@@ -25,8 +25,4 @@ internal sealed class BrokerConnections(BrokerProcess broker) : IBrokerConnectio
             : await quorum.CallAsync(broker, (active, _) => active.AssignReplicasToDirs((AssignReplicasToDirsRequest)(object)request));
         return response is null ? call.OnTimeout!() : (TResponse)response;
     }
-
-    public void Drop(int brokerId)
-    {
-    }
 }
