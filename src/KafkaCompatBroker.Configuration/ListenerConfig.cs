@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
 using KafkaCompatBroker.Metadata.Image;
@@ -41,7 +40,7 @@ public sealed record ListenerConfig(
     /// <param name="boundPort">The port that the listener is bound to.</param>
     public NodeEndpoint Advertise(int boundPort)
     {
-        string host = !NamesHost ? OwnHostName() : string.IsNullOrEmpty(AdvertisedHost) ? Host : AdvertisedHost;
+        string host = !NamesHost ? MachineNames.OfProcess[0] : string.IsNullOrEmpty(AdvertisedHost) ? Host : AdvertisedHost;
         return new(
             Name, host, (ushort)(AdvertisedPort is > 0 ? AdvertisedPort.Value : boundPort),
             (short)SecurityProtocolMap.Protocols.ToList().IndexOf(SecurityProtocol));
@@ -108,21 +107,6 @@ public sealed record ListenerConfig(
             values, properties, [],
             values.Items(ControllerDefinitions.ControllerListenerNames).ToArray(static name => name.ToUpperInvariant()))
             .GetValueOrDefault(listener.ToUpperInvariant(), Plaintext);
-
-    private static string OwnHostName()
-    {
-        const string Loopback = "localhost";
-        try
-        {
-            string name = Dns.GetHostName();
-            return Dns.GetHostAddresses(name).Length > 0 ? name : Loopback;
-        }
-        catch (SocketException)
-        {
-            // Other hosts cannot reach a machine by a name that does not resolve.
-            return Loopback;
-        }
-    }
 
     private static Dictionary<string, string> ProtocolMap(
         ConfigValues values, IReadOnlyDictionary<string, string> properties, List<ListenerAddress> bound, string[] controllerNames)

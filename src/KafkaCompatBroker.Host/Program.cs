@@ -22,6 +22,13 @@ internal static class Program
     {
         RuntimePools.FitToMemory();
         if (JavaOptions.OfProcess("java.security.krb5.conf") is { } realms) KerberosLibrary.Configure(realms);
+
+        // .NET reads this switch once, before its first socket or look-up.
+        if (bool.TryParse(JavaOptions.OfProcess("java.net.preferIPv4Stack"), out bool isIPv4Only) && isIPv4Only)
+        {
+            AppContext.SetSwitch("System.Net.DisableIPv6", true);
+        }
+
         try
         {
             using BackupHeap? heap = arguments is ["backup", ..] ? new() : null;

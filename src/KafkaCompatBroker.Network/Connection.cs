@@ -51,6 +51,9 @@ public sealed class Connection : ITransportEvents, IResponseQueueOwner
 
     public EndPoint LocalAddress => Origin.Local;
 
+    /// <summary>Whether it came from ::1 to a listener on localhost. Its <see cref="RemoteAddress"/> is then 127.0.0.1.</summary>
+    public bool IsIPv6OfLocalhost => Origin.Local.AddressFamily != Origin.Remote.AddressFamily;
+
     public string ListenerName => Listener.Name;
 
     /// <summary>The peer's certificate; null when it presented none.</summary>

@@ -10,11 +10,14 @@ public sealed record ListenerOptions
     /// <summary>Kafka's listener name (<c>PLAINTEXT</c>, <c>INTERNAL</c>, ...); a label for the network, nothing more.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Host to bind: a name, an IPv4 or IPv6 address; null or empty binds every interface, both families.</summary>
+    /// <summary>Host to bind: a name, an IPv4 or IPv6 address; null or empty for all. See <see cref="ListeningSockets"/>.</summary>
     public string? Host { get; init; }
 
     /// <summary>Port to bind; 0 lets the kernel choose (see <see cref="TcpListenerLoop.LocalEndPoint"/>).</summary>
     public required int Port { get; init; }
+
+    /// <summary>Whether another listener has the same port in the other address family (KIP-797).</summary>
+    public bool SharesPort { get; init; }
 
     /// <summary>Whether this is a controller listener. Its connections are counted separately from those of clients.</summary>
     public bool IsOfController { get; init; }

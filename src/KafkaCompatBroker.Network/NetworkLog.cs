@@ -56,6 +56,12 @@ internal static partial class NetworkLog
         + "nodes and health checks. Look for a client that leaks connections, or raise the open-file limit")]
     public static partial void DescriptorsShort(ILogger logger, string listener, long limit);
 
+    [LoggerMessage(
+        30, LogLevel.Warning,
+        "Listener {Listener} accepts only IPv4, because another program has port {Port} for IPv6. Clients that prefer IPv6 reach that "
+        + "program: stop it, or choose another port")]
+    public static partial void IPv6PortTaken(ILogger logger, string listener, int port);
+
     // This and the next in Kafka's words, which operators search for.
     [LoggerMessage(
         19, LogLevel.Warning, "Failed authentication with {Remote} on listener {Listener}: {Reason} ({Suppressed} such lines left out)")]

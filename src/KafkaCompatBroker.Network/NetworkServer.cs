@@ -70,7 +70,7 @@ public sealed class NetworkServer : IAsyncDisposable
     {
         try
         {
-            TcpListenerLoop.Bind(listener, new NetworkOptions()).Dispose();
+            ListeningSockets.Bind(listener, new NetworkOptions()).Dispose();
             return null;
         }
         catch (SocketException cause)

@@ -25,9 +25,14 @@ public sealed class TcpListenerLoop
     private readonly Socket _socket;
     private readonly SocketAsyncEventArgs _accept = new(unsafeSuppressExecutionContextFlow: true);
     private readonly Lock _gate = new();
+
+    // Accepts on the listener's socket for IPv6, within the same limits.
+    private readonly TcpListenerLoop? _second;
+    private readonly bool _isIPv6OfLocalhost;
     private Socket? _held;
     private bool _isWaiting;
     private long _waitingSinceMs;
+    private long _blockedMs;
     private bool _isStopped;
 
     internal TcpListenerLoop(
@@ -44,7 +49,8 @@ public sealed class TcpListenerLoop
         _handler = handler;
         _logger = logger;
         _nextConnectionId = nextConnectionId;
-        _socket = Bind(listener, services.Options);
+        ListeningSockets sockets = ListeningSockets.Bind(listener, services.Options);
+        _socket = sockets.First;
         _unauthenticated = limits.AddListener(listener);
         _unauthenticated?.Released += Retry;
         if (listener.OtherFraming is { } other)
@@ -55,17 +61,30 @@ public sealed class TcpListenerLoop
 
         LocalEndPoint = (IPEndPoint)_socket.LocalEndPoint!;
         _accept.Completed += (_, _) => AcceptAll(alreadyAccepted: true);
+        if (sockets.Second is { } second) _second = new(this, second);
+        if (sockets.IsIPv6Taken) NetworkLog.IPv6PortTaken(logger, Name, LocalEndPoint.Port);
+    }
+
+    private TcpListenerLoop(TcpListenerLoop first, Socket socket)
+    {
+        (_listener, _services, _limits, _handler) = (first._listener, first._services, first._limits, first._handler);
+        (_nextConnectionId, _unauthenticated, _otherFraming) = (first._nextConnectionId, first._unauthenticated, first._otherFraming);
+        _logger = first._logger;
+        _socket = socket;
+        LocalEndPoint = (IPEndPoint)socket.LocalEndPoint!;
+        _isIPv6OfLocalhost = IPAddress.IsLoopback(LocalEndPoint.Address);
+        _accept.Completed += (_, _) => AcceptAll(alreadyAccepted: true);
     }
 
     public string Name => _listener.Name;
 
     internal ListenerOptions Options => _listener;
 
-    /// <summary>The bound address, with the port that the kernel chose when 0 was asked for.</summary>
+    /// <summary>The first bound address, with the port that the kernel chose when 0 was asked for.</summary>
     public IPEndPoint LocalEndPoint { get; }
 
     /// <summary>The total time that limits have blocked accepting.</summary>
-    public long BlockedMs { get; private set; }
+    public long BlockedMs => Math.Max(_blockedMs, _second?.BlockedMs ?? 0);
 
     /// <summary>Starts to accept; until then connections wait in the backlog.</summary>
     public void Start()
@@ -73,6 +92,7 @@ public sealed class TcpListenerLoop
         NetworkLog.ListenerStarted(_logger, Name, LocalEndPoint);
         // Never on the caller: with a full backlog the loop would handle requests on the thread that starts the broker.
         Workers.Queue(static loop => loop.AcceptAll(alreadyAccepted: false), this);
+        _second?.Start();
     }
 
     /// <summary>Stops accepting and frees the port; open connections stay open.</summary>
@@ -90,6 +110,7 @@ public sealed class TcpListenerLoop
         SocketCalls.Close(_socket);
         _accept.Dispose();
         NetworkLog.ListenerStopped(_logger, Name, LocalEndPoint);
+        _second?.Stop();
     }
 
     /// <summary>Called by the timer, because nothing else happens when a stalled handshake's grace period ends.</summary>
@@ -98,42 +119,14 @@ public sealed class TcpListenerLoop
     /// <summary>Resumes a blocked accept loop after a connection closed or the timer ticked.</summary>
     internal void Retry()
     {
+        _second?.Retry();
         lock (_gate)
         {
             if (!_isWaiting || _isStopped) return;
             _isWaiting = false;
-            BlockedMs += _services.NowMs() - _waitingSinceMs;
+            _blockedMs += _services.NowMs() - _waitingSinceMs;
         }
         Workers.Queue(static loop => loop.AcceptAll(alreadyAccepted: false), this);
-    }
-
-    internal static Socket Bind(ListenerOptions listener, NetworkOptions options)
-    {
-        IPAddress address = AddressOf(listener.Host);
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            if (address.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = address.Equals(IPAddress.IPv6Any);
-            // Accepted sockets inherit it, and only so does the window scale follow a large buffer.
-            if (options.ReceiveBufferBytes > 0) socket.ReceiveBufferSize = options.ReceiveBufferBytes;
-            LoopbackCongestion.UseReno(socket, address);
-            socket.Bind(new IPEndPoint(address, listener.Port));
-            socket.Listen(options.ListenBacklog);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private static IPAddress AddressOf(string? host)
-    {
-        if (string.IsNullOrEmpty(host)) return Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
-        if (IPAddress.TryParse(host, out IPAddress? literal)) return literal;
-        IPAddress[] addresses = Dns.GetHostAddresses(host);
-        return Array.Find(addresses, address => address.AddressFamily == AddressFamily.InterNetwork) ?? addresses[0];
     }
 
     private void AcceptAll(bool alreadyAccepted)
@@ -200,7 +193,8 @@ public sealed class TcpListenerLoop
             return true;
         }
 
-        var origin = new ConnectionOrigin(_listener, (IPEndPoint)socket.LocalEndPoint!, remote) { Unauthenticated = _unauthenticated };
+        ConnectionOrigin origin =
+            new(_listener, Unmapped((IPEndPoint)socket.LocalEndPoint!), remote) { Unauthenticated = _unauthenticated };
         if (_otherFraming is var (auxiliary, connections))
         {
             origin = origin with { WithOtherFraming = origin with { Listener = auxiliary, Unauthenticated = connections } };
@@ -278,11 +272,17 @@ public sealed class TcpListenerLoop
         if (options.ReceiveBufferBytes > 0) socket.ReceiveBufferSize = options.ReceiveBufferBytes;
     }
 
-    private static IPEndPoint? RemoteOf(Socket socket)
+    private static IPEndPoint Unmapped(IPEndPoint endpoint) =>
+        endpoint.Address.IsIPv4MappedToIPv6 ? new(endpoint.Address.MapToIPv4(), endpoint.Port) : endpoint;
+
+    private IPEndPoint? RemoteOf(Socket socket)
     {
         try
         {
-            return socket.RemoteEndPoint as IPEndPoint;
+            if (socket.RemoteEndPoint is not IPEndPoint remote) return null;
+
+            // A client of localhost picks its family by chance. Its rights and quotas must not depend on that, also at the controller.
+            return _isIPv6OfLocalhost && IPAddress.IsLoopback(remote.Address) ? new(IPAddress.Loopback, remote.Port) : Unmapped(remote);
         }
         catch (SocketException)
         {

@@ -161,6 +161,8 @@ public sealed class BrokerServer : IAsyncDisposable
     public Task<CreateTopicsResponse> CreateTopicsAsync(CreateTopicsRequest request, CancellationToken token) =>
         Supervisor.Enter(() => _controller!.CreateTopicsAsync(request, token));
 
+    public NodeEndpoint Advertise(ListenerConfig listener) => _protection.Advertise(listener, Endpoints[listener.Name].Port);
+
     public async ValueTask DisposeAsync() => await StopAsync().WithoutHostPool();
 
     /// <summary>Startup waits for the metadata log, which may fail in the meantime, for example on a record of a newer release.</summary>
@@ -322,6 +324,8 @@ public sealed class BrokerServer : IAsyncDisposable
         _services.Stops.Add("listeners", _ => listeners.Stop());
         listeners.Bind();
         _listeners = listeners;
+        IPv6Exposure.Warn(
+            _logger, from each in _config.Listeners where !_protection.RequiresAuthentication(each) select Endpoints[each.Name]);
         IDisposable certificateWatch = _protection.WatchCertificates();
         _services.Stops.Add("certificate watch", _ => certificateWatch.Dispose());
 
@@ -365,10 +369,7 @@ public sealed class BrokerServer : IAsyncDisposable
     }
 
     private List<NodeEndpoint> Advertised(bool isController) =>
-    [
-        .. _config.Listeners.Where(listener => listener.IsAdvertised && listener.IsController == isController).Select(listener =>
-            listener.Advertise(Endpoints[listener.Name].Port)),
-    ];
+        [.. _config.Listeners.Where(listener => listener.IsAdvertised && listener.IsController == isController).Select(Advertise)];
 
     private void StopAfterFailure()
     {

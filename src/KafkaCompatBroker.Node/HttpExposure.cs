@@ -16,6 +16,8 @@ internal static partial class HttpExposure
     public static void Warn(IConsoleNode node, IEnumerable<IPEndPoint> endpoints, IPEndPoint? metricsOnly = null)
     {
         if (Reachable(endpoints) is { Length: > 0 } console && MessageAccess.IsOpenToAll(node)) MessagesExposed(node.Logger, console);
+        IPv6Exposure.Warn(node.Logger, endpoints.Where(endpoint => FindOpen(node, [endpoint], null).Any()).Except(node.Endpoints.Values));
+        if (metricsOnly is not null && FindOpen(node, [], metricsOnly).Any()) IPv6Exposure.Warn(node.Logger, [metricsOnly]);
         if (node.Authorizer is not null && node.Config.Observation.MetricsRequireAuthentication is null
             && Reachable(endpoints.Append(metricsOnly).OfType<IPEndPoint>()) is { Length: > 0 } reachable)
         {
@@ -33,6 +35,7 @@ internal static partial class HttpExposure
     public static void WarnOfRegistry(IConsoleNode node, IPEndPoint endpoint, bool isOpen, bool takesCertificates)
     {
         bool isReachable = !IPAddress.IsLoopback(endpoint.Address);
+        if (isOpen) IPv6Exposure.Warn(node.Logger, [endpoint]);
         if (isOpen && isReachable) RegistryExposed(node.Logger, endpoint, RegistryConfig.ListenersProperty.Name);
         foreach (ListenerIdentity listener in HttpAuthenticator.SaslListenersOf(node))
         {

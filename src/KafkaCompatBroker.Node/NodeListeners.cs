@@ -44,7 +44,7 @@ internal sealed class NodeListeners(
         {
             try
             {
-                _open = _open.Add(listener.Name, (listener, Bind(listener)));
+                _open = _open.Add(listener.Name, (listener, Bind(listener, config.Listeners)));
             }
             catch (SocketException cause)
             {
@@ -148,7 +148,7 @@ internal sealed class NodeListeners(
 
             try
             {
-                TcpListenerLoop loop = Bind(listener);
+                TcpListenerLoop loop = Bind(listener, wanted);
                 _open = _open.Add(listener.Name, (listener, loop));
                 loop.Start();
             }
@@ -162,7 +162,7 @@ internal sealed class NodeListeners(
     private static bool IsSame(ListenerConfig one, ListenerConfig other) =>
         (one.Name, one.Host, one.Port, one.SecurityProtocol) == (other.Name, other.Host, other.Port, other.SecurityProtocol);
 
-    private TcpListenerLoop Bind(ListenerConfig listener)
+    private TcpListenerLoop Bind(ListenerConfig listener, IReadOnlyList<ListenerConfig> all)
     {
         ListenerService service = serve(listener);
         ListenerOptions options = new()
@@ -170,6 +170,7 @@ internal sealed class NodeListeners(
             Name = listener.Name,
             Host = listener.Host,
             Port = listener.Port,
+            SharesPort = listener.Port != 0 && all.Count(other => other.Port == listener.Port) > 1,
             IsOfController = listener.IsController,
             IsProtected = !listener.IsController && listener.Name == config.InterBrokerListener
                 && config.Listeners.Count(static listenerConfig => !listenerConfig.IsController) > 1,

@@ -131,7 +131,8 @@ internal sealed class LocalNode : IAsyncDisposable
 
         if (Server.SchemaRegistryEndpoint is { } registry && Config.Registry.Listeners is [{ Port: 0 } first])
         {
-            _properties[RegistryConfig.ListenersProperty.Name] = $"{(first.HasTls ? "https" : "http")}://{registry}";
+            _properties[RegistryConfig.ListenersProperty.Name] =
+                $"{(first.HasTls ? "https" : "http")}://{Bracketed(first.Host)}:{registry.Port}";
         }
     }
 
@@ -142,7 +143,7 @@ internal sealed class LocalNode : IAsyncDisposable
             ? !config.IsController && config.IsAdvertised
             : config.Name.Equals(listenerName, StringComparison.OrdinalIgnoreCase))
             ?? throw new ArgumentException($"There is no listener {listenerName}.", nameof(listenerName));
-        var (_, host, port, _) = listener.Advertise(Server!.Endpoints[listener.Name].Port);
+        var (_, host, port, _) = Server!.Advertise(listener);
         return $"{Bracketed(host)}:{port}";
     }
 

@@ -59,6 +59,9 @@ public sealed class ClientSession(CancellationToken closed)
     /// <summary>The address of the console user to whom a node has handed this connection over; null for all other connections.</summary>
     internal IPEndPoint? ConsoleUserAddress { get; private set; }
 
+    /// <summary>Replaces the connection's remote address in authorization; null to keep that.</summary>
+    internal ClientAddress? InitialAddress { init => _address = value; }
+
     internal void BeginRequest(ApiKey api)
     {
         InFlightApi = api;

@@ -34,7 +34,11 @@ public sealed class RequestDispatcher(
     public void OnOpened(Connection connection)
     {
         SaslServerAuthenticator? authenticator = listener.Sasl is { } sasl ? new SaslServerAuthenticator(sasl, time, Audit) : null;
-        connection.State = new ClientSession(connection.Closed) { Authenticator = authenticator };
+        connection.State = new ClientSession(connection.Closed)
+        {
+            Authenticator = authenticator,
+            InitialAddress = connection.IsIPv6OfLocalhost ? ClientAddress.BothLoopbacks : null,
+        };
     }
 
     public bool OnFrame(Connection connection, ReadOnlyMemory<byte> frame)

@@ -17,7 +17,12 @@ public sealed class ClientAddress
         Width = width;
     }
 
+    /// <summary>A client from ::1 on a listener on localhost. The ACLs of both loopback addresses apply to it.</summary>
+    public static ClientAddress BothLoopbacks { get; } = new("127.0.0.1", 0x7F000001, 32) { Alias = Of(IPAddress.IPv6Loopback) };
+
     public string Text { get; }
+
+    internal ClientAddress? Alias { get; private init; }
 
     /// <summary>The address as a number.</summary>
     internal UInt128 Bits { get; }

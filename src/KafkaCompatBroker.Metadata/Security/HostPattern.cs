@@ -25,7 +25,8 @@ public readonly struct HostPattern
 
     public bool Matches(ClientAddress client) =>
         ReferenceEquals(_text, AclNames.Wildcard)
-        || (_width != 0 ? _width == client.Width && (client.Bits & _mask) == _network : _text == AclNames.Wildcard || _text == client.Text);
+        || (_width != 0 ? _width == client.Width && (client.Bits & _mask) == _network : _text == AclNames.Wildcard || _text == client.Text)
+        || (client.Alias is { } alias && Matches(alias));
 
     private static bool TryParse(string text, out UInt128 network, out UInt128 mask, out int width)
     {

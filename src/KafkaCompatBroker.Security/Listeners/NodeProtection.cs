@@ -40,6 +40,10 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
     /// <exception cref="BrokerConfigException">A store, a user or a property is missing or invalid.</exception>
     public ListenerIdentity Of(ListenerConfig listener) => _made[listener.Name] = Make(listener, PropertiesOf(listener.Name));
 
+    /// <inheritdoc cref="ListenerConfig.Advertise"/>
+    public NodeEndpoint Advertise(ListenerConfig listener, int boundPort) =>
+        CertifiedName.Apply(listener, PropertiesOf(listener.Name)).Advertise(boundPort);
+
     /// <summary>Validates new dynamic configs for the listeners; returns the problem, or null. Reads files.</summary>
     /// <param name="changed">All dynamic configs after the change.</param>
     /// <param name="names">The configs that the request sets. A value may be unchanged if only its file is new.</param>
@@ -192,7 +196,7 @@ public sealed class NodeProtection(BrokerConfig config, Func<MetadataImage> imag
             yield return $"{listener.Name}: {certificate.Subject} has a certificate that begins on {certificate.NotBefore:yyyy-MM-dd}.";
         }
 
-        string host = listener.Advertise(listener.Port).Host;
+        string host = Advertise(listener, listener.Port).Host;
         if (!certificate.MatchesHostname(host, allowWildcards: true, allowCommonName: true))
         {
             yield return $"{listener.Name}: the advertised host is {host}, which is no name in the certificate of {certificate.Subject}.";

@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Security;
+using KafkaCompatBroker.Security.Listeners;
 using KafkaCompatBroker.Security.Sasl;
 
 namespace KafkaCompatBroker.Tools.Machines;
@@ -14,8 +15,12 @@ internal static class NodeIdentity
         Join(listener.Advertise(listener.Port).Host, listener.Advertise(listener.Port).Port);
 
     /// <summary>The listener at which other nodes reach this one.</summary>
-    public static ListenerConfig ListenerOf(BrokerConfig node, bool asController) => node.Listeners.First(listener =>
-        listener.Name.Equals(asController ? node.ControllerListener : node.InterBrokerListener, StringComparison.OrdinalIgnoreCase));
+    public static ListenerConfig ListenerOf(BrokerConfig node, bool asController)
+    {
+        string name = asController ? node.ControllerListener : node.InterBrokerListener;
+        ListenerConfig own = node.Listeners.First(listener => listener.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        return CertifiedName.Apply(own, new(own.Name, node.Resolver));
+    }
 
     public static string[] Controllers(BrokerConfig node) => node.QuorumVoters.Count > 0
         ? [.. node.QuorumVoters.Select(static voter => voter.Split('@')[^1])] : [.. node.QuorumBootstrapServers];
