@@ -67,6 +67,17 @@ public class HandshakeLimitTests : IDisposable
         Assert.Single(server.Handler.Opened, static connection => connection.IsClosed);
     }
 
+    [Fact]
+    public async Task Slow_peers_keep_their_places_while_there_is_memory_and_hold_up_nobody()
+    {
+        await using TestServer server = Start(new(AuthenticationPoint.TlsHandshake) { BusyHandshakesMax = 2 });
+        await StallAsync(server, 140);
+        await UntilAsync(() => Waiting(server) == 0);
+        _time.Advance(5_000);
+        await ConnectAsync(server, IPAddress.Loopback);
+        Assert.DoesNotContain(server.Handler.Opened, static connection => connection.IsClosed);
+    }
+
     public void Dispose()
     {
         _owned.ForEach(static owned => owned.Dispose());

@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading.Buffers;
+
 namespace KafkaCompatBroker.Network.Limits;
 
 /// <summary>When a connection stops counting against <see cref="UnauthenticatedLimits"/>.</summary>
@@ -20,6 +22,9 @@ public enum AuthenticationPoint
 /// </summary>
 public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
 {
+    // A handshake holds about 64 KiB, so those of a listener take a sixteenth of the heap's size. Half of ConnectionsMax is left to wait.
+    private static readonly int FittingHandshakes = (int)Math.Clamp(ProcessMemory.HeapBytesMax / 16 / (64 * 1024), 128, 2048);
+
     /// <summary>Open at once. Generous, because an idle socket is cheap and thousands of clients reconnect after a restart.</summary>
     public int ConnectionsMax { get; init; } = 4096;
 
@@ -27,13 +32,16 @@ public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
     public long GraceMs { get; init; } = 3_000;
 
     /// <summary>TLS handshakes in progress at once. Further connections wait before they get any TLS state.</summary>
-    public int HandshakesMax { get; init; } = 128;
+    public int HandshakesMax { get; init; } = FittingHandshakes;
 
-    /// <summary>After a peer has been slow for this long, its handshake is closed in favour of one that waits.</summary>
-    public long HandshakeGraceMs { get; init; } = 1_000;
+    /// <summary>No handshake begins while this many wait for a processor, so that a flood cannot queue before other addresses.</summary>
+    public int BusyHandshakesMax { get; init; } = 128;
+
+    /// <summary>After a peer has been slow for this long, its handshake is closed if another waits for its memory.</summary>
+    public long HandshakeGraceMs { get; init; } = 3_000;
 
     /// <summary>Handshakes in progress, together with the TLS connections that have yet to authenticate by SASL.</summary>
-    public int TlsSessionsMax { get; init; } = 512;
+    public int TlsSessionsMax { get; init; } = Math.Max(512, FittingHandshakes);
 
     /// <summary>The memory of partial and in-progress requests of all these connections.</summary>
     public long MemoryBytesMax { get; init; } = 32 * 1024 * 1024;

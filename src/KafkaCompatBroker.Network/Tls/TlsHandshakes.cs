@@ -48,6 +48,8 @@ internal sealed class TlsHandshakes(UnauthenticatedLimits limits)
             handshake.IsWaitingForPeer = true;
             handshake.EvictableAtMs ??= nowMs + limits.HandshakeGraceMs;
         }
+
+        Advance(nowMs);
     }
 
     public void OnPeerSent(Handshake handshake)
@@ -106,6 +108,7 @@ internal sealed class TlsHandshakes(UnauthenticatedLimits limits)
         lock (_gate)
         {
             if (_withWaiting.Count == 0) return null;
+            if (_admitted.Count(static other => !other.IsWaitingForPeer && !other.IsComplete) >= limits.BusyHandshakesMax) return null;
             bool needsIncomplete = _incomplete >= limits.HandshakesMax;
             if (needsIncomplete || _admitted.Count >= limits.TlsSessionsMax)
             {
