@@ -14,7 +14,6 @@ public sealed class CompactionHistoryTests
         [
             new("holds_no_tombstones", "Partitions/TombstoneHolds.cs", "config.Damage.TombstoneHoldMsMax", "0"),
             new("trusts_the_isr_of_stale_metadata", "Partitions/TombstoneHolds.cs", "_expectsNoOpRecords && !hasAdvanced", "false"),
-            new("copies_a_table_from_two_leaders", "Partitions/Repair/CompactedCatchUps.cs", "replica.OnlyLeader != leaderId", "false"),
         ]),
         .. Mutant.In("Replication",
         [

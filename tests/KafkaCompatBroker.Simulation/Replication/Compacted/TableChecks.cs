@@ -8,6 +8,7 @@ internal sealed class TableChecks(ClusterHistory history)
 {
     private readonly List<Entry> _committed = [];
     private readonly long[] _onDisk = new long[history.Machines.Length];
+    private readonly Dictionary<int, Entry[]> _removedBeforeAssignment = [];
 
     private enum Kind
     {
@@ -24,6 +25,13 @@ internal sealed class TableChecks(ClusterHistory history)
 
     /// <summary>Nothing can have been held for a replica before it existed.</summary>
     public void NoteNew(int id) => NoteOnDisk(id, _committed.Count);
+
+    /// <summary>Call it when the metadata first has a new replica. For a wiped disk, that is when the old one leaves the ISR.</summary>
+    public void NoteAssigned(int id, IEnumerable<PartitionLog> sources) => _removedBeforeAssignment[id] =
+    [
+        .. sources.SelectMany(log =>
+            _committed.Where(entry => entry.Kind != Kind.Value && entry.Offset < log.HighWatermark).Except(Read(log, 0))),
+    ];
 
     /// <summary>A log has every tombstone and marker that is not on the disks of all replicas.</summary>
     public void CheckHeld(int id, PartitionLog log)
@@ -43,8 +51,21 @@ internal sealed class TableChecks(ClusterHistory history)
         NoteCommitted(log);
         var differences = Outcome(Read(log, 0));
         differences.SymmetricExceptWith(Outcome(_committed));
+
+        // As in Apache Kafka, a new replica may get a record from one leader whose tombstone or marker the next had already removed.
+        foreach (Entry removed in _removedBeforeAssignment.GetValueOrDefault(id, []))
+        {
+            long? key = KeyDecidedBy(removed);
+            differences.RemoveWhere(difference => difference.Entry.Key == key && difference.Entry.Offset < removed.Offset);
+        }
+
         if (differences.Count > 0) throw new InvariantViolation("SameTable", $"broker {id} differs in {differences.First()}");
     }
+
+    // A transaction has one record.
+    private long? KeyDecidedBy(Entry end) => end.Kind == Kind.Tombstone ? end.Key
+        : _committed.FindLast(entry => entry.Offset < end.Offset && entry.ProducerId == end.ProducerId) is { Kind: Kind.Value } written
+            ? written.Key : null;
 
     // The latest value of each key, and the records of open transactions.
     private static HashSet<(Entry Entry, bool IsOpen)> Outcome(List<Entry> entries)
