@@ -131,6 +131,9 @@ public sealed class LogStore : IDisposable
         }
     }
 
+    /// <summary>How long this node had got no metadata when it started; null if unknown. Even an idle controller writes some.</summary>
+    public long? AbsenceMs { get; private set; }
+
     /// <summary>
     /// Opens or creates the log of the cluster's metadata in the given log directory. It is read in full at every start, whatever the
     /// shutdown was.
@@ -147,7 +150,9 @@ public sealed class LogStore : IDisposable
         }
 
         LoadedLog loaded = directory.LoaderOf(path, MetadataPartition, config, NowMs).Load(directory.NoCheckpoint);
-        return _metadataLog = new PartitionLog(directory.Environment, MetadataPartition, Uuid.One, path, config, loaded);
+        _metadataLog = new PartitionLog(directory.Environment, MetadataPartition, Uuid.One, path, config, loaded);
+        AbsenceMs = NowMs - _metadataLog.ReadNewestTimestampMs();
+        return _metadataLog;
     }
 
     /// <summary>

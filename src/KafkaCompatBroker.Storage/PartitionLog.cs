@@ -322,15 +322,23 @@ public sealed class PartitionLog : IDisposable
         Truncate(() => _trimmer.TruncateTo(offset, nowMs, kept));
     }
 
-    /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
-    public void TruncateFullyAndStartAt(long offset, long nowMs) => TruncateFully(offset, nowMs, isCopiedAgain: false);
-
-    /// <summary>The same for a replica whose records the leader still has, so that no alert is raised.</summary>
-    public void TruncateToCopyAgain(long offset, long nowMs) => TruncateFully(offset, nowMs, isCopiedAgain: true);
-
-    private void TruncateFully(long offset, long nowMs, bool isCopiedAgain)
+    /// <summary>The largest timestamp of the last segment with records; null if there is none or it cannot be read. May block.</summary>
+    public long? ReadNewestTimestampMs()
     {
-        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs, isCopiedAgain);
+        try
+        {
+            return Array.FindLast(_log.Segments.All.ToArray(), static segment => segment.SizeBytes > 0)?.RetentionTimestampMs();
+        }
+        catch (Exception cause) when (FileErrors.IsFileFailure(cause))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Removes everything; the log is empty and begins at the offset.</summary>
+    public void TruncateFullyAndStartAt(long offset, long nowMs)
+    {
+        using KeptTruncation? kept = KeptTruncation.Begin(_log, offset, nowMs);
 
         // Otherwise the next start would miss the records below the offset. A new replica has had none, and there may be thousands.
         bool isRecordedFirst = _log.IsReplica && offset > LogStartOffset && (LogEndOffset > 0 || LatestEpoch >= 0);

@@ -70,7 +70,7 @@ public sealed class PartitionHost
         Ahead = new(controller.MovesPastNumbers, time, logger);
         Moves = new(logs, FindByName, Throttles.Moves, time, logger);
         Withdrawals = new(this, time, logger);
-        CatchUps = new(this, config.Damage.TombstoneHoldMsMax, logger);
+        CatchUps = new(this, logs, config, logger);
         _context = new(id => _image.IsAlive(id), propose, LagTimeMaxMs, Withdrawals.Report) { Ahead = Ahead, Time = time };
         Tier = createTier(this);
 

@@ -26,14 +26,11 @@ public sealed class LogDamage
         _appender = appender;
         _swap = swap;
         _lost = lost;
-        Tombstones = new(log);
         if (IsKnown) Report();
     }
 
     /// <summary>Whether offsets may rightly have no batch: the log is or was compacted, or it is a copy of one with gaps.</summary>
     public bool MayHaveGaps => _log.Config.IsCompacted || _log.Gaps.IsSet;
-
-    public MissedTombstones Tombstones { get; }
 
     public bool IsKnown
     {

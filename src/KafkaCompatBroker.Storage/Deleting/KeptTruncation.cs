@@ -21,11 +21,11 @@ internal sealed class KeptTruncation(LogState log, KeptLogs kept, long offset, s
     private IFileStore Store => log.Environment.Store;
 
     /// <summary>Null when no record from the offset on may have been below the high watermark, or nothing is kept.</summary>
-    public static KeptTruncation? Begin(LogState log, long offset, long nowMs, bool isCopiedAgain = false)
+    public static KeptTruncation? Begin(LogState log, long offset, long nowMs)
     {
         // The metadata log is truncated for a snapshot that has its records, and a future log is only a copy.
         long first = Math.Max(offset, log.LocalStartOffset);
-        StrayKind kind = isCopiedAgain || first >= log.HighWatermark ? StrayKind.Precaution : StrayKind.Truncated;
+        StrayKind kind = first >= log.HighWatermark ? StrayKind.Precaution : StrayKind.Truncated;
         return log.IsReplica && !log.IsClosed && first < Math.Max(log.HighWatermark, Math.Min(log.Verdict.RecoveredEnd, log.LogEndOffset))
             && log.Environment.Kept is { IsEnabled: true } kept
             ? new(log, kept, offset, kept.NewPath(log.TopicPartition, kind, nowMs)) : null;

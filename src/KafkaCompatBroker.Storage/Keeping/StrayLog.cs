@@ -10,7 +10,7 @@ public enum StrayKind
     /// <summary>Nothing is known to replace the log, so it stays until a person decides.</summary>
     Unexplained = -1,
 
-    /// <summary>What a truncation took after a crash, or from a log that is copied again. Probably no loss, so no alert.</summary>
+    /// <summary>What a truncation took after a crash. Probably no loss, so no alert.</summary>
     Precaution = 0,
 
     /// <summary>What a truncation took below the high watermark.</summary>

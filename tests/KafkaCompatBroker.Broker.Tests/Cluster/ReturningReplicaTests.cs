@@ -1,7 +1,6 @@
 using System.Text;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
-using KafkaCompatBroker.Storage.Keeping;
 
 namespace KafkaCompatBroker.Broker.Tests.Cluster;
 
@@ -11,14 +10,22 @@ public sealed class ReturningReplicaTests
 
     private long _timestampMs = Batches.TimestampMs;
 
-    [Fact]
-    public async Task A_tombstone_is_held_for_an_absent_replica_which_then_drops_the_key_and_is_not_named()
+    [Theory]
+    [InlineData("")]
+    [InlineData("unknown epoch")]
+    [InlineData("idle log")]
+    public async Task A_tombstone_is_held_for_an_absent_replica_which_then_drops_the_key_and_is_not_named(string circumstance)
     {
         await using TestCluster cluster = await StartAsync(holdMs: 3_600_000);
         (TestBroker leader, TestBroker absent) = (cluster.Brokers[0], cluster.Brokers[1]);
         using TestClient client = await leader.ConnectAsync();
         await EraseWithoutAsync(client, absent);
         await WriteUntilAsync(client, () => FindAsync(leader, "heldTombstones"), $"node 1: {Topic}-0, 1 batches for broker 2");
+        foreach (FileInfo file in new DirectoryInfo(absent.Directory).GetFiles("*", SearchOption.AllDirectories))
+        {
+            if (circumstance == "unknown epoch" && file.Name == ".kafka_cleanshutdown") file.Delete();
+            if (circumstance == "idle log" && file.Directory!.Name == $"{Topic}-0") file.LastWriteTimeUtc -= TimeSpan.FromDays(60);
+        }
 
         await absent.RunAsync();
 
@@ -74,9 +81,9 @@ public sealed class ReturningReplicaTests
     }
 
     [Fact]
-    public async Task A_new_replica_that_is_copied_again_keeps_its_first_copy_only_as_a_precaution()
+    public async Task A_new_replica_goes_on_from_its_old_records_across_a_gap()
     {
-        await using TestCluster cluster = await StartAsync(holdMs: 1, brokers: 3);
+        await using TestCluster cluster = await StartAsync(holdMs: 3_600_000, brokers: 3);
         (TestBroker leader, TestBroker added) = (cluster.Brokers[0], cluster.Brokers[1]);
         using TestClient client = await leader.ConnectAsync();
         await client.CallAsync(TestRequests.CreateTopic(Topic, [[1]]), 7);
@@ -89,13 +96,13 @@ public sealed class ReturningReplicaTests
         await UntilAsync(() => ReadKeysAsync(added), static keys => keys == "erased");
         await added.Server.StopAsync();
         await WriteAsync(client, "erased", value: null);
-        await WriteUntilAsync(client, () => ReadKeysAsync(leader), "later");
+        await WriteUntilAsync(client, () => ReadKeysAsync(leader), "-erased later");
 
         await added.RunAsync();
 
-        await UntilAsync(() => ReadKeysAsync(added), static keys => keys == "later");
-        string kept = Directory.GetDirectories(added.Directory, "*-stray", SearchOption.AllDirectories).Single();
-        Assert.EndsWith($"{(int)StrayKind.Precaution}-stray", kept, StringComparison.Ordinal);
+        await WriteUntilAsync(client, () => ReadKeysAsync(added), "-erased later");
+        Assert.Empty(Directory.GetDirectories(added.Directory, "*-stray", SearchOption.AllDirectories));
+        Assert.Equal("", await FindAsync(added, "missedTombstones"));
     }
 
     private static Task<TestCluster> StartAsync(long holdMs, int brokers = 2) => TestCluster.StartAsync(brokers, properties: new()

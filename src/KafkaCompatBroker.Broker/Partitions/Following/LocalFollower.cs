@@ -61,12 +61,7 @@ internal sealed class LocalFollower(Partition partition, int leaderId, int leade
         ErrorCode error = ChangeAsFollower(
             log =>
             {
-                if (Partition.CatchUps?.Admit(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs) == false)
-                {
-                    log.TruncateToCopyAgain(response.LogStartOffset, nowMs);
-                    return ErrorCode.None;
-                }
-
+                Partition.CatchUps?.Inspect(Partition, LeaderId, batches.Span, response.HighWatermark, nowMs);
                 return batches.IsEmpty ? ErrorCode.None : Append(log, batches, response.LogStartOffset, nowMs, out message);
             },
             new LeaderOffsets(response.HighWatermark, response.LogStartOffset, batches.Length));

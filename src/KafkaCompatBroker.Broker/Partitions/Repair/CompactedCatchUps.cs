@@ -1,5 +1,8 @@
 using System.Runtime.CompilerServices;
+using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage;
 using Microsoft.Extensions.Logging;
@@ -7,15 +10,15 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Broker.Partitions.Repair;
 
 /// <summary>
-/// Watches compacted replicas until they are first in sync, for the cases that <see cref="TombstoneHolds"/> cannot prevent. A new replica
-/// that may have missed tombstones is copied again. Any other keeps its records and is reported. Nothing is persisted.
+/// Watches compacted replicas until they are first in sync, for the cases that <see cref="TombstoneHolds"/> cannot prevent. Nearly every
+/// compacted log has old records and gaps, so only a known long absence or an older disk gets a replica reported. Nothing is persisted.
 /// </summary>
-internal sealed class CompactedCatchUps(PartitionHost host, long holdMsMax, ILogger logger)
+internal sealed class CompactedCatchUps(PartitionHost host, LogStore logs, BrokerConfig config, ILogger logger)
 {
-    private readonly ConditionalWeakTable<Partition, CatchUp> _replicas = [];
+    private readonly ConditionalWeakTable<Partition, object?> _settled = [];
     private volatile BrokerImage? _lastRun;
 
-    /// <summary>The broker epoch that the log directories name. On a disk that was rolled back, it is not that of the last run.</summary>
+    /// <summary>The broker epoch that the log directories name; -1 if unknown, as after a power cut.</summary>
     public long PreviousEpoch { get; set; } = -1;
 
     /// <summary>Subscribe it before the broker registers.</summary>
@@ -25,47 +28,41 @@ internal sealed class CompactedCatchUps(PartitionHost host, long holdMsMax, ILog
     public IEnumerable<Partition> FindReported() =>
         host.Partitions.IntersectBy(host.Withdrawals.WithFault(ReplicaFaults.MissedTombstones), static partition => partition.Id);
 
-    /// <summary>Inspects a leader's batches, under the partition's write lock. False if the log must be emptied instead.</summary>
-    public bool Admit(Partition partition, int leaderId, ReadOnlySpan<byte> batches, long leaderHighWatermark, long nowMs)
+    /// <summary>Inspects a leader's batches before they are appended, under the partition's write lock.</summary>
+    public void Inspect(Partition partition, int leaderId, ReadOnlySpan<byte> batches, long leaderHighWatermark, long nowMs)
     {
         PartitionLog log = partition.Log;
-        if (!log.Config.IsCompacted || _replicas.GetValue(partition, static _ => new()) is not { IsOver: false } replica) return true;
-        if (log.LogEndOffset == log.LogStartOffset) (replica.IsNew, replica.OnlyLeader) = (true, leaderId);
-        else if (replica.OnlyLeader != leaderId) replica.OnlyLeader = null;
-
+        if (!log.Config.IsCompacted || _settled.TryGetValue(partition, out _)) return;
         bool lacksCommitted = log.LogEndOffset < leaderHighWatermark;
-        replica.IsOver = !lacksCommitted && partition.IsInSync;
-        if (!lacksCommitted || replica.OnlyLeader is not null) return true;
-
-        // One leader may still have a value which the next has removed, with its tombstone, before the new replica existed.
-        PartitionImage? placement = host.Placement(partition.TopicId, partition.Name.Partition);
-        bool isNew = replica.IsNew || placement?.AddingReplicas.Contains(host.BrokerId) == true;
-        if (!log.Damage.Tombstones.AreSuspected(batches, isNew ? null : HeldMs(placement?.Replicas ?? []), nowMs)) return true;
-        if (isNew)
+        if (log.LogEndOffset == log.LogStartOffset || (!lacksCommitted && partition.IsInSync))
         {
-            RepairLog.CopiesAgain(logger, partition.Name, leaderId);
-            return false;
+            _settled.Add(partition, null);
         }
-
-        replica.IsOver = true;
-        RepairLog.MayHaveErasedKeys(logger, partition.Name, log.LogEndOffset, log.DirectoryPath);
-        host.Withdrawals.Report(partition.Id, ReplicaFaults.MissedTombstones);
-        return true;
+        else if (lacksCommitted && HasGap(log.LogEndOffset, batches) && IsOlderThanTombstones(log, leaderId, nowMs))
+        {
+            _settled.Add(partition, null);
+            RepairLog.MayHaveErasedKeys(logger, partition.Name, log.LogEndOffset, log.DirectoryPath);
+            host.Withdrawals.Report(partition.Id, ReplicaFaults.MissedTombstones);
+        }
     }
 
-    // If this broker last ran an earlier release, the others probably did so too for a part of its absence.
-    private long? HeldMs(int[] replicas) => _lastRun?.Epoch != PreviousEpoch ? null
-        : replicas.Select(id => host.Image.Brokers.GetValueOrDefault(id)).Append(_lastRun)
-            .All(static broker => broker?.HoldsTombstones() != false) ? holdMsMax : 0;
-
-    private sealed class CatchUp
+    private static bool HasGap(long nextOffset, ReadOnlySpan<byte> batches)
     {
-        public bool IsOver { get; set; }
+        for (; RecordBatchView.TryRead(batches, out RecordBatchView batch) == RecordBatchStatus.Ok; batches = batches[batch.SizeInBytes..])
+        {
+            if (batch.RecordCount < batch.NextOffset - nextOffset) return true;
+            nextOffset = batch.NextOffset;
+        }
 
-        /// <summary>Whether the log was empty at some time in this run.</summary>
-        public bool IsNew { get; set; }
+        return false;
+    }
 
-        /// <summary>The leader from which all its records came; null if there may be several.</summary>
-        public int? OnlyLeader { get; set; }
+    private bool IsOlderThanTombstones(PartitionLog log, int leaderId, long nowMs)
+    {
+        // Nothing is held for the records that a disk loses when it is rolled back.
+        bool isOlderDisk = PreviousEpoch >= 0 && PreviousEpoch < _lastRun?.Epoch;
+        bool wasHeld = !isOlderDisk && host.Image.Brokers.GetValueOrDefault(leaderId)?.HoldsTombstones() != false;
+        long keptMs = Deadlines.After(log.Config.DeleteRetentionMs, wasHeld ? config.Damage.TombstoneHoldMsMax : 0);
+        return (isOlderDisk || logs.AbsenceMs > keptMs) && nowMs - log.ReadNewestTimestampMs() > keptMs;
     }
 }

@@ -13,10 +13,6 @@ internal static partial class RepairLog
         + "broker {BrokerId}, which may have compacted it differently")]
     public static partial void CopiedAnew(ILogger logger, long firstOffset, long lastOffset, TopicPartition partition, int brokerId);
 
-    [LoggerMessage(288, LogLevel.Information, "The new replica of {Partition} is copied again from the start: broker {LeaderId} may "
-        + "have removed the tombstones of values that came from another leader")]
-    public static partial void CopiesAgain(ILogger logger, TopicPartition partition, int leaderId);
-
     [LoggerMessage(289, LogLevel.Warning, "{Partition} may have erased keys or aborted records below offset {Offset}: it was behind for "
         + "longer than delete.retention.ms, and the leader may have removed tombstones and markers meanwhile. While another replica "
         + "without this warning is in sync, stop this broker and move {Directory} out of the log directory")]
