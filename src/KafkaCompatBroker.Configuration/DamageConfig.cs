@@ -2,7 +2,7 @@ using static KafkaCompatBroker.Configuration.PropertyValues;
 
 namespace KafkaCompatBroker.Configuration;
 
-/// <summary>The properties of the background scrub, of repairs and of held tombstones, which Apache Kafka does not have.</summary>
+/// <summary>The properties of the background scrub and of repairs, which Apache Kafka does not have.</summary>
 /// <param name="IsScrubEnabled">log.scrub.enable</param>
 /// <param name="ScrubPeriodMs">log.scrub.period.ms: from the start of one pass over a log directory to the start of the next.</param>
 /// <param name="ScrubBytesPerSecondMax">log.scrub.io.max.bytes.per.second, for each log directory.</param>
@@ -27,19 +27,8 @@ public sealed record DamageConfig(bool IsScrubEnabled, long ScrubPeriodMs, long 
         "How long a repair waits for replicas that do not respond; `-1` for no limit")
     { Default = "-1" };
 
-    private static readonly AddedProperty<long> TombstoneHold = new(
-        "log.cleaner.tombstone.hold.max.ms", static text => Number(text, 0),
-        "How long after `delete.retention.ms` the cleaner keeps tombstones and transaction markers that a replica may lack; `0` as Kafka")
-    { Default = "2592000000", DefaultNote = "30 days" };
-
-    public static IReadOnlyList<AddedProperty> Properties { get; } = [Enable, Period, Rate, RepairTimeout, TombstoneHold];
-
-    /// <summary>log.cleaner.tombstone.hold.max.ms</summary>
-    public long TombstoneHoldMsMax { get; init; }
+    public static IReadOnlyList<AddedProperty> Properties { get; } = [Enable, Period, Rate, RepairTimeout];
 
     internal static DamageConfig Read(IReadOnlyDictionary<string, string> properties) =>
-        new(Enable.Read(properties), Period.Read(properties), Rate.Read(properties), RepairTimeout.Read(properties))
-        {
-            TombstoneHoldMsMax = TombstoneHold.Read(properties),
-        };
+        new(Enable.Read(properties), Period.Read(properties), Rate.Read(properties), RepairTimeout.Read(properties));
 }

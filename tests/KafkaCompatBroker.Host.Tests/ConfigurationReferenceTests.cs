@@ -56,6 +56,7 @@ public sealed partial class ConfigurationReferenceTests
         }
 
         page = WithTable(page, "Deleted topics", [Row(DeletionDefinitions.KeepMs)]);
+        page = WithTable(page, "Held tombstones", [Row(DeletionDefinitions.TombstoneHoldMaxMs)]);
         return WithTable(page, "Balancing", BalanceDefinitions.All.Select(Row));
     }
 

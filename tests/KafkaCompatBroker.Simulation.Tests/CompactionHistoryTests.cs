@@ -12,7 +12,7 @@ public sealed class CompactionHistoryTests
     [
         .. Mutant.In("Broker",
         [
-            new("holds_no_tombstones", "Partitions/TombstoneHolds.cs", "config.Damage.TombstoneHoldMsMax", "0"),
+            new("holds_no_tombstones", "Partitions/TombstoneHolds.cs", "HoldMsMax(config, host.Image)", "0"),
             new("trusts_the_isr_of_stale_metadata", "Partitions/TombstoneHolds.cs", "_expectsNoOpRecords && !hasAdvanced", "false"),
         ]),
         .. Mutant.In("Replication",

@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Metadata.Configs;
 using KafkaCompatBroker.Metadata.Configs.Definitions;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Replication;
 using KafkaCompatBroker.Storage.Compaction;
@@ -36,8 +38,11 @@ internal sealed class TombstoneHolds(PartitionHost host, BrokerConfig config)
         }
     }
 
+    public static long HoldMsMax(BrokerConfig config, MetadataImage image) =>
+        OwnSettings.ValueOf(DeletionDefinitions.TombstoneHoldMaxMs, config.Resolver, image.ConfigsOf(ConfigResource.AllBrokers));
+
     public CleanerOptions AddTo(CleanerOptions options) =>
-        options with { HoldMsMax = config.Damage.TombstoneHoldMsMax, ReplicatedEnd = ReplicatedEndOf };
+        options with { HoldMsMax = HoldMsMax(config, host.Image), ReplicatedEnd = ReplicatedEndOf };
 
     public void Observe(bool isControllerKnown)
     {

@@ -34,6 +34,7 @@ public static class BrokerConfigRules
         foreach ((string name, string text) in configs.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
         {
             if ((ConfigDefinitions.Broker.Find(name) ?? OwnSettings.Find(name)) is not { } definition) continue;
+            if (string.IsNullOrWhiteSpace(text) && DeletionDefinitions.Find(name) is not null) continue;
             string? reason = text.Contains('\0') ? $"{name} holds a NUL character" : definition.Parse(text, out _);
             if (reason is not null) problems.Add(reason.Contains(name) ? reason : $"{name}: {reason}");
         }

@@ -1,4 +1,5 @@
 using System.Text;
+using KafkaCompatBroker.Metadata.Image;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Records;
 
@@ -31,6 +32,22 @@ public sealed class ReturningReplicaTests
 
         await WriteUntilAsync(client, () => ReadKeysAsync(absent), "-erased kept later");
         Assert.Equal("", await FindAsync(absent, "missedTombstones"));
+    }
+
+    [Fact]
+    public async Task A_hold_that_is_shortened_on_a_running_cluster_releases_the_tombstone()
+    {
+        await using TestCluster cluster = await StartAsync(holdMs: 3_600_000);
+        (TestBroker leader, TestBroker absent) = (cluster.Brokers[0], cluster.Brokers[1]);
+        using TestClient client = await leader.ConnectAsync();
+        await EraseWithoutAsync(client, absent);
+        await WriteUntilAsync(client, () => FindAsync(leader, "heldTombstones"), $"node 1: {Topic}-0, 1 batches for broker 2");
+
+        await client.SetAsync(ConfigResourceType.Broker, "", "log.cleaner.tombstone.hold.max.ms", "0");
+
+        await UntilAsync(() => ReadKeysAsync(leader), static keys => keys == "kept later");
+        await absent.RunAsync();
+        await UntilAsync(() => FindAsync(absent, "missedTombstones"), static found => found.Length > 0);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ internal sealed partial record Setting(Scope Scope, string Name, string Value, s
     private static readonly ConfigDefinition[] OfBrokers =
     [
         .. ConfigDefinitions.Broker.Definitions.Where(static definition => definition.Name is not ("node.id" or "broker.id")),
-        .. ConfigDefinitions.BrokerQuota.Definitions, .. BalanceDefinitions.All, DeletionDefinitions.KeepMs,
+        .. ConfigDefinitions.BrokerQuota.Definitions, .. BalanceDefinitions.All, .. DeletionDefinitions.All,
     ];
 
     public static IReadOnlyList<Setting> All { get; } =

@@ -1,6 +1,6 @@
 namespace KafkaCompatBroker.Metadata.Configs.Definitions;
 
-/// <summary>The setting for deleted topics, which Apache Kafka does not have.</summary>
+/// <summary>The settings for deleted topics and keys, which Apache Kafka does not have.</summary>
 public static class DeletionDefinitions
 {
     private const long YearMs = 365 * 86_400_000L;
@@ -11,5 +11,14 @@ public static class DeletionDefinitions
             Meaning = "How long a deleted topic can be restored, at most a year; 0 keeps nothing.",
         };
 
-    internal static ConfigDefinition? Find(string name) => name == KeepMs.Name ? KeepMs : null;
+    public static ConfigDefinition<long> TombstoneHoldMaxMs { get; } = new(
+        "log.cleaner.tombstone.hold.max.ms", "2592000000", ConfigImportance.Low, ConfigUpdateMode.ClusterWide, ConfigValidators.AtLeast(0))
+    {
+        Meaning = "How long after delete.retention.ms the cleaner keeps tombstones and transaction markers that a replica may lack. "
+            + "The default is 30 days; 0 acts as Kafka does.",
+    };
+
+    public static IReadOnlyList<ConfigDefinition> All { get; } = [KeepMs, TombstoneHoldMaxMs];
+
+    internal static ConfigDefinition? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);
 }
