@@ -51,6 +51,22 @@ public sealed class ClientQuotaTests : OneBrokerTests
     }
 
     [Fact]
+    public async Task A_consumer_of_a_backlog_leaves_room_for_another_under_the_same_quota()
+    {
+        await Broker.CreateTopicAsync("t");
+        for (int count = 0; count < 20; count++) await ProduceAsync(acks: -1);
+        await AlterAsync("user", "ANONYMOUS", "consumer_byte_rate", Records.Length);
+        using TestClient other = await Broker.ConnectAsync();
+
+        FetchResponse backlog = await FetchAsync(Client, sessionId: 0, epoch: -1);
+        FetchResponse newest = await FetchAsync(other, sessionId: 0, epoch: -1, offset: await EndOffsetAsync() - 1);
+
+        Assert.Equal((0, 0), (backlog.ThrottleTimeMs, newest.ThrottleTimeMs));
+        Assert.Equal(5 * Records.Length, backlog.Responses[0].Partitions[0].Records!.Value.Length);
+        Assert.Equal(Records.Length, newest.Responses[0].Partitions[0].Records!.Value.Length);
+    }
+
+    [Fact]
     public async Task A_consumer_gets_a_batch_beyond_its_quota_and_then_no_records_until_the_throttle_ends()
     {
         await Broker.CreateTopicAsync("t");

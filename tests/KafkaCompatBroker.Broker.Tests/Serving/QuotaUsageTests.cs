@@ -6,6 +6,15 @@ public sealed class QuotaUsageTests
 {
     private const double BytesPerSecond = 20_000;
 
+    [Fact]
+    public void A_response_of_many_batches_beyond_the_quota_is_withheld_and_delays_no_other_consumer()
+    {
+        QuotaUsage usage = new(new(Count: 11, SizeMs: 1000));
+
+        Assert.False(usage.TryCharge(200_100, isSingleBatch: false, BytesPerSecond, nowMs: 0, out _));
+        Assert.True(usage.TryCharge(100, isSingleBatch: false, BytesPerSecond, nowMs: 1, out _));
+    }
+
     [Theory]
     [InlineData(10_000, 10_000)]
     [InlineData(210_000, 210_000)]
@@ -23,7 +32,7 @@ public sealed class QuotaUsageTests
             for (long nowMs = 0; nowMs < Seconds * 1000;)
             {
                 int size = sent.Count % 2 == 0 ? oneSize : otherSize;
-                if (usage.TryCharge(size, BytesPerSecond, nowMs, out int throttleMs)) sent.Add(size);
+                if (usage.TryCharge(size, isSingleBatch: true, BytesPerSecond, nowMs, out int throttleMs)) sent.Add(size);
                 nowMs += 3 + Math.Min(throttleMs, waitMsMax);
             }
 

@@ -118,7 +118,9 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         ReadLimit limit = replicaId < 0 && request.IsolationLevel == ReadCommitted ? ReadLimit.LastStableOffset
             : replicaId == ConsumerReplicaId ? ReadLimit.HighWatermark : ReadLimit.LogEnd;
         int most = Math.Min(request.MaxBytes, bytesMax);
-        if (replicaId < 0 && context.Quota is { } quota) most = Math.Min(most, quota.FetchBytesMax);
+
+        // A response that needs the whole quota would be withheld for as long as another consumer uses a part of it.
+        if (replicaId < 0 && context.Quota is { FetchBytesMax: < int.MaxValue and var atOnce }) most = Math.Min(most, (atOnce + 1) / 2);
         bool mustLead = replicaId >= 0 || (replicaId == ConsumerReplicaId && context.ApiVersion < AnyReplicaVersion);
         long replicaEpoch = request.ReplicaState.ReplicaEpoch;
         return new(replicaId, limit, mustLead, Math.Min(request.MinBytes, most), most, delayed.Timers.NowMs)
@@ -163,7 +165,8 @@ public sealed class FetchHandler(PartitionHost host, FetchSessions sessions, Wai
         operation.MoveLeases(context.AddLease);
         if (!parameters.IsFollower && context.Quota is { } quota
             && Respond(context, plan, operation.Reads, isTrial: true) is { ErrorCode: ErrorCode.None } trial
-            && !quota.TryChargeFetch(SizePrefixBytes + trial.Size(context.ApiVersion)))
+            && !quota.TryChargeFetch(
+                SizePrefixBytes + trial.Size(context.ApiVersion), isSingleBatch: operation.SizeBytes > parameters.BytesMax))
         {
             // The client will fetch the withheld data again, so the session must not record it as sent.
             sessions.Abandon(plan);

@@ -41,7 +41,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
     /// Records usage only if the quota admits it now. A batch that is larger than an idle client may use might never be admitted, so it
     /// is admitted at once, and nothing else is until the average is back at the quota. The windows would forget it before that.
     /// </summary>
-    public bool TryCharge(double amount, double perSecondMax, long nowMs, out int throttleMs)
+    public bool TryCharge(double amount, bool isSingleBatch, double perSecondMax, long nowMs, out int throttleMs)
     {
         LastUsedMs = nowMs;
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class QuotaUsage(QuotaWindows windows)
             _rate.Add(amount, nowMs);
             // With a single window, AtOnceMax is 0. Waiting for at least all windows keeps a batch from being counted twice.
             double burst = windows.Burst(perSecondMax);
-            bool isOversized = amount > Math.Max(windows.AtOnceMax(perSecondMax), burst / 2);
+            bool isOversized = isSingleBatch && amount > Math.Max(windows.AtOnceMax(perSecondMax), burst / 2);
             _oversized = isOversized ? (Math.Max(_rate.Total(nowMs), burst), nowMs) : null;
             throttleMs = CountThrottle(Math.Max(_rate.ThrottleMs(perSecondMax, nowMs), OversizedLeftMs(perSecondMax, nowMs)), nowMs);
             if (throttleMs == 0 || isOversized) return true;

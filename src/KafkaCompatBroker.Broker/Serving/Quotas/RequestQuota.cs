@@ -47,12 +47,13 @@ public sealed class RequestQuota
 
     /// <summary>Charges a fetch's bytes and time. The bytes of a response that must be withheld are not counted.</summary>
     /// <param name="responseBytes">Size of the response.</param>
+    /// <param name="isSingleBatch">Whether it has one batch beyond the size limit of the fetch, and so cannot be made smaller.</param>
     /// <returns>Whether the response may be sent.</returns>
-    public bool TryChargeFetch(int responseBytes)
+    public bool TryChargeFetch(int responseBytes, bool isSingleBatch)
     {
         ChargeTime();
         if (_limits[QuotaKind.Fetch] is not { } limit) return _throttleMs == 0;
-        return _throttleMs == 0 && limit.Usage.TryCharge(responseBytes, limit.PerSecond, _quotas.NowMs, out _throttleMs);
+        return _throttleMs == 0 && limit.Usage.TryCharge(responseBytes, isSingleBatch, limit.PerSecond, _quotas.NowMs, out _throttleMs);
     }
 
     /// <summary>Charges records that are sent regardless of the quota, because they are already acquired for the client.</summary>
