@@ -3,14 +3,20 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Storage.Compaction;
 
 /// <summary>
-/// Throttles all cleaner threads together to log.cleaner.io.max.bytes.per.second, and cancels them when the broker stops.
+/// Holds all rounds together to log.cleaner.threads and log.cleaner.io.max.bytes.per.second, and cancels them when the broker stops.
 /// </summary>
 internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
 {
     // A small batch is paid for sooner than a thread can sleep, so the threads may be this far ahead.
     private const long AheadMs = 100;
 
+    // Nothing signals that a disk has stalled.
+    private const int StallCheckMs = 200;
+
     private readonly BytePace _pace = new();
+
+    // The rounds that work, and after them those that wait for their turn.
+    private readonly List<LogCompactor> _turns = [];
     private double _bytesPerSecondMax = double.MaxValue;
 
     /// <summary>A new value acts within a second.</summary>
@@ -20,7 +26,30 @@ internal sealed class CleanerPace(TimeProvider time, CancellationToken stopping)
         set => Volatile.Write(ref _bytesPerSecondMax, value);
     }
 
+    /// <summary>How many rounds may work at once. Those that wait for a sync or a stalled disk do not count.</summary>
+    public int Threads { get; set; } = 1;
+
     private long NowMs => time.MonotonicMs();
+
+    public void AwaitTurn(LogCompactor round)
+    {
+        lock (_turns)
+        {
+            _turns.Add(round);
+            while (_turns.TakeWhile(other => other != round).Count(static other => !other.IsDiskStalled) >= Threads)
+            {
+                Monitor.Wait(_turns, StallCheckMs);
+            }
+        }
+    }
+
+    public void EndTurn(LogCompactor round)
+    {
+        lock (_turns)
+        {
+            if (_turns.Remove(round)) Monitor.PulseAll(_turns);
+        }
+    }
 
     /// <summary>Counts bytes, and waits when they came too fast.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>

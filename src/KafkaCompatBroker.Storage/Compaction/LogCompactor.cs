@@ -15,11 +15,19 @@ namespace KafkaCompatBroker.Storage.Compaction;
 /// </summary>
 internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap swap)
 {
+    // A merge takes about as many syncs as the flush of two segments.
+    private const int MergedSegmentsMin = 4;
+
     private long _syncingSinceTicks;
 
+    /// <summary>Whether the round waits for a sync, so that another may work.</summary>
+    public bool IsSyncing => Volatile.Read(ref _syncingSinceTicks) > 0;
+
     /// <summary>Whether the round has been waiting for syncs for a second or more.</summary>
-    public bool IsWaitingForSync =>
+    public bool IsSyncSlow =>
         Volatile.Read(ref _syncingSinceTicks) is > 0 and var since && Stopwatch.GetElapsedTime(since).TotalSeconds >= 1;
+
+    public bool IsDiskStalled => log.Environment.Disk.IsStalled;
 
     /// <summary>Whether the log is uncleanable because something in it cannot be read.</summary>
     public bool IsUncleanable { get; set; }
@@ -46,6 +54,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
 
     /// <summary>
     /// Runs one round. False when the log was changed under it (trimmed, truncated, deleted): what was done so far stays done.
+    /// The caller ends the round's last turn with <see cref="CleanerPace.EndTurn"/>.
     /// </summary>
     /// <exception cref="DamagedSegmentException">A segment cannot be read to its end.</exception>
     /// <exception cref="RecordFormatException">A batch cannot be read.</exception>
@@ -54,24 +63,23 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
     {
         using Lock.Scope rewriting = swap.Rewriting.EnterScope();
         int truncations = log.Truncations;
+        pace.AwaitTurn(this);
+        long logEndOffset = log.LogEndOffset;
+        if (!TryMergeUnflushed(range, truncations, pace, nowMs)) return false;
 
-        // A superseding record must be on disk before the older record is removed from it.
-        Syncing(() => log.Flusher.Flush(log.LogEndOffset));
+        // A superseding record, and the marker that commits it, must be on disk before the older record is removed from it.
+        Syncing(pace, () => log.Flusher.Flush(logEndOffset));
         if (log.IsClosed) return false;
         Segment[] segments = log.Segments.All.ToArray();
         ReadDirty(segments, range, keys, pace);
-        Syncing(() => log.Gaps.Set(log.Directory));
+        if (!log.Gaps.IsSet) Syncing(pace, () => log.Gaps.Set(log.Directory));
         long endOffset = keys.LatestOffset + 1;
         var round = new CleaningRound(keys, range.FirstUncleanable, LastBatches(), log.Config.DeleteRetentionMs, nowMs);
         var cleaner = new BatchCleaner(round, options.ReplicatedEnd(log.TopicPartition), options.HoldMsMax);
         int at = 0;
         foreach (int count in CompactionPlan.Groups(FactsOf(segments, withIndexes: true), endOffset, log.Config))
         {
-            Segment[] group = segments[at..(at + count)];
-            Segment? cleaned = Write(group, segments[at + count].BaseOffset, cleaner, pace, nowMs);
-            bool isExchanged = false;
-            if (cleaned is not null) Syncing(() => isExchanged = swap.TryExchange(group, cleaned, truncations, nowMs));
-            if (!isExchanged) return false;
+            if (!TryReplace(segments[at..(at + count)], segments[at + count].BaseOffset, cleaner, truncations, pace, nowMs)) return false;
             at += count;
         }
 
@@ -83,6 +91,33 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
 
         Held = cleaner.Held;
         return true;
+    }
+
+    // A flush takes several syncs for each segment, so it never catches up with a log that rolls faster. A merge removes no record, and
+    // therefore needs nothing on the disk before it.
+    private bool TryMergeUnflushed(CompactionRange range, int truncations, CleanerPace pace, long nowMs)
+    {
+        long firstOffset = Math.Max(range.FirstDirty, log.Flusher.RecoveryPoint);
+        Segment[] segments = Array.FindAll(log.Segments.All.ToArray(), segment => segment.BaseOffset >= firstOffset);
+        int at = 0;
+        foreach (int count in CompactionPlan.Groups(FactsOf(segments, withIndexes: true), range.FirstUncleanable, log.Config))
+        {
+            Segment[] group = segments[at..(at + count)];
+            at += count;
+            if (count < MergedSegmentsMin) continue;
+            if (!TryReplace(group, segments[at].BaseOffset, cleaner: null, truncations, pace, nowMs)) return false;
+        }
+
+        return true;
+    }
+
+    // Without a cleaner, every batch stays as it is.
+    private bool TryReplace(Segment[] group, long upperOffset, BatchCleaner? cleaner, int truncations, CleanerPace pace, long nowMs)
+    {
+        if (Write(group, upperOffset, cleaner, pace, nowMs) is not { } written) return false;
+        bool isExchanged = false;
+        Syncing(pace, () => isExchanged = swap.TryExchange(group, written, truncations, nowMs));
+        return isExchanged;
     }
 
     private static CompactionFacts[] FactsOf(Segment[] segments, bool withIndexes)
@@ -161,7 +196,7 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
         }
     }
 
-    private Segment? Write(Segment[] group, long upperOffset, BatchCleaner cleaner, CleanerPace pace, long nowMs)
+    private Segment? Write(Segment[] group, long upperOffset, BatchCleaner? cleaner, CleanerPace pace, long nowMs)
     {
         // Retention may have deleted them while the round waited for a sync.
         if (!group.All(log.Segments.Contains)) return null;
@@ -175,10 +210,11 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
             for (int at = 0; at < group.Length; at++)
             {
                 long end = at + 1 < group.Length ? group[at + 1].BaseOffset : upperOffset;
-                cleaner.Expect(reader.AbortedTransactions(group[at].BaseOffset, end));
+                cleaner?.Expect(reader.AbortedTransactions(group[at].BaseOffset, end));
                 Scan(group[at], pace, (in RecordBatchView batch, int _) =>
                 {
-                    ReadOnlySpan<byte> bytes = cleaner.Clean(batch, out AbortedTransaction? aborted);
+                    AbortedTransaction? aborted = null;
+                    ReadOnlySpan<byte> bytes = cleaner is null ? batch.Bytes : cleaner.Clean(batch, out aborted);
                     if (!bytes.IsEmpty)
                     {
                         log.Environment.Reserve.AdmitCompaction(bytes.Length);
@@ -190,10 +226,12 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
                         cleaned.AppendAborted(stays);
                     }
                 });
+                if (cleaner is not null) continue;
+                foreach (AbortedTransaction aborted in group[at].Transactions.Entries) cleaned.AppendAborted(aborted);
             }
 
             long timestampMs = group.Max(static segment => segment.RetentionTimestampMs());
-            Syncing(() => isSynced = swap.TrySync(cleaned, timestampMs));
+            Syncing(pace, () => isSynced = swap.TrySync(cleaned, timestampMs));
             return isSynced ? cleaned : null;
         }
         finally
@@ -202,8 +240,9 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
         }
     }
 
-    private void Syncing(Action work)
+    private void Syncing(CleanerPace pace, Action work)
     {
+        pace.EndTurn(this);
         Volatile.Write(ref _syncingSinceTicks, Stopwatch.GetTimestamp());
         try
         {
@@ -213,6 +252,8 @@ internal sealed class LogCompactor(LogState log, LogReader reader, SegmentSwap s
         {
             Volatile.Write(ref _syncingSinceTicks, 0);
         }
+
+        pace.AwaitTurn(this);
     }
 
     private static void Scan(Segment segment, CleanerPace pace, BatchVisitor visit)

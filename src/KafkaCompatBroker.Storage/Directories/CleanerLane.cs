@@ -5,7 +5,7 @@ namespace KafkaCompatBroker.Storage.Directories;
 
 /// <summary>
 /// The log cleaner's threads. While there is work, it runs as many as log.cleaner.threads says. A thread that waits for a stalled
-/// directory or a slow sync does not count, so the other logs are still compacted.
+/// directory or a sync does not count, so the other logs are still compacted.
 /// </summary>
 internal sealed class CleanerLane : IDisposable
 {
@@ -19,6 +19,7 @@ internal sealed class CleanerLane : IDisposable
     private readonly Func<long> _nowMs;
     private readonly Thread _thread;
     private readonly List<Thread> _workers = [];
+    private volatile bool _hasWork;
 
     /// <summary>Starts at once.</summary>
     /// <param name="options">The properties in force.</param>
@@ -48,8 +49,7 @@ internal sealed class CleanerLane : IDisposable
     {
         do
         {
-            CleanerOptions options = _options();
-            if (options.IsEnabled) RunWorkers(options);
+            if (_options().IsEnabled) RunWorkers();
         }
         while (BackOff());
     }
@@ -65,18 +65,21 @@ internal sealed class CleanerLane : IDisposable
         }
     }
 
-    // Returns when every worker has ended or waits for a stalled directory.
-    private void RunWorkers(CleanerOptions options)
+    // Returns when a worker has found no log that is due. The others finish their rounds meanwhile.
+    private void RunWorkers()
     {
-        int threads = Math.Min(options.Threads, _cleaner.CountCompactedLogs());
-        for (int count = CountRunningWorkers(); count < threads; count++)
+        for (_hasWork = true; _hasWork; _workers[^1].Join(StallCheckMs))
         {
-            Thread worker = Supervisor.Current.NewThread("cleaner", () => CleanAll(options));
-            if (!worker.TryStartDetached()) break;
-            _workers.Add(worker);
-        }
+            int threads = Math.Min(_options().Threads, _cleaner.CountCompactedLogs());
+            for (int count = CountRunningWorkers(); count < threads; count++)
+            {
+                Thread worker = Supervisor.Current.NewThread("cleaner", CleanAll);
+                if (!worker.TryStartDetached()) break;
+                _workers.Add(worker);
+            }
 
-        while (CountRunningWorkers() > 0) _workers[^1].Join(StallCheckMs);
+            if (_workers.Count == 0) return;
+        }
     }
 
     private int CountRunningWorkers()
@@ -85,17 +88,22 @@ internal sealed class CleanerLane : IDisposable
         return Math.Max(0, _workers.Count - _cleaner.CountStalledRounds());
     }
 
-    private void CleanAll(CleanerOptions options)
+    private void CleanAll()
     {
         try
         {
-            while (!_stopping.IsCancellationRequested && _cleaner.CleanNext(options, _nowMs()))
+            while (!_stopping.IsCancellationRequested && _options() is { IsEnabled: true, Threads: > 0 } options
+                && _cleaner.CleanNext(options, _nowMs()))
             {
             }
         }
         catch (OperationCanceledException)
         {
             // The broker stops; the log is as it was.
+        }
+        finally
+        {
+            _hasWork = false;
         }
     }
 }

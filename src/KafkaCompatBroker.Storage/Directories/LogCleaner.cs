@@ -18,25 +18,27 @@ internal sealed class LogCleaner(
     ConcurrentDictionary<TopicPartition, PartitionLog> logs, FutureLogs futures, Action<PartitionLog> writeCleaned, CleanerPace pace,
     ILogger logger)
 {
+    // Each such round has a thread and a table of keys.
+    private const int SyncingRoundsMax = 16;
+
     private readonly Lock _lock = new();
     private readonly HashSet<PartitionLog> _backedOff = [];
+
+    // The logs that have a round, each with whether its table of keys is large.
     private readonly ConcurrentDictionary<PartitionLog, bool> _taken = new();
 
     /// <summary>How many logs can need compaction.</summary>
     public int CountCompactedLogs() => logs.Count(static entry => entry.Value.Config.IsCompacted);
 
-    /// <summary>
-    /// The number of rounds that other logs should not wait for: those in a stalled log directory, and one that waits for a slow sync. Each
-    /// has its own buffer of keys, so a busy disk must not start more.
-    /// </summary>
+    /// <summary>The number of rounds that other logs should not wait for: those in a stalled log directory or in a sync.</summary>
     public int CountStalledRounds() => _taken.Count(static entry => entry.Key.Disk.IsStalled)
-        + (_taken.Any(static entry => !entry.Key.Disk.IsStalled && entry.Key.Compactor.IsWaitingForSync) ? 1 : 0);
+        + Math.Min(SyncingRoundsMax, _taken.Count(static entry => !entry.Key.Disk.IsStalled && entry.Key.Compactor.IsSyncing));
 
     /// <summary>Runs one round that makes progress. Returns false when no log is due and the cleaner should back off.</summary>
     /// <exception cref="OperationCanceledException">The broker stops.</exception>
     public bool CleanNext(CleanerOptions options, long nowMs)
     {
-        pace.BytesPerSecondMax = options.BytesPerSecondMax;
+        (pace.BytesPerSecondMax, pace.Threads) = (options.BytesPerSecondMax, options.Threads);
         bool hasProgress = false;
         while (!hasProgress && TryTake(options, nowMs, out PartitionLog? log, out CompactionRange range))
         {
@@ -46,6 +48,7 @@ internal sealed class LogCleaner(
             }
             finally
             {
+                pace.EndTurn(log.Compactor);
                 lock (_lock)
                 {
                     _taken.TryRemove(log, out _);
@@ -66,6 +69,7 @@ internal sealed class LogCleaner(
         range = default;
         lock (_lock)
         {
+            bool mayBeLarge = HasRoomForLargeTable(options);
             foreach ((TopicPartition name, PartitionLog candidate) in logs)
             {
                 // A future log that already has a value must also receive the tombstone that deletes it.
@@ -77,7 +81,7 @@ internal sealed class LogCleaner(
                 }
 
                 bool isReleased = candidate.Compactor.Held?.IsReleased(options.ReplicatedEnd(name), options.HoldMsMax, nowMs) == true;
-                if (TryLook(candidate, nowMs, out CompactionRange found)
+                if (TryLook(candidate, nowMs, out CompactionRange found) && (mayBeLarge || !NeedsLargeTable(found, options))
                     && (isReleased || found.IsDue(candidate.Config)) && (log is null || found.DirtyRatio > range.DirtyRatio))
                 {
                     log = candidate;
@@ -91,9 +95,22 @@ internal sealed class LogCleaner(
                 return false;
             }
 
-            _taken[log] = true;
+            _taken[log] = NeedsLargeTable(range, options);
             return true;
         }
+    }
+
+    // The small tables of all rounds that wait for a sync fit into one thread's share of the buffer.
+    private static bool NeedsLargeTable(in CompactionRange range, CleanerOptions options) =>
+        (range.FirstUncleanable - range.FirstDirty) / options.LoadFactor * KeyOffsets.SlotBytes
+            > options.DedupeBufferBytes / options.Threads / SyncingRoundsMax;
+
+    // One for each thread, and a spare one while a sync is slow. A busy disk must not multiply the cleaner's memory.
+    private bool HasRoomForLargeTable(CleanerOptions options)
+    {
+        PartitionLog[] large =
+            [.. _taken.Where(static round => round.Value && !round.Key.Disk.IsStalled).Select(static round => round.Key)];
+        return large.Length < options.Threads + (Array.Exists(large, static log => log.Compactor.IsSyncSlow) ? 1 : 0);
     }
 
     private bool TryLook(PartitionLog log, long nowMs, out CompactionRange range)

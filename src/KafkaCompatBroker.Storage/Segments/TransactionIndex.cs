@@ -27,7 +27,7 @@ internal sealed class TransactionIndex
     /// <summary>-1 without entries.</summary>
     public long LastMarkerOffset => Entries is [.., var last] ? last.LastOffset : -1;
 
-    private ReadOnlySpan<AbortedTransaction> Entries => Volatile.Read(ref _published).Entries;
+    public ReadOnlySpan<AbortedTransaction> Entries => Volatile.Read(ref _published).Entries;
 
     public void Append(in AbortedTransaction transaction)
     {

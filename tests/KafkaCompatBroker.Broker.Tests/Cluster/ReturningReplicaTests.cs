@@ -176,16 +176,11 @@ public sealed class ReturningReplicaTests
         await WriteAsync(client, "erased", value: null);
     }
 
-    private async Task WriteUntilAsync(TestClient client, Func<Task<string>> read, string expected)
+    private async Task WriteUntilAsync(TestClient client, Func<Task<string>> read, string expected) => await UntilPassesAsync(async () =>
     {
-        int polls = 0;
-        await UntilPassesAsync(async () =>
-        {
-            // Each write begins a segment, and the cleaner first syncs them all. On a busy disk it would never catch up with every poll.
-            if (polls++ % 10 == 0) await WriteAsync(client, "later", [1]);
-            Assert.Equal(expected, await read());
-        });
-    }
+        await WriteAsync(client, "later", [1]);
+        Assert.Equal(expected, await read());
+    });
 
     private async Task WriteAsync(TestClient client, string key, byte[]? value)
     {
