@@ -55,6 +55,25 @@ public sealed class LimitTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task The_fetch_quota_does_not_delay_the_local_partitions_of_a_fetch()
+    {
+        await StartAsync((FetchQuota, "1"), ("remote.fetch.max.wait.ms", "3600000"));
+        await _partition.FillAsync();
+        await _partition.AssertRecordsAsync(0, 4);
+        await _partition.Broker.CreateTopicAsync("local");
+        FetchRequest request = TestRequests.Fetch(_partition.Topic, 0, offset: 4);
+        (request.MinBytes, request.MaxWaitMs) = (1, 3_600_000);
+        request.Topics = [.. request.Topics, .. TestRequests.Fetch("local", 0).Topics];
+
+        Task<FetchResponse> fetched = UntilAsync(
+            () => _partition.CallAsync(request, 12), static response => response.Responses[1].Partitions[0].Records?.Length > 0);
+        await _partition.CallAsync(TestRequests.Produce("local", 0, Batches.Of("value")), 9);
+
+        FetchResponse.PartitionData remote = (await fetched).Responses[0].Partitions[0];
+        Assert.Equal((ErrorCode.None, 0), (remote.ErrorCode, remote.Records?.Length ?? 0));
+    }
+
+    [Fact]
     public async Task With_copying_disabled_remote_records_stay_readable_and_expire_and_copying_later_continues()
     {
         await StartAsync();

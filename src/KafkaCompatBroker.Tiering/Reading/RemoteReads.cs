@@ -47,6 +47,9 @@ public sealed class RemoteReads
     /// <summary>remote.fetch.max.wait.ms</summary>
     public int FetchWaitMsMax => _context.Host.Values.Get(RemoteStorageDefinitions.RemoteFetchMaxWaitMs);
 
+    /// <summary>0 while the quota on remote reads admits one; otherwise how long to wait before asking again.</summary>
+    public long QuotaWaitMs => _pace.WaitMs(BytesPerSecondMax, _context.MonotonicMs);
+
     private long BytesPerSecondMax => _context.Host.Values.Get(RemoteStorageDefinitions.RemoteLogManagerFetchMaxBytesPerSecond);
 
     /// <summary>Reads batches from an offset below the local start offset. After a cancellation the result is empty.</summary>
@@ -114,7 +117,7 @@ public sealed class RemoteReads
     private async Task<RemoteRead> ReadWithinQuotaAsync(
         PartitionLog log, RemoteRange range, bool isCommitted, CancellationToken cancellation)
     {
-        while (_pace.WaitMs(BytesPerSecondMax, _context.MonotonicMs) is > 0 and var waitMs)
+        while (!range.IsAdmitted && QuotaWaitMs is > 0 and var waitMs)
         {
             await _context.DelayAsync(waitMs, cancellation).WithoutHostPool();
         }

@@ -114,7 +114,7 @@ internal sealed class ColdFetch : TimerEntry, IDisposable
         async Task LoadAsync(ColdRead remote, FetchRead found, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
         {
             await disk.SwitchThread();
-            remote.Read = await RemoteFetch.ReadAsync(found, limit, budget, cancellation).WithoutHostPool();
+            remote.Read = await RemoteFetch.ReadAsync(found, limit, budget, isAdmitted: true, cancellation).WithoutHostPool();
         }
     }
 

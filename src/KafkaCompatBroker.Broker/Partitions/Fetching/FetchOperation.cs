@@ -16,6 +16,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
     private bool _isCold;
     private bool _isSatisfied;
     private bool _hasNewHighWatermark;
+    private long _remoteQuotaWaitMs;
 
     /// <summary>What a fetch does after a read. Each state but the last ends with another read.</summary>
     private enum State
@@ -75,6 +76,7 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
                 {
                     if (_hasNewHighWatermark && !hasEarlyDeadline) waiting.Reschedule(this, parameters.HighWatermarkDelayMs);
                     hasEarlyDeadline |= _hasNewHighWatermark;
+                    if (_remoteQuotaWaitMs > 0) waiting.Reschedule(this, _remoteQuotaWaitMs);
                     parked ??= new ParkedFetch(Reads, parameters, waiting, wakeup);
                     parked.Park();
                     while (!_isDue && !parked.IsWorthReading()) await wakeup.WaitAsync().WithoutHostPool();
@@ -174,6 +176,13 @@ public sealed class FetchOperation(WaitingFetches waiting, FetchParameters param
             {
                 // Only the first read updates the follower's position: by the time of a later read it may have advanced or restarted.
                 PartitionReader.Read(ref read, parameters, budget, notesProgress: !_hasRead);
+            }
+
+            // Beyond the quota a remote partition stays empty, so that the others do not wait for it (KIP-956).
+            if (read.IsRemote && read.Partition!.Tier!.Reads.QuotaWaitMs is > 0 and var waitMs)
+            {
+                read.IsRemote = read.IsCold = read.CannotGrow = false;
+                _remoteQuotaWaitMs = waitMs + 1;
             }
 
             size += read.Records.Length;

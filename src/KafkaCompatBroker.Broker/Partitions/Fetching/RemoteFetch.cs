@@ -13,12 +13,13 @@ internal static class RemoteFetch
     /// Returns the read with its records or an error. After a cancellation it has neither. Records that were read ahead are copied and
     /// checked on the calling thread, which should therefore not be one that serves sockets.
     /// </summary>
-    public static async Task<FetchRead> ReadAsync(FetchRead read, ReadLimit limit, ReadBudget budget, CancellationToken cancellation)
+    public static async Task<FetchRead> ReadAsync(
+        FetchRead read, ReadLimit limit, ReadBudget budget, bool isAdmitted, CancellationToken cancellation)
     {
         Partition partition = read.Partition!;
         bool isCommitted = limit == ReadLimit.LastStableOffset;
         long endOffset = isCommitted ? read.LastStableOffset : read.HighWatermark;
-        RemoteRange range = new(read.Requested.FetchOffset, endOffset, budget.BytesMax, budget.NeedsBatch);
+        RemoteRange range = new(read.Requested.FetchOffset, endOffset, budget.BytesMax, budget.NeedsBatch) { IsAdmitted = isAdmitted };
         RemoteRead remote = await partition.Tier!.Reads.ReadAsync(partition.Log, range, isCommitted, cancellation).WithoutHostPool();
         if (remote.Error != ErrorCode.None)
         {

@@ -106,7 +106,7 @@ internal sealed class SharedLog(Partition replica, int leaderEpoch, ShareGroupSe
         long first = found.Requested.FetchOffset;
         await disk.SwitchThread();
         ReadBudget budget = new(bytesMax, NeedsBatch: true);
-        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, budget, CancellationToken.None).WithoutHostPool();
+        found = await RemoteFetch.ReadAsync(found, settings.ReadLimit, budget, isAdmitted: false, CancellationToken.None).WithoutHostPool();
 
         // Share consumers do not know this error, and retry the other.
         if (found.Error == ErrorCode.ReplicaNotAvailable) found.Error = ErrorCode.KafkaStorageError;
