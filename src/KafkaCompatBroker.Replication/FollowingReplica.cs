@@ -30,6 +30,9 @@ public abstract class FollowingReplica(TopicIdPartition id, string topic, int le
     /// <summary>The position last sent to the leader; null when the open session does not contain this replica.</summary>
     internal FollowerPosition? RequestedPosition { get; set; }
 
+    /// <summary>The number of the last response that had records for this replica; 0 before the first.</summary>
+    internal long LastServed { get; set; }
+
     /// <summary>The replica is left out of fetches until this time, in milliseconds of the caller's clock.</summary>
     internal long RetryAtMs { get; set; } = long.MinValue;
 

@@ -26,6 +26,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
     private readonly FollowerSession _session = new();
     private HashSet<FollowingReplica> _unsettled = [];
     private long _roundMs;
+    private long _responses;
     private bool _wasRefused;
 
     /// <summary>Number of replicas, including those that are backing off.</summary>
@@ -72,6 +73,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         Dictionary<Uuid, List<FollowingReplica>> requested = [];
         NextRetryMs = long.MaxValue;
         int leftOutCount = 0;
+        bool isAnyAdded = false;
         long waitMs = limits.WaitMsMax;
         foreach (FollowingReplica replica in TakeUnsettled(nowMs))
         {
@@ -95,6 +97,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             FollowerPosition position = replica.Position;
             if (replica.RequestedPosition == position) continue;
 
+            isAnyAdded |= replica.RequestedPosition is null;
             replica.RequestedPosition = position;
             _forgotten.Remove(replica.Id);
             if (!requested.TryGetValue(replica.Id.TopicId, out List<FollowingReplica>? topic))
@@ -105,9 +108,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             topic.Add(replica);
         }
 
-        return leftOutCount == _replicas.Count
-            ? null
-            : Request(requested, brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
+        if (leftOutCount == _replicas.Count) return null;
+        FetchRequest.FetchTopic[] topics = isAnyAdded ? LongestWaitingFirst(requested.Values) : requested.Values.ToArray(Topic);
+        return Request(topics, brokerEpoch, (int)(Math.Min(nowMs + waitMs, NextRetryMs) - nowMs));
     }
 
     /// <summary>Turns a response into steps, in order. Replicas whose epoch or leader has changed since the request are skipped.</summary>
@@ -124,6 +127,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         }
 
         _session.HandleResponse(response.SessionId);
+        _responses++;
         List<FollowerStep> steps = [];
         foreach (FetchResponse.FetchableTopicResponse topic in response.Responses)
         {
@@ -132,6 +136,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
                 if (_replicas.TryGetValue(new(topic.TopicId, partition.PartitionIndex), out FollowingReplica? replica)
                     && replica.RequestedPosition is not null)
                 {
+                    if (partition.Records is { IsEmpty: false }) replica.LastServed = _responses;
                     steps.Add(Step(replica, partition, nowMs));
                     _unsettled.Add(replica);
                 }
@@ -146,7 +151,9 @@ public sealed class OutgoingFetches(FollowerLimits limits)
 
     private IEnumerable<FollowingReplica> TakeUnsettled(long nowMs)
     {
-        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs;
+        // The quota that has just stopped one replica also applies to those that were not in the response.
+        bool isRound = _session.IsFull || _replicas.Count <= FewReplicas || Math.Abs(nowMs - _roundMs) >= RoundMs
+            || _unsettled.Any(static replica => replica is { RequestedPosition: not null, IsThrottled: true });
         if (!isRound)
         {
             HashSet<FollowingReplica> unsettled = _unsettled;
@@ -203,7 +210,12 @@ public sealed class OutgoingFetches(FollowerLimits limits)
         foreach (FollowingReplica replica in _replicas.Values) replica.RequestedPosition = null;
     }
 
-    private FetchRequest Request(Dictionary<Uuid, List<FollowingReplica>> requested, long brokerEpoch, int waitMs)
+    // A leader rotates only the partitions that stay in a session. Throttled ones leave it, and the first to return fill the response.
+    private FetchRequest.FetchTopic[] LongestWaitingFirst(IEnumerable<List<FollowingReplica>> topics) => topics
+        .SelectMany(static topic => topic).OrderBy(static replica => replica.LastServed)
+        .GroupBy(static replica => replica.Id.TopicId).ToArray(topic => Topic([.. topic]));
+
+    private FetchRequest Request(FetchRequest.FetchTopic[] topics, long brokerEpoch, int waitMs)
     {
         FetchRequest request = new()
         {
@@ -213,7 +225,7 @@ public sealed class OutgoingFetches(FollowerLimits limits)
             MaxBytes = limits.BytesMax,
             SessionId = _session.Id,
             SessionEpoch = _session.Epoch,
-            Topics = requested.Values.ToArray(Topic),
+            Topics = topics,
         };
         if (_forgotten.Count == 0) return request;
 

@@ -217,6 +217,24 @@ public sealed class OutgoingFetchesTests
         Assert.Equal([0], Indexes(Exchange(session: 0)));
     }
 
+    [Theory]
+    [InlineData(3)]
+    [InlineData(20)]
+    public void Throttled_replicas_take_turns_at_the_head_of_a_request(int count)
+    {
+        Copy[] copies = [.. Enumerable.Range(0, count).Select(static partition => new Copy(partition))];
+        Array.ForEach(copies, _fetches.Follow);
+        for (int turn = 0; turn < 2 * count; turn++)
+        {
+            int first = Indexes(_fetches.Next(BrokerEpoch, 0)!)[0];
+            Assert.Equal(turn % count, first);
+            Digest(new FetchResponse.PartitionData { PartitionIndex = first, Records = new byte[1] });
+            Array.ForEach(copies, static copy => copy.IsOverQuota = true);
+            Assert.Null(_fetches.Next(BrokerEpoch, 0));
+            Array.ForEach(copies, static copy => copy.IsOverQuota = false);
+        }
+    }
+
     private static int[] Indexes(FetchRequest request) =>
         [.. request.Topics.SelectMany(static topic => topic.Partitions).Select(static partition => partition.Partition)];
 
