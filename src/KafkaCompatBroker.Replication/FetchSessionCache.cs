@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Replication;
 
 /// <summary>
 /// A broker's bounded cache of fetch sessions (KIP-227). A new session takes a free slot, or evicts a session that has been unused for too
-/// long, or evicts an old enough session that is less privileged or smaller. Pure. The caller holds a lock, except for
+/// long, or an old enough smaller one. A follower's evicts a consumer's of any age. Pure. The caller holds a lock, except for
 /// <see cref="Find"/> and <see cref="NeedsTouch"/>, which are all that most fetches need.
 /// </summary>
 /// <param name="slots"><c>max.incremental.fetch.session.cache.slots</c>; 0 turns sessions off.</param>
@@ -114,8 +114,8 @@ public sealed class FetchSessionCache(int slots, long evictionMs, long partition
         if (nowMs - oldest.LastUsedMs > evictionMs) return Evict(oldest);
 
         FetchSession lowest = _byRank.Min!;
-        bool outranks = isPrivileged != lowest.IsPrivileged ? isPrivileged : partitionCount > lowest.CachedCount;
-        return outranks && nowMs - lowest.CreatedMs > evictionMs && Evict(lowest);
+        if (isPrivileged != lowest.IsPrivileged) return isPrivileged && Evict(lowest);
+        return partitionCount > lowest.CachedCount && nowMs - lowest.CreatedMs > evictionMs && Evict(lowest);
     }
 
     private bool Evict(FetchSession session)

@@ -55,6 +55,16 @@ public sealed class FetchSessionCacheTests
     }
 
     [Fact]
+    public void Follower_replaces_the_smallest_consumer_however_new_that_is()
+    {
+        Open(1, 9, 0);
+        Open(2, 5, 0);
+
+        Assert.NotNull(Open(3, 1, 1, isPrivileged: true));
+        Assert.Null(_cache.Find(2));
+    }
+
+    [Fact]
     public void Follower_replaces_a_consumer_but_never_the_other_way_round()
     {
         FetchSession consumer = Open(1, 9, 0)!;
