@@ -194,7 +194,7 @@ public sealed class LogDirectory : IDisposable
     internal ProducerMemory? Producers { get; set; }
 
     internal LogLoader LoaderOf(string path, TopicPartition name, LogConfig config, long nowMs) =>
-        new(Store, Environment.Logger, path, name.Partition, config, nowMs) { Producers = Producers };
+        new(Store, Environment.Logger, path, name, config, nowMs) { Producers = Producers };
 
     /// <summary>Whether the last run has lost anything. Call it once the logs of all directories are open.</summary>
     internal DirectoryVerdict Judge(IEnumerable<LogVerdict> loaded, Predicate<TopicPartition> isOpen) => DirectoryVerdict.Of(

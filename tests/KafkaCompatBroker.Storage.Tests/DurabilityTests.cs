@@ -146,7 +146,7 @@ public class DurabilityTests
         string path = Path.Combine(root, TestLog.Partition.ToString());
         Directory.CreateDirectory(path);
         var environment = new LogEnvironment(store, lane, NullLogger.Instance);
-        LoadedLog loaded = new LogLoader(store, NullLogger.Instance, path, partition: 0, config, TestLog.NowMs).Load(default);
+        LoadedLog loaded = new LogLoader(store, NullLogger.Instance, path, TestLog.Partition, config, TestLog.NowMs).Load(default);
         return new PartitionLog(environment, TestLog.Partition, TestLog.TopicId, path, config, loaded);
     }
 

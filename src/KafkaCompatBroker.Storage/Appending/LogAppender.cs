@@ -149,7 +149,7 @@ internal sealed class LogAppender
     public Segment NewSegment(long baseOffset, long nowMs)
     {
         LogConfig config = _log.Config;
-        long jitterMs = RollPolicy.Jitter(config, _log.TopicPartition.Partition, baseOffset);
+        long jitterMs = RollPolicy.Jitter(config, _log.TopicPartition, baseOffset);
         var segment = new Segment(_log.Environment.Store, _log.Directory, baseOffset, config, nowMs, jitterMs) { LastUsedMs = nowMs };
         segment.StartEmpty();
         _ = segment.OpenFile();

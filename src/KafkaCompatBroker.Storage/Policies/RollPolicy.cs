@@ -1,3 +1,7 @@
+using System.Text;
+using KafkaCompatBroker.Protocol.Records;
+using KafkaCompatBroker.Protocol.Types;
+
 namespace KafkaCompatBroker.Storage.Policies;
 
 /// <summary>What decides whether the active segment is full.</summary>
@@ -28,10 +32,12 @@ public static class RollPolicy
     }
 
     /// <summary>A stable pseudo-random share of segment.jitter.ms, so that partitions made together do not roll together.</summary>
-    public static long Jitter(LogConfig config, int partitionHash, long baseOffset)
+    public static long Jitter(LogConfig config, TopicPartition name, long baseOffset)
     {
         long range = Math.Min(config.SegmentJitterMs, config.SegmentMs);
-        return range <= 0 ? 0 : (long)((uint)HashOf(partitionHash, baseOffset) % (ulong)range);
+        if (range <= 0) return 0;
+        int partitionHash = unchecked((int)Crc32C.Compute(Encoding.UTF8.GetBytes(name.Topic)) + name.Partition);
+        return (long)((uint)HashOf(partitionHash, baseOffset) % (ulong)range);
     }
 
     private static int HashOf(int partitionHash, long baseOffset)

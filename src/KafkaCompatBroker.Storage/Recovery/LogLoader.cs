@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Policies;
@@ -11,7 +12,7 @@ namespace KafkaCompatBroker.Storage.Recovery;
 /// Loads one log. It gathers the <see cref="LogEvidence"/>, asks <see cref="RecoveryRules"/> about each segment from the oldest on, and
 /// performs the steps in an order that survives a crash. The result is a <see cref="LogVerdict"/>.
 /// </summary>
-internal sealed class LogLoader(IFileStore store, ILogger logger, string directory, int partition, LogConfig config, long nowMs)
+internal sealed class LogLoader(IFileStore store, ILogger logger, string directory, TopicPartition partition, LogConfig config, long nowMs)
 {
     // It describes the log up to the segment that is being loaded.
     private readonly LoadedLog _log = new(
