@@ -34,6 +34,11 @@ public static class SharedProperties
         "sasl.oauthbearer.expected.audience",
     ];
 
+    /// <summary>Whether a dynamic property of one broker changes its values.</summary>
+    public static bool DependOn(string name) =>
+        OfBrokers.Concat(OfTls).Concat(OfSasl).Any(shared => name == shared || name.EndsWith($".{shared}", StringComparison.Ordinal))
+        || TopicDefaults.Any(shared => ConfigDefinitions.Topic.Find(shared)!.BrokerSynonyms.Any(synonym => synonym.Name == name));
+
     /// <summary>The effective values, in a form that does not depend on how they were written. None is a password.</summary>
     public static Dictionary<string, string> Of(BrokerConfig node, DynamicBrokerConfigs dynamic)
     {
@@ -82,21 +87,25 @@ public static class SharedProperties
     /// left out. A list of members that it does not name is empty.
     /// </summary>
     /// <param name="brokers">The result of <see cref="Of"/> by node id.</param>
-    public static string[] Compare(IReadOnlyDictionary<int, Dictionary<string, string>> brokers)
+    /// <param name="joining">Only values that this broker alone has count, so that it can join during a rolling change.</param>
+    public static string[] Compare(IReadOnlyDictionary<int, Dictionary<string, string>> brokers, int? joining = null)
     {
         return [.. brokers.Values.SelectMany(static values => values.Keys).Distinct().Select(Describe).OfType<string>()];
 
         string? Describe(string name)
         {
-            string[] variants =
+            IGrouping<string, int>[] variants =
             [
                 .. from id in brokers.Keys.Order()
                    where brokers[id].ContainsKey(name) || AclGroupProperties.IsList(name)
-                   group id by brokers[id].GetValueOrDefault(name, "") into alike
-                   select $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}",
+                   group id by brokers[id].GetValueOrDefault(name, ""),
             ];
-            return variants.Length > 1 ? $"{name} is {string.Join(", but ", variants)}" : null;
+            bool counts = variants.Length > 1 && (joining is null || variants.Any(alike => alike.All(id => id == joining)));
+            return counts ? $"{name} is {string.Join(", but ", variants.Select(Text))}" : null;
         }
+
+        static string Text(IGrouping<string, int> alike) =>
+            $"{(alike.Key == "" ? "not set" : alike.Key)} on node {string.Join(", ", alike)}";
     }
 
     private static string Sorted(string list, char separator) => string.Join(

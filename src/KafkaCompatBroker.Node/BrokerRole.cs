@@ -42,6 +42,7 @@ internal sealed class BrokerRole
 {
     private readonly NodeContext _node;
     private readonly NodeDirectories _directories;
+    private readonly JoinComparison _comparison;
     private readonly BrokerLifecycle _lifecycle;
     private readonly PartitionHost _host;
     private readonly DiskFaultDriver _faults;
@@ -50,10 +51,11 @@ internal sealed class BrokerRole
     /// <summary>Composes the parts and registers their handlers; nothing runs yet.</summary>
     public BrokerRole(
         NodeContext node, NodeDirectories directories, ClusterView cluster, ActiveController controller, HandlerTable brokers,
-        TopicCreation creation)
+        TopicCreation creation, MetadataLog metadataLog)
     {
         _node = node;
         _directories = directories;
+        _comparison = new(node, metadataLog, cluster.Publisher);
         BrokerLifecycle lifecycle = _lifecycle = CreateLifecycle(controller, cluster);
         PeerListener peers = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link)
         {
@@ -163,6 +165,7 @@ internal sealed class BrokerRole
         ];
         TimeSpan registrationTimeout =
             TimeSpan.FromMilliseconds(_node.Config.Values.Get(ControllerDefinitions.InitialBrokerRegistrationTimeoutMs));
+        await _comparison.WaitAsync(registrationTimeout, token).WithoutHostPool();
         await _lifecycle.RegisterAsync(registration, registrationTimeout, token).WithoutHostPool();
         _directories.Logs.BeginRun(_lifecycle.BrokerEpoch);
         await publisher.AppliedAsync(_lifecycle.BrokerEpoch).WaitAsync(token).WithoutHostPool();

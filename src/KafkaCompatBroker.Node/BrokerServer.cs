@@ -217,7 +217,7 @@ public sealed class BrokerServer : IAsyncDisposable
             table.Add(new ApiVersionsHandler(table, cluster, ClusterId, NodeId, administration.OffersTelemetry));
         }
 
-        if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation);
+        if (_config.IsBroker) _broker = new BrokerRole(context, directories, cluster, controller, brokers, creation, metadataLog);
         BalanceServices balance = new(context, cluster, controllers);
         if (shell is not null) balance.AddController(shell, metadataLog);
         if (_broker is not null) balance.AddBroker(_broker.Host, directories.Logs, endpoints, brokers);

@@ -12,6 +12,12 @@ internal static class ComparedFacts
         : SharedProperties.Of(node, image.DynamicConfigsOf(node.NodeId))
             .ToArray(static property => new PropertyData { Name = property.Key, Value = property.Value });
 
+    public static OverrideData[] Overrides(MetadataImage image) =>
+    [
+        .. image.Brokers.Keys.SelectMany(id => image.DynamicConfigsOf(id).OfBroker.Where(static each => SharedProperties.DependOn(each.Key))
+            .ToArray(each => new OverrideData { NodeId = id, Name = each.Key, Value = each.Value })),
+    ];
+
     public static EndpointData[] Endpoints(MetadataImage image) =>
     [
         .. image.Brokers.Values.Where(static broker => !broker.IsFenced).SelectMany(static broker => broker.Endpoints.ToArray(

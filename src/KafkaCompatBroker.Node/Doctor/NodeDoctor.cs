@@ -94,6 +94,7 @@ internal sealed class NodeDoctor(
             Findings = [.. own.ToArray(static finding => finding.ToWire()), .. others.SelectMany(static other => other.Findings)],
             Properties = showsProperties ? ComparedFacts.Properties(node.Config, cluster.Image) : [],
             Endpoints = showsProperties ? ComparedFacts.Endpoints(cluster.Image) : [],
+            Overrides = showsProperties ? ComparedFacts.Overrides(cluster.Image) : [],
         };
     }
 

@@ -87,6 +87,16 @@ internal sealed class Machine(ToolContext context)
         RememberCluster(clusterId);
     }
 
+    /// <summary>Leaves the comparison to the broker. It must precede the step after which the node could start.</summary>
+    public void DeferComparison(BrokerConfig node)
+    {
+        if (!node.IsBroker) return;
+        string file = new PendingComparison(node).FilePath;
+        Directory.CreateDirectory(node.MetadataDirectory);
+        PrivateFiles.Write(file, "");
+        GiveToNode(file);
+    }
+
     public void RememberCluster(string clusterId)
     {
         if (ClusterId is not null) return;

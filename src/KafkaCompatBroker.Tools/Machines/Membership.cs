@@ -19,9 +19,14 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     private const int ElectionMsMax = 15_000;
     private const int ReportMs = 20_000;
     private const string Journal = $"journalctl -u {ServiceUnit.Name} shows its log";
+    private const string Waiver = "kafka-broker nodes start --accept-differences joins all the same.";
 
     private readonly ClientSettings _controllers = QuorumSurvey.SettingsOf(context, node);
     private readonly long _timeoutMs = (given.Int(BalanceClient.Timeout.Name) ?? int.MaxValue) * 1000L;
+    private readonly PendingComparison _comparison = new(node);
+
+    // Why the broker does not register, and since when.
+    private (string? Reason, long SinceMs) _uncompared;
 
     // When the quorum last had a leader, since the wait for this node began.
     private long _ledAtMs;
@@ -51,6 +56,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     /// <returns>Whether it serves.</returns>
     public bool Start(bool mayBeEarly)
     {
+        if (given.Has(PropertyCheck.Accept.Name)) _comparison.End();
         using Process start = Machine.BeginStart();
         long beganMs = context.NowMs;
         long reportMs = ReportMs;
@@ -63,7 +69,8 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
 
             if (!start.HasExited)
             {
-                context.Say($"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}");
+                context.Say(_uncompared.Reason is null ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}"
+                    : $"{_uncompared.Reason}\nThe node runs, and waits for that. {Waiver}");
                 return false;
             }
 
@@ -78,9 +85,9 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         bool IsWaitOver()
         {
             long waitedMs = context.NowMs - beganMs;
-            if (start.HasExited || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
+            if (start.HasExited || WaitsForBrokers(beganMs, mayBeEarly) || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
             if (waitedMs < reportMs) return false;
-            context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {NodeHealth.Read(node)?.Text}");
+            context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {_uncompared.Reason ?? NodeHealth.Read(node)?.Text}");
             reportMs *= 2;
             return false;
         }
@@ -136,6 +143,21 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         }
 
         context.Say($"Node {node.NodeId} is a voter.");
+    }
+
+    /// <exception cref="ToolFailure">The broker will not join without the user.</exception>
+    private bool WaitsForBrokers(long beganMs, bool mayBeEarly)
+    {
+        string? reason = _comparison.ReadReason(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
+        if (reason != _uncompared.Reason) _uncompared = (reason, context.NowMs);
+
+        // After an election, it takes a session timeout until the controller knows which brokers run.
+        bool isLasting = context.NowMs - _uncompared.SinceMs >= ElectionMsMax;
+        if (reason is null || !(isLasting || reason.Contains(PendingComparison.Differ, StringComparison.Ordinal))) return false;
+        if (mayBeEarly && reason == _comparison.Describe(PendingComparison.NoBroker)) return true;
+        throw new ToolFailure(
+            $"{reason}\nThe node runs, but its broker has not joined. Give its properties and the unit's variables the values of the other "
+            + $"brokers, and run kafka-broker nodes restart. {Waiver}");
     }
 
     // In a new cluster and after some losses a majority is not enough, and the quorum waits for every voter.

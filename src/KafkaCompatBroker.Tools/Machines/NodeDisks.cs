@@ -53,7 +53,8 @@ internal sealed class NodeDisks(BrokerConfig node)
     public void RequireUnformattedAreEmpty()
     {
         // An interrupted format leaves the directory of the metadata log, or a temporary file.
-        string? found = Unformatted.SelectMany(EntriesOf).Except(Directories).FirstOrDefault(path =>
+        string[] expected = [.. Directories, new PendingComparison(node).FilePath];
+        string? found = Unformatted.SelectMany(EntriesOf).Except(expected).FirstOrDefault(path =>
             path == MetadataLog ? FindMetadata() is not null : Path.GetFileName(path) != $"{MetaProperties.FileName}.tmp");
         if (found is null) return;
         throw new ToolFailure($"{Path.GetDirectoryName(found)} is not formatted, but has {found}. Give the node an empty directory.");

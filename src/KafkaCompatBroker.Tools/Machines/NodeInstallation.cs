@@ -34,6 +34,9 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         if (!given.Has("other-address")) RequireOwnHost(planned);
         foreach (string name in NodeFolder.Certificates.Where(folder.Has)) Install(name, _machine.Files[name]);
         _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
+        bool getsProperties = !_hadProperties
+            || (_machine.ClusterId is null && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile));
+        if (getsProperties && new NodeDisks(planned).VoterDirectoryId is not null) _machine.DeferComparison(planned);
         Install(NodeFolder.Properties, _machine.Unit.PropertiesFile);
         BrokerConfig node = _machine.Check();
         if (given.Has("files-only"))
@@ -44,7 +47,17 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         }
 
         Membership membership = new(context, given, node);
-        if (!Machine.IsActive) Format(node, membership);
+        try
+        {
+            if (!Machine.IsActive) Format(node, membership);
+        }
+        catch (Exception cause) when (!_hadProperties && ToolFailure.Covers(cause))
+        {
+            // The next installation would keep the refused copy, and a start would use it.
+            File.Delete(_machine.Unit.PropertiesFile);
+            throw;
+        }
+
         Machine.Enable();
         bool isFounding = new NodeDisks(node).IsFounding;
         if (membership.Start(mayBeEarly: true))
@@ -54,8 +67,8 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         }
         else if (isFounding)
         {
-            context.Say("A new cluster begins when all its first voters run. If it has run before, this node has the properties of the "
-                + "first day, which can delete records: stop it, give it a surviving node's properties, and see recover majority.");
+            context.Say("A new cluster begins when all its first voters run. If it has run before, start the node that has its data. "
+                + "This broker then joins only if it has that node's properties: repeat this command to see.");
         }
     }
 
@@ -111,30 +124,22 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             // one. The marker comes first, so that an interruption leaves no formatted disk without it.
             Directory.CreateDirectory(disks.MetadataLog);
             PrivateFiles.Write(disks.FoundingMarker, "");
+            _machine.DeferComparison(node);
             _machine.Format(node, clusterId, voters, administrator);
         }
         else
         {
             string joined = RequireMayJoin(node, membership);
-            CompareProperties(node, membership);
+            if (!CompareProperties(node, membership)) _machine.DeferComparison(node);
             _machine.Format(node, joined);
         }
     }
 
-    private void CompareProperties(BrokerConfig node, Membership membership)
+    private bool CompareProperties(BrokerConfig node, Membership membership)
     {
         using BalanceClient client = membership.Connect();
         string file = _machine.ClusterId is null || !_hadProperties ? folder[NodeFolder.Properties] : _machine.Unit.PropertiesFile;
-        try
-        {
-            new PropertyCheck(context, given, node).Run(client.Cluster, file);
-        }
-        catch (ToolFailure) when (!_hadProperties)
-        {
-            // The next installation would keep the refused copy, and a start would use it.
-            File.Delete(_machine.Unit.PropertiesFile);
-            throw;
-        }
+        return new PropertyCheck(context, given, node).Run(client.Cluster, file);
     }
 
     /// <returns>The id of the cluster.</returns>

@@ -21,7 +21,8 @@ internal static class NodeRestart
         static (context, _, given) => Restart(context, given));
 
     public static GroupCommand StartCommand { get; } = new(
-        "start", "on a node: starts it, but does not wait for voters that are down, so that a loop can start all", [BalanceClient.Timeout],
+        "start", "on a node: starts it, but does not wait for voters that are down, so that a loop can start all",
+        [BalanceClient.Timeout, PropertyCheck.Accept],
         static (context, _, given) => Start(context, given));
 
     private static void Restart(ToolContext context, GivenOptions given)

@@ -21,29 +21,30 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         response.Properties.ToDictionary(static property => property.Name, static property => property.Value);
 
     /// <param name="file">Where the user mends a difference.</param>
+    /// <returns>False if there was no broker to ask.</returns>
     /// <exception cref="ToolFailure">They differ, or no running broker has told them, and that is not accepted.</exception>
-    public void Run(ClusterClient controllers, string file)
+    public bool Run(ClusterClient controllers, string file)
     {
-        if (!node.IsBroker || FindProblem(controllers) is not { } problem) return;
+        if (!node.IsBroker || FindProblem(controllers) is not { } problem) return _brokers.Count > 0;
         context.Say(given.Has(Accept.Name) ? problem : throw new ToolFailure(
             $"{problem}\nThe node was not started. Give {file} and the unit's variables the values of a running broker, and repeat this "
             + $"command; kafka-broker cluster add HOST --like FILE makes such a folder. --{Accept.Name} joins all the same."));
+        return true;
     }
 
     private string? FindProblem(ClusterClient controllers)
     {
-        EndpointData[] endpoints = controllers.Retry("describeFindings", () => Describe(controllers.Any())).Endpoints;
+        DescribeFindingsResponse cluster = controllers.Retry("describeFindings", () => Describe(controllers.Any()));
+        EndpointData[] endpoints = cluster.Endpoints;
         string[] failures =
             [.. endpoints.Where(each => each.NodeId != node.NodeId).GroupBy(static each => each.NodeId).Select(Ask).OfType<string>()];
-        if (_brokers.Count == 0)
-        {
-            if (failures is []) context.Say("The properties were not compared: no other broker runs, or the controller is an older one.");
-            return Report("cannot be compared with those of any running broker", failures);
-        }
+        if (_brokers.Count == 0) return Report(PendingComparison.Untold, failures);
 
         foreach (string failure in failures) context.Say($"The properties were not compared with {failure}");
-        _brokers[node.NodeId] = SharedProperties.Of(node, DynamicBrokerConfigs.None with { OfCluster = ReadDefaults(controllers) });
-        return Report("differ from those of running brokers, which can lose records or grant access", SharedProperties.Compare(_brokers));
+        Dictionary<string, string> own =
+            cluster.Overrides.Where(each => each.NodeId == node.NodeId).ToDictionary(static each => each.Name, static each => each.Value);
+        _brokers[node.NodeId] = SharedProperties.Of(node, new DynamicBrokerConfigs(own, ReadDefaults(controllers)));
+        return Report(PendingComparison.Differ, SharedProperties.Compare(_brokers, node.NodeId));
     }
 
     /// <returns>Why the broker has not told its properties, or null.</returns>
@@ -67,8 +68,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         }
     }
 
-    private string? Report(string verdict, string[] lines) =>
-        lines is [] ? null : $"The properties of node {node.NodeId} {verdict}:\n  {string.Join("\n  ", lines)}";
+    private string? Report(string verdict, string[] lines) => lines is [] ? null : new PendingComparison(node).Describe(verdict, lines);
 
     private static DescribeFindingsResponse Describe(ServerConnection server) =>
         server.Serves(ApiKey.DescribeFindings) ? server.Call(new DescribeFindingsRequest()) : new();

@@ -40,13 +40,13 @@ internal sealed class RecoverTool
     public static CommandGroup Commands { get; } = new(
         "recover",
         new("disk", "on a node with an empty disk, while the quorum works: joins, votes, and copies its replicas",
-            [.. Asking, BalanceClient.Timeout, NodeRestart.Unavoidable],
+            [.. Asking, BalanceClient.Timeout, NodeRestart.Unavoidable, PropertyCheck.Accept],
             static (context, _, given) => new RecoverTool(context, given).ReplaceDisk()),
         new("voters", "on the voter that has outlived the majority: prints the list for recover majority", [],
             static (context, _, _) => PrintVoters(context)),
         new("majority", "on ONE voter with an empty disk: votes as its lost disk, so that the survivor is elected",
             [
-                .. Asking, RecoveryPlan.Aside, ClusterId, BalanceClient.Timeout,
+                .. Asking, RecoveryPlan.Aside, ClusterId, BalanceClient.Timeout, PropertyCheck.Accept,
                 new("voters", "LIST", "What recover voters has printed. Not needed in a static quorum."),
             ],
             static (context, _, given) => new RecoverTool(context, given).RegainMajority()),
@@ -91,6 +91,9 @@ internal sealed class RecoverTool
         // A start at boot may have formatted the disk, and have joined.
         if (_disks.Unformatted is [_, ..] || !Machine.IsActive)
         {
+            bool isUncompared = _disks.VoterDirectoryId is null
+                && !new PropertyCheck(_context, _given, _node).Run(client.Cluster, _machine.Unit.PropertiesFile);
+
             // A node with several disks still serves from the others.
             if (Machine.IsActive && _disks.VoterDirectoryId is not null)
             {
@@ -100,7 +103,11 @@ internal sealed class RecoverTool
             Stop();
             _plan.Add(
                 _disks.Unformatted is [] ? "keep its formatted directories" : $"format {string.Join(", ", _disks.Unformatted)}",
-                () => _machine.Format(_node, clusterId));
+                () =>
+                {
+                    if (isUncompared) _machine.DeferComparison(_node);
+                    _machine.Format(_node, clusterId);
+                });
         }
 
         _plan.Add($"bring the node into service{(IsDynamicVoter ? ", and move its vote to this disk" : "")}", () =>
@@ -132,6 +139,7 @@ internal sealed class RecoverTool
             .OrderBy(static path => Path.GetFileName(path) == MetaProperties.FileName));
         _plan.Add("start it under the identity of its lost disk. Metadata that only the lost disks had is given up", () =>
         {
+            _machine.DeferComparison(_node);
             _machine.Format(_node, clusterId, voters);
             Machine.Enable();
             if (_membership.Start(mayBeEarly: true)) _membership.EnterService(votes: false);

@@ -24,6 +24,24 @@ public sealed class SharedPropertyTests
     [InlineData("num.io.threads=2")]
     public void Another_spelling_role_or_size_is_no_difference(string line) => Assert.Empty(Compare(line));
 
+    [Theory]
+    [InlineData("old", 0)]
+    [InlineData("new", 0)]
+    [InlineData("other", 1)]
+    public void During_a_rolling_change_a_broker_may_join_with_either_value(string value, int differences)
+    {
+        var brokers = ((string[])["old", "new", value]).Index()
+            .ToDictionary(each => each.Index, each => new Dictionary<string, string> { ["super.users"] = each.Item });
+
+        Assert.Equal(differences, SharedProperties.Compare(brokers, joining: 2).Length);
+    }
+
+    [Theory]
+    [InlineData("log.retention.ms", true)]
+    [InlineData("listener.name.node.ssl.client.auth", true)]
+    [InlineData("listener.name.node.ssl.key.password", false)]
+    public void Only_compared_dynamic_values_are_told(string name, bool isTold) => Assert.Equal(isTold, SharedProperties.DependOn(name));
+
     [Fact]
     [Trait("Group", "Slow")]
     public async Task The_doctor_names_a_difference_until_a_dynamic_default_ends_it()

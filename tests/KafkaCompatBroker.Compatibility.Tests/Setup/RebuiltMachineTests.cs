@@ -1,0 +1,99 @@
+using System.Runtime.Versioning;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+/// <summary>Machines that get their folders again, after the cluster has changed.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class RebuiltMachineTests : IAsyncLifetime
+{
+    private const string Difference = "log.retention.ms is -1 on node 1";
+
+    private readonly TestMachines _machines = new();
+
+    private ScratchDirectory Files => _machines.Files;
+
+    private string AsAdmin => $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config kafka-cluster/admin.properties";
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _machines.DisposeAsync();
+
+    [BrokerExecutableFact]
+    public async Task Brokers_that_were_installed_while_the_survivor_was_off_join_only_when_compared_or_accepted()
+    {
+        await LoseTwoOfThreeAsync();
+        await _machines.KillAsync(1);
+        await InstallAsync(2);
+        await InstallAsync(3);
+
+        await _machines.SucceedsAsync(1, "nodes start");
+
+        await _machines.IsRefusedAsync(2, "nodes start", Difference);
+        await _machines.IsRefusedAsync(3, "nodes restart", Difference);
+        Assert.False(Directory.Exists(Files["2/data/orders-0"]));
+        await KeepRecordsAsync(2);
+        await _machines.SucceedsAsync(2, "nodes restart");
+        Assert.False(File.Exists(Files["2/data/compare-properties"]));
+        Assert.Contains("has started", await _machines.SucceedsAsync(3, "nodes start --accept-differences"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_recovery_regains_the_quorum_but_lets_no_broker_join_with_other_properties()
+    {
+        await LoseTwoOfThreeAsync();
+        for (int id = 2; id <= 3; id++) await _machines.SucceedsAsync(id, $"nodes install {Folder(id)} --files-only");
+        string voters = (await _machines.SucceedsAsync(1, "recover voters")).Trim();
+
+        await _machines.IsRefusedAsync(2, $"recover majority --voters {voters} --yes --aside .", Difference);
+        await _machines.IsRefusedAsync(3, "recover disk --yes", Difference);
+
+        await KeepRecordsAsync(3);
+        Assert.Contains("Broker 3 is in service", await _machines.SucceedsAsync(3, "recover disk --yes"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task The_dynamic_values_of_a_broker_count_while_it_is_down()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        for (int id = 1; id <= 2; id++) await InstallAsync(id);
+        for (int id = 1; id <= 2; id++)
+        {
+            await _machines.SucceedsAsync(0, $"configs {AsAdmin} --alter --broker {id} --add-config log.retention.ms=-1");
+        }
+
+        await _machines.KillAsync(2);
+
+        Assert.Contains("Broker 2 is in service", await InstallAsync(2));
+    }
+
+    // The cluster keeps its records for ever, which its folders do not know.
+    private async Task LoseTwoOfThreeAsync()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1 127.0.0.2 127.0.0.3");
+        for (int id = 1; id <= 3; id++)
+        {
+            await File.AppendAllLinesAsync(
+                Files[$"{Folder(id)}/server.properties"], ["broker.session.timeout.ms=3000", "broker.heartbeat.interval.ms=300"]);
+            await KeepRecordsAsync(id);
+            await InstallAsync(id);
+        }
+
+        await _machines.SucceedsAsync(0, $"console-producer {AsAdmin} --sync --topic orders", "one\n");
+        await RebuildAsync(2);
+        await RebuildAsync(3);
+    }
+
+    private async Task RebuildAsync(int id)
+    {
+        await _machines.LoseDiskAsync(id);
+        File.Delete(Files[$"{id}/variables"]);
+        Directory.Delete(Files[$"{id}/etc"], recursive: true);
+    }
+
+    private Task KeepRecordsAsync(int id) => File.AppendAllLinesAsync(Files[$"{id}/variables"], ["KAFKA_LOG_RETENTION_MS=-1"]);
+
+    private Task<string> InstallAsync(int id) => _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
+}
