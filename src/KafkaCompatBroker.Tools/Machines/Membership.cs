@@ -48,7 +48,8 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         return survey.Leader is { } leader ? new(context, given, _controllers with { Servers = [leader, .. _controllers.Servers] })
             : throw new ToolFailure(
                 "No active controller was found. Start the other voters with kafka-broker nodes start. If most of their disks are lost, "
-                + $"see kafka-broker recover.{survey.Problems}");
+                + "see kafka-broker recover. If this node's properties lack today's controllers, take those of a running node."
+                + survey.Problems);
     }
 
     /// <summary>Starts the unit, and waits until the node serves.</summary>

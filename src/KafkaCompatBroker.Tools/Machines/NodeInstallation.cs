@@ -120,6 +120,8 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         else if (folder is { ClusterId: { } clusterId, Voters: { } voters, Administrator: { } administrator }
             && _machine.ClusterId is null && disks.Identities is [] && !membership.Survey().HasHadElection)
         {
+            RequireNotGrown(node);
+
             // Only before the first election is it certain that this identity has never voted. A voter that is down may have seen
             // one. The marker comes first, so that an interruption leaves no formatted disk without it.
             Directory.CreateDirectory(disks.MetadataLog);
@@ -133,6 +135,16 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             if (!CompareProperties(node, membership)) _machine.DeferComparison(node);
             _machine.Format(node, joined);
         }
+    }
+
+    // The properties of a single first voter name no other controller.
+    private void RequireNotGrown(BrokerConfig node)
+    {
+        var later = QuorumSurvey.SettingsOf(context, node) with { Servers = [.. folder.LaterControllers.Select(ClientProperties.Address)] };
+        if (!new QuorumSurvey(later).HasHadElection) return;
+        throw new ToolFailure(
+            $"This folder would found a second cluster beside that of {string.Join(", ", folder.LaterControllers)}. Make it anew with "
+            + $"kafka-broker cluster add {HostOf(node)} --like FILE, from a running node's properties.");
     }
 
     private bool CompareProperties(BrokerConfig node, Membership membership)

@@ -8,7 +8,7 @@ using KafkaCompatBroker.Tools.Configs;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
-/// <summary>kafka-broker cluster init, add and renew: they write the operator's directory, and connect to nothing.</summary>
+/// <summary>kafka-broker cluster init, add and renew: they write the operator's directory, and change nothing in the cluster.</summary>
 internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
 {
     private const int VoterCount = 3;
@@ -23,7 +23,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
     private static readonly Option BrokerOnly = new("broker-only", null, "The node is no controller.");
     private static readonly Option Model = new("like", "FILE", "Another node's properties; by default those of the newest voter's folder.");
     private static readonly Option Id =
-        new("id", "NUMBER", "Its node.id; by default one above those of the folders. A new host with --like needs it.");
+        new("id", "NUMBER", "Its node.id; by default the one that the host has in the cluster, or the next one.");
 
     private readonly string _directory = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given.Value(Dir.Name) ?? "kafka-cluster"));
     private readonly int _days = given.Int(Days.Name) is < 1 ? throw given.Refuse("--days must be above 0") : given.Int(Days.Name) ?? 365;
@@ -128,16 +128,40 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
     private void Add(string host)
     {
         NodeFolder folder = new(Path.Combine(_directory, host));
-        if (folder.NodeId is not null) PrepareReplacement(folder);
+        if (folder.NodeId is not null) PrepareReplacement(folder, AskCluster());
         else if (Directory.Exists(folder.Root)) Fill(folder, host);
         else PrivateFiles.CreateDirectory(folder.Root, unfinished => Fill(new(unfinished), host));
         context.Say($"{host} is node {folder.NodeId}. Copy {folder.Root} to it, and run there: kafka-broker nodes install FOLDER");
         if (NodeFolder.AllIn(_directory).FirstOrDefault(static each => each.Voters?.Contains(',') == false) is not { } first) return;
-        context.Say($"{first.Root} still founds a new cluster by itself. Once that node runs, end that: cluster add {first.Host}");
+        string[] later = folder.IsController ? [$"{host}:{ServerProperties.ControllerPort}"] : [];
+        first.WriteFirstStart(first.ClusterId, first.Voters, first.Administrator, [.. first.LaterControllers.Union(later)]);
+        context.Say($"{first.Root} can still found a new cluster. Once that node runs, end that: cluster add {first.Host}");
     }
 
-    private void PrepareReplacement(NodeFolder folder)
+    private ClusterNodes? AskCluster()
     {
+        ClusterNodes? cluster = ClusterNodes.Ask(context, _directory);
+        if (cluster is not null) NodeFolder.ForgetFirstVoters(_directory, cluster.ClusterId);
+        return cluster;
+    }
+
+    // With --like, the cluster may have nodes that never had a folder.
+    private int ChooseId(string host, ClusterNodes? cluster)
+    {
+        int? last = Folders.Max(static other => other.NodeId);
+        return given.Int(Id.Name) ?? (cluster is not null ? cluster.IdOf(host) ?? (Math.Max(last ?? 0, cluster.LastId) + 1)
+            : given.Has(Model.Name) ? null : last + 1) ?? throw given.Missing(Id.Name);
+    }
+
+    private void PrepareReplacement(NodeFolder folder, ClusterNodes? cluster)
+    {
+        if (!given.Has(Id.Name) && cluster?.IdOf(folder.Host) is { } id && id != folder.NodeId)
+        {
+            throw new ToolFailure(
+                $"{folder.Host} is node {id} in the cluster, but node {folder.NodeId} in {folder.Root}. Move that folder away, or give "
+                + $"--id {folder.NodeId}.");
+        }
+
         if ((given.Int(Id.Name) ?? folder.NodeId) != folder.NodeId || (given.Has(BrokerOnly.Name) && folder.IsController))
         {
             throw new ToolFailure($"{folder.Root} has another id or other roles. Edit its {NodeFolder.Properties}, or move it away.");
@@ -170,8 +194,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
             $"{_directory} has no properties of a node. Name the cluster's directory with --dir, or a node's properties with --like.");
         string text = File.ReadAllText(file, Encoding.Latin1);
         Dictionary<string, string> model = JavaProperties.Parse(text);
-        int id = given.Int(Id.Name) ?? (given.Has(Model.Name) ? null : Folders.Max(static other => other.NodeId) + 1)
-            ?? throw given.Missing(Id.Name);
+        int id = ChooseId(host, AskCluster());
         if (id < 0) throw given.Unreadable(Id.Name);
         if (Array.Find(Folders, other => other.NodeId == id) is { } taken) throw new ToolFailure($"{taken.Root} is node {id} already.");
         if (Names(NodeFolder.CompanyKey) != given.Has(Company.Name))
@@ -188,9 +211,19 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         bool Names(string store) => model.Values.Any(value => Path.GetFileName(value.Trim()) == store);
     }
 
+    private string[] FindHosts()
+    {
+        NodeFolder[] folders = Folders;
+        IEnumerable<string> withoutFolder =
+            from broker in AskCluster()?.Hosts ?? []
+            where NodeFolder.IsHost(broker.Value) && folders.All(folder => folder.NodeId != broker.Key)
+            select broker.Value;
+        return [.. folders.Select(static folder => folder.Host).Union(withoutFolder, StringComparer.OrdinalIgnoreCase)];
+    }
+
     private void Renew(string[] hosts)
     {
-        if (hosts is []) hosts = Folders.ToArray(static folder => folder.Host);
+        if (hosts is []) hosts = FindHosts();
         if (hosts is []) throw new ToolFailure($"{_directory} has no folders of nodes. Name the cluster's --dir, or the hosts.");
         foreach (string host in hosts)
         {

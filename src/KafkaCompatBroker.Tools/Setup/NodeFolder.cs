@@ -29,6 +29,9 @@ internal sealed record NodeFolder(string Root)
     /// <summary>The administrator of a new cluster, as for --add-scram.</summary>
     public string? Administrator => Read(FirstStart, "administrator");
 
+    /// <summary>The controllers whose folders were made after that of a single first voter, as HOST:PORT.</summary>
+    public string[] LaterControllers => Read(FirstStart, "later.controllers")?.Split(',') ?? [];
+
     public int? NodeId => int.TryParse(Read(Properties, "node.id"), out int id) ? id : null;
 
     public bool IsController => Read(Properties, "process.roles")?.Contains("controller", StringComparison.Ordinal) == true;
@@ -42,6 +45,15 @@ internal sealed record NodeFolder(string Root)
             .Where(static folder => IsHost(folder.Host) && (folder.Has(Key) || folder.Has(Properties))),
     ];
 
+    /// <summary>Once the cluster has run, no folder may found it again.</summary>
+    public static void ForgetFirstVoters(string directory, string? clusterId)
+    {
+        foreach (NodeFolder folder in AllIn(directory).Where(each => each.Voters is not null && each.ClusterId == clusterId))
+        {
+            folder.WriteFirstStart(clusterId);
+        }
+    }
+
     public static bool IsHost(string host) =>
         Ascii.IsValid(host) && Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4;
 
@@ -49,12 +61,13 @@ internal sealed record NodeFolder(string Root)
 
     public void WriteProperties(string text) => TokenFiles.WritePrivately(this[Properties], Encoding.Latin1.GetBytes(text));
 
-    public void WriteFirstStart(string? clusterId, string? voters = null, string? administrator = null) =>
+    public void WriteFirstStart(string? clusterId, string? voters = null, string? administrator = null, params string[] later) =>
         PrivateFiles.Write(this[FirstStart], $"""
             # kafka-broker nodes install formats the node's disk with these values. This file is not installed.
             cluster.id={clusterId}
             voters={voters}
             administrator={administrator}
+            later.controllers={string.Join(',', later)}
 
             """);
 

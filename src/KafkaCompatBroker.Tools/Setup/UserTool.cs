@@ -106,10 +106,7 @@ internal static class UserTool
         string? clusterId = client.Metadata("listNodes", []).ClusterId;
         try
         {
-            foreach (NodeFolder folder in NodeFolder.AllIn(directory).Where(each => each.Voters is not null && each.ClusterId == clusterId))
-            {
-                folder.WriteFirstStart(clusterId);
-            }
+            NodeFolder.ForgetFirstVoters(directory, clusterId);
         }
         catch (Exception cause) when (cause is IOException or UnauthorizedAccessException)
         {

@@ -69,6 +69,36 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         Assert.Contains("Broker 2 is in service", await InstallAsync(2));
     }
 
+    [BrokerExecutableFact]
+    public async Task The_first_folder_founds_no_second_cluster_beside_a_controller_that_was_added_offline()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.PrepareAsync("cluster add 127.0.0.2");
+        Assert.Contains("cannot be asked", await _machines.SucceedsAsync(0, "cluster renew"));
+        for (int id = 1; id <= 2; id++) await InstallAsync(id);
+        await RebuildAsync(1);
+
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "would found a second cluster");
+
+        Assert.False(File.Exists(Files["1/etc/server.properties"]));
+    }
+
+    [BrokerExecutableFact]
+    public async Task An_old_directory_learns_ids_and_hosts_from_the_cluster_and_founds_it_no_more()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await InstallAsync(1);
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only --id 7");
+        await InstallAsync(2);
+        Directory.Delete(Files[Folder(2)], recursive: true);
+
+        Assert.Contains("is node 8", await _machines.SucceedsAsync(0, "cluster add 127.0.0.3"));
+        Assert.Contains("127.0.0.2 has a certificate", await _machines.SucceedsAsync(0, "cluster renew"));
+        Assert.Contains("is node 7", await _machines.SucceedsAsync(0, "cluster add 127.0.0.2 --like 1/etc/server.properties"));
+        await RebuildAsync(1);
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "No active controller");
+    }
+
     // The cluster keeps its records for ever, which its folders do not know.
     private async Task LoseTwoOfThreeAsync()
     {

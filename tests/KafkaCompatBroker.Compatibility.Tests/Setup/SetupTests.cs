@@ -33,11 +33,11 @@ public sealed class SetupTests : IAsyncLifetime
         await _machines.IsRefusedAsync(0, "cluster init one --certificates missing", "missing/one.crt");
         Assert.Empty(Directory.GetFiles(Files.Path, "ca.key", SearchOption.AllDirectories));
 
-        await _machines.SucceedsAsync(0, "cluster init one");
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
         string key = _machines.Read("kafka-cluster/ca.key");
-        await _machines.SucceedsAsync(0, "cluster init one");
+        await _machines.SucceedsAsync(0, "cluster init 127.0.0.1");
         await _machines.IsRefusedAsync(0, "cluster init other", "exists");
-        await _machines.IsRefusedAsync(0, "cluster init one --log-dirs /data", "exists");
+        await _machines.IsRefusedAsync(0, "cluster init 127.0.0.1 --log-dirs /data", "exists");
         await _machines.IsRefusedAsync(0, "cluster add two --id 1", "is node 1 already");
 
         Assert.Equal(key, _machines.Read("kafka-cluster/ca.key"));
