@@ -54,6 +54,9 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
         SourceTopics topics = SourceTopics.Read(terms);
         string[] mirrored = [.. topics.Live, .. topics.Hidden];
         string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
+
+        // A subject outlives its topic at the source, so the source's ACLs still describe it.
+        string[] own = [.. existing.Except(topics.Copies)];
         (AclStep[] steps, Acl[] kept) = AclChanges.Spare(
             all, ours, topics.Promoted, terms.Destination.Mirrors.ReadIdentity, IsOwn,
             mayOnlyRestrict: acl => topics.Hidden.Contains(SubjectAcls.RegistryOf(acl))
@@ -66,7 +69,7 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
 
         bool IsOwn(Acl acl) => mirrored.Contains(SubjectAcls.RegistryOf(acl)) ? IsOfOwnSubjects(acl) : IsOfOwnTopics(acl);
 
-        bool IsOfOwnSubjects(Acl acl) => !SubjectAcls.IsForAny(acl, mirrored) && SubjectAcls.IsForAny(acl, existing);
+        bool IsOfOwnSubjects(Acl acl) => !SubjectAcls.IsForAny(acl, topics.Copies) && SubjectAcls.IsForAny(acl, own);
 
         bool IsOfOwnTopics(Acl acl) => !mirrored.Any(acl.Concerns)
             && (existing.Any(acl.Concerns) || AclChanges.IsForFutureTopicHere(acl, isHere: ours.Contains(acl), terms.Filter));

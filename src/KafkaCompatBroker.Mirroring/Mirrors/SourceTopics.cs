@@ -4,13 +4,14 @@ using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.M
 namespace KafkaCompatBroker.Mirroring.Mirrors;
 
 /// <summary>
-/// What has become of the topics of a mirror. One that the source has deleted, or created again, is in none of the lists, because the
+/// What has become of the topics of a mirror. One that the source has deleted, or created again, is only among the copies, because the
 /// source's ACLs no longer describe its records.
 /// </summary>
 /// <param name="Promoted">They are writable here.</param>
 /// <param name="Live">The source lists them.</param>
 /// <param name="Hidden">The user may not describe them at the source, so they may have been locked or deleted.</param>
-internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] Hidden)
+/// <param name="Copies">All that are not promoted.</param>
+internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] Hidden, string[] Copies)
 {
     /// <summary>Call it after the ACLs have been read. Otherwise they could be those of a topic that was created in between.</summary>
     public static SourceTopics Read(MirrorTerms terms)
@@ -26,6 +27,6 @@ internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] H
                select note.Name,
         ];
         string[] hidden = terms.Source.Topics.FindUndeleted([.. copies.Except(ids.Keys)]);
-        return new([.. isPromoted[true].Select(static note => note.Name)], live, hidden);
+        return new([.. isPromoted[true].Select(static note => note.Name)], live, hidden, copies);
     }
 }

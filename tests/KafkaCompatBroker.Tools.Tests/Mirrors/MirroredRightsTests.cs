@@ -173,10 +173,12 @@ public sealed class MirroredRightsTests : MirroredClusters
         const string Grant = "acls --add --allow-principal User:ann --operation Read";
         await Old.Node.CreateTopicAsync("_schemas");
         await Old.Node.CreateTopicAsync("moved");
+        await Old.Node.CreateTopicAsync("gone");
         await New.Node.CreateTopicAsync("local");
         await MirrorUntilAsync("mirror describe", " ago");
         await New.RunAsync("mirror stop --topics moved");
-        await New.RunAsync($"{Grant} --topic _schemas/orders-value --topic _schemas/shop.Order");
+        await Old.RunAsync("topics --delete --topic gone");
+        await New.RunAsync($"{Grant} --topic _schemas/gone-value --topic _schemas/orders-value --topic _schemas/shop.Order");
         await New.RunAsync($"{Grant} --topic _schemas/local-key --topic _schemas/moved-value");
         await Old.RunAsync($"{Grant} --topic _schemas/orders-key --topic _schemas/local-value");
 
