@@ -20,6 +20,10 @@ public sealed class OwnCommandLineTests
     public void An_empty_variable_for_the_client_file_means_no_file() =>
         ForEach(option => option.Name == "command-config", "COMMAND --NAME ", (name, parse) => Assert.Equal("", parse().Value(name)));
 
+    [Fact]
+    public async Task The_doctor_without_servers_cannot_examine_the_cluster() =>
+        Assert.Equal(3, (await ToolRun.ToEndAsync("doctor --bootstrap-server=")).ExitCode);
+
     [Theory]
     [InlineData("restore --stray --topics orders --discard-restored=false")]
     [InlineData("restore --from missing --accept-loss=false")]

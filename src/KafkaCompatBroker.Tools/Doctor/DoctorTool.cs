@@ -21,7 +21,12 @@ internal static class DoctorTool
         says what is wrong or unsafe in a running cluster, and how to cure it. It changes nothing.
         It exits with 0 without findings, 1 with warnings, 2 with a critical finding, and 3 if it cannot examine the cluster.
         """,
-        [BalanceClient.Server, Option.Config, new("json", null, "Prints one JSON object instead of text.")], Run);
+        [
+            // No servers mean a cluster that cannot be examined. A usage error exits with 1, which a monitor takes for warnings.
+            BalanceClient.Server with { MayBeEmpty = true },
+            Option.Config, new("json", null, "Prints one JSON object instead of text."),
+        ],
+        Run);
 
     private static int Run(ToolContext context, GivenOptions given)
     {
