@@ -170,7 +170,7 @@ public sealed class DirectoryStore : IObjectStore
     {
         if (Directory.Exists(Location)) return;
         if (!_createsRoot) throw new ObjectStoreException(ObjectStoreError.Refused, $"The directory {Location} does not exist.");
-        _files.CreateDirectory(Location);
+        DirectoryOwner.Create(Location, _files.CreateDirectory);
         _files.SyncDirectory(Path.GetDirectoryName(Location)!);
     }
 
@@ -190,14 +190,10 @@ public sealed class DirectoryStore : IObjectStore
     private SafeFileHandle Create(string temporary)
     {
         RequireRoot();
-        _files.CreateDirectory(Path.GetDirectoryName(temporary)!);
-        if (IsPrivate && !OperatingSystem.IsWindows())
-        {
-            const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            FileStreamOptions options = new() { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = Owner };
-            File.Open(temporary, options).Dispose();
-        }
-
+        DirectoryOwner.Create(Path.GetDirectoryName(temporary)!, _files.CreateDirectory);
+        FileStreamOptions options = new() { Mode = FileMode.Create, Access = FileAccess.Write, Share = Shared };
+        if (IsPrivate && !OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        DirectoryOwner.Create(temporary, path => File.Open(path, options).Dispose());
         return File.OpenHandle(temporary, FileMode.Create, FileAccess.Write, Shared);
     }
 
@@ -222,7 +218,7 @@ public sealed class DirectoryStore : IObjectStore
         {
             try
             {
-                Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+                DirectoryOwner.Create(Path.GetDirectoryName(path)!, static directory => Directory.CreateDirectory(directory));
                 File.Move(temporary, path, overwrite: true);
                 break;
             }

@@ -11,6 +11,7 @@ internal static unsafe partial class FileIdentity
 {
     private const string BootIdFile = "/proc/sys/kernel/random/boot_id";
     private const int WorkingDirectory = -100;
+    private const uint UserAndGroup = 0x18;
     private const uint Inode = 0x100;
     private const uint BirthTime = 0x800;
     private const uint UniqueMountId = 0x4000;
@@ -40,6 +41,10 @@ internal static unsafe partial class FileIdentity
     /// <summary>A number that stays with a file through restarts, and that a copy of it does not have; null where there is none.</summary>
     public static long? BirthOf(string path) => !OperatingSystem.IsLinux() ? File.GetCreationTimeUtc(path).Ticks
         : StatusOf(path, BirthTime) is { } status ? (status.BirthSeconds * 1_000_000_000) + status.BirthNanoseconds : null;
+
+    /// <summary>Only on Linux.</summary>
+    public static (uint User, uint Group)? OwnerOf(string path) =>
+        StatusOf(path, UserAndGroup) is { } status ? (status.User, status.Group) : null;
 
     // Since Linux 5.5 sysfs never gives an inode number twice in one boot, so a file system that was mounted again has another one.
     private static string? InstanceOf(in Status file)
@@ -81,6 +86,12 @@ internal static unsafe partial class FileIdentity
     {
         [FieldOffset(0)]
         public uint Mask;
+
+        [FieldOffset(20)]
+        public uint User;
+
+        [FieldOffset(24)]
+        public uint Group;
 
         [FieldOffset(32)]
         public ulong Inode;

@@ -89,10 +89,4 @@ public sealed class ImageStartTests : IDisposable
 
     private Task<CommandResult> CubAsync(params string[] arguments) =>
         CommandResult.RunAsync(_image["etc/kafka/docker/cub"], ["kafka-ready", "-b", $"localhost:{_image.Port}", .. arguments]);
-
-    private sealed class RootFactAttribute : FactAttribute
-    {
-        public RootFactAttribute() =>
-            Skip = Environment.IsPrivilegedProcess && Requirements.OnPath("setpriv") ? null : "changing the user needs root and setpriv";
-    }
 }
