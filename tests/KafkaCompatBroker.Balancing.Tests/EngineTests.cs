@@ -114,6 +114,7 @@ public sealed class EngineTests
         cluster.Fixture.Commit(cluster.Fixture.Controller.BalanceLeaders(100));
         Assert.Equal((0, null), (cluster.Status.Nodes[0].Leaders, cluster.Status.Nodes[0].StopObstacle));
         Assert.Equal(ErrorCode.NotEnoughReplicas, cluster.Command(BalanceOperation.Maintenance, 2).ErrorCode);
+        Assert.Contains("nodes resume 1", cluster.Command(BalanceOperation.Maintenance, 2).ErrorMessage);
         cluster.Fixture.Start(1);
         cluster.Run(8);
 
@@ -130,7 +131,8 @@ public sealed class EngineTests
 
         cluster.Reassign("moving", 0, [3 - source]);
 
-        Assert.Contains("moving", new StopSafety(cluster.Image, static _ => 1, cluster.Quorum, source).FindAvoidable()?.Reason);
+        string? reason = new StopSafety(cluster.Image, static _ => 1, cluster.Quorum, source).FindAvoidable()?.Reason;
+        Assert.EndsWith($"moving; node {3 - source} is down or behind", reason);
     }
 
     [Fact]

@@ -31,13 +31,19 @@ public sealed class StopSafety(MetadataImage image, Func<TopicImage, int> minInS
     public StopHarm? FindAvoidable()
     {
         HashSet<int> stopped = [id, .. image.Brokers.Keys.Concat(quorum.Voters).Where(image.IsInMaintenance)];
-        if (Where("these topics would have too few in-sync replicas:", HasTooFew) is { } ofTopics) return ofTopics;
+        if (Where("these topics would have too few in-sync replicas:", HasTooFew) is { } ofTopics)
+        {
+            PartitionImage[] partitions = ofTopics.Partitions.ToArray(each => image.Topic(each.Topic)!.Partitions[each.Partition]);
+            IEnumerable<int> missing = partitions.SelectMany(partition => partition.Replicas.Except(partition.Isr.Except(stopped)));
+            return ofTopics with { Reason = ofTopics.Reason + Explain(missing) };
+        }
 
         int majority = Math.Min((quorum.Voters.Count / 2) + 1, quorum.Voters.Count - 1);
         int others = quorum.CaughtUp.Count(voter => !stopped.Contains(voter));
         if (!quorum.Voters.Contains(id) || others >= majority) return null;
         string count = $"of {quorum.Voters.Count} controllers {majority} are needed, and {others} others";
-        return new([], $"the controller quorum would lose its majority: {count} have all metadata and are not in maintenance");
+        string causes = Explain(quorum.Voters.Except(quorum.CaughtUp.Except(stopped)));
+        return new([], $"the controller quorum would lose its majority: {count} have all metadata and are not in maintenance{causes}");
 
         bool HasTooFew(PartitionImage partition, int needed) => partition.Isr.Count(other => !stopped.Contains(other))
             < Math.Min(needed, partition.Replicas.Length - 1);
@@ -50,6 +56,10 @@ public sealed class StopSafety(MetadataImage image, Func<TopicImage, int> minInS
 
     internal static string Abridge(IReadOnlyCollection<string> names) =>
         string.Join(", ", names.Take(TopicsNamedMax)) + (names.Count > TopicsNamedMax ? $" and {names.Count - TopicsNamedMax} more" : "");
+
+    private string Explain(IEnumerable<int> missing) => string.Concat(missing.Except([id]).Order().Select(other =>
+        image.IsInMaintenance(other) ? $"; node {other} is in maintenance, which kafka-broker nodes resume {other} ends"
+        : $"; node {other} is down or behind"));
 
     private StopHarm? Where(string beginning, Func<PartitionImage, int, bool> isAffected)
     {
