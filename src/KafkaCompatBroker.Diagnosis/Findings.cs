@@ -145,6 +145,10 @@ public static class Findings
         "mixedVersions", IsCritical: false, "The nodes run different releases.",
         "Finish the upgrade. Until then, features of the later release may be off.");
 
+    public static readonly Finding FailingRegistry = new(
+        "failingRegistry", IsCritical: false, "The Schema Registry cannot use its topic.",
+        "Mend the named cause. The registry reaches the brokers, its own too, at the inter-broker listener and with their identity.");
+
     public static readonly Finding MixedProperties = new(
         "mixedProperties", IsCritical: false, "Brokers differ in properties that decide retention, durability or access.",
         "Give them the same values, and restart those whose files you change. What one leader deletes is deleted on every replica.");
@@ -179,5 +183,6 @@ public static class Findings
         MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
+        FailingRegistry,
     ];
 }

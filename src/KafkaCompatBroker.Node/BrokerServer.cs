@@ -221,7 +221,8 @@ public sealed class BrokerServer : IAsyncDisposable
         BalanceServices balance = new(context, cluster, controllers);
         if (shell is not null) balance.AddController(shell, metadataLog);
         if (_broker is not null) balance.AddBroker(_broker.Host, directories.Logs, endpoints, brokers);
-        new NodeDoctor(context, cluster, endpoints, metadataLog, controller, balance) { Broker = _broker }.AddTo(brokers, controllers);
+        new NodeDoctor(context, cluster, endpoints, metadataLog, controller, balance) { Broker = _broker, Registry = () => _registry }
+            .AddTo(brokers, controllers);
         QuorumMetrics quorumMetrics = new(metadataLog, transport.Traffic, _config.IsController, _time);
         _services.Add(StartPhase.Bound, NodeService.Passive("node metrics") with
         {

@@ -48,6 +48,9 @@ internal sealed partial class NodeRegistry(NodeFacade node, NetworkServer networ
 
     public IRegistryTransport For(Principal user, HttpRequest origin) => new OwnTransport(this, UserOf(user, origin, HttpService.Console));
 
+    /// <inheritdoc cref="SchemaRegistry.FindProblemAsync"/>
+    public async Task<string?> FindProblemAsync() => await (_registry ?? Open()).FindProblemAsync().WithoutHostPool();
+
     private void Start(RegistryMetrics metrics)
     {
         foreach ((string host, int port, bool hasTls) in node.Config.Registry.Listeners)

@@ -25,6 +25,9 @@ public sealed class SchemaRegistry(RegistryNode node) : IDisposable
     /// <summary>Null until the topic has been read.</summary>
     public RegistryStatistics? Statistics => _store.Statistics;
 
+    /// <inheritdoc cref="SchemasTopic.FindProblemAsync"/>
+    public Task<string?> FindProblemAsync() => _store.FindProblemAsync();
+
     /// <summary>Whether a request finds a schema by what a record carries. No other work may delay those.</summary>
     public static bool IsLookUp(HttpRequest request) =>
         new RegistryRequest(request) is { Method: "GET", Path: ["schemas", "ids" or "guids", ..] };

@@ -41,6 +41,9 @@ internal sealed class NodeDoctor(
     /// <summary>Null on a node that is only a controller.</summary>
     public required BrokerRole? Broker { get; init; }
 
+    /// <summary>The Schema Registry is composed after the doctor, if at all.</summary>
+    public required Func<NodeRegistry?> Registry { get; init; }
+
     public bool? IsOfBroker => null;
 
     public void AddTo(params HandlerTable[] tables)
@@ -74,7 +77,7 @@ internal sealed class NodeDoctor(
             ? $"{version}+{commit[..Math.Min(commit.Length, CommitLength)]}" : Release;
 
     private static async Task<T?> UnlessLateAsync<T>(Task<T> call, TimeProvider time)
-        where T : class
+        where T : class?
     {
         await call.Observed().WaitAsync(Timeout, time).SuppressThrowing();
         return call.IsCompletedSuccessfully ? call.Result : null;
@@ -86,7 +89,7 @@ internal sealed class NodeDoctor(
         Task<DescribeFindingsResponse?[]> ofVoters = Task.WhenAll(
             endpoints.VoterIds.Where(id => includesCluster && id != cluster.NodeId && !cluster.Image.Brokers.ContainsKey(id))
                 .ToArray(AskVoterAsync));
-        Finding[] own = await FindAsync(includesCluster).WithoutHostPool();
+        Finding[] own = [.. await FindAsync(includesCluster).WithoutHostPool(), .. await TryRegistryAsync().WithoutHostPool()];
         DescribeFindingsResponse[] others = [.. (await ofVoters.WithoutHostPool()).OfType<DescribeFindingsResponse>()];
         return new()
         {
@@ -114,6 +117,11 @@ internal sealed class NodeDoctor(
         if (hasController && facts.HasBalancer) facts = facts with { Obstacles = await FindObstaclesAsync().WithoutHostPool() };
         return Finding.Merge([.. NodeChecks.FindAll(local), .. new ClusterChecks(facts).FindAll()]);
     }
+
+    // Not for the metric, so that an unused registry opens no connection.
+    private async Task<Finding[]> TryRegistryAsync() => node.Observation.State == NodeState.Running && Registry() is { } registry
+        && await UnlessLateAsync(registry.FindProblemAsync(), node.Time).WithoutHostPool() is { } problem
+            ? [Findings.FailingRegistry with { Nodes = [cluster.NodeId], Details = [$"node {cluster.NodeId}: {problem}"] }] : [];
 
     private async Task<int[]> FindVotersBehindAsync()
     {

@@ -62,6 +62,9 @@ internal sealed class RegistryStore : IDisposable
         }
     }
 
+    /// <inheritdoc cref="SchemasTopic.FindProblemAsync"/>
+    public Task<string?> FindProblemAsync() => _topic.FindProblemAsync();
+
     public string ReadWithoutState(Func<Catalog, Outcome> decide) => decide(CatalogOf(RegistryState.Empty, new(StepsAtOnce))).Response;
 
     /// <summary>Returns the response when the operation's records, if it has any, are committed.</summary>

@@ -76,6 +76,22 @@ internal sealed class SchemasTopic(RegistryNode node) : IDisposable
         }
     }
 
+    /// <summary>Why the topic cannot be used, or null. It neither creates nor loads it.</summary>
+    public async Task<string?> FindProblemAsync()
+    {
+        try
+        {
+            // This node may not lead the topic now, but it must reach itself to create it, and when it leads.
+            await Reader.CallAsync(node.Config.NodeId, new MetadataRequest { Topics = [] }).WithoutHostPool();
+            if (FindLeader() is { } leader) await FindOffsetAsync(leader, OffsetListing.Latest).WithoutHostPool();
+            return null;
+        }
+        catch (Exception cause) when (cause is RegistryException || RequestFailures.IsNoResponse(cause))
+        {
+            return cause.Message;
+        }
+    }
+
     public async Task CreateAsync()
     {
         CreateTopicsResponse.CreatableTopicResult result = await SendCreateAsync(Writer, isDryRun: false).WithoutHostPool();

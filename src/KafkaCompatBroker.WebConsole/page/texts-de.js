@@ -348,6 +348,7 @@ export default {
         'Von Clients erzeugter Zustand ist nahe an seiner Grenze, ab der neuer Zustand abgelehnt wird.',
     'Brokers differ in properties that decide retention, durability or access.':
         'Broker unterscheiden sich in Einstellungen zu Aufbewahrung, Dauerhaftigkeit oder Zugriff.',
+    'The Schema Registry cannot use its topic.': 'Die Schema Registry kann ihr Topic nicht verwenden.',
     'Damaged records wait for a repair.': 'Beschädigte Nachrichten warten auf eine Reparatur.',
     'A disk is nearly full.': 'Eine Platte ist fast voll.',
     'Internal topics have one replica: without that broker, groups or transactions stop.':

@@ -333,6 +333,7 @@ export default {
         '客户端创建的状态已接近上限，达到上限后将拒绝新的状态。',
     'Brokers differ in properties that decide retention, durability or access.':
         '各 Broker 在决定保留、持久性或访问权限的配置上不一致。',
+    'The Schema Registry cannot use its topic.': 'Schema Registry 无法使用其 Topic。',
     'Damaged records wait for a repair.': '损坏的消息正在等待修复。',
     'A disk is nearly full.': '磁盘即将写满。',
     'Internal topics have one replica: without that broker, groups or transactions stop.': '内部 Topic 只有一个副本：该 Broker 停止后消费组或事务将中断。',

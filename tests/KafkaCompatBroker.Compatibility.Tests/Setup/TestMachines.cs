@@ -84,6 +84,8 @@ internal sealed class TestMachines : IAsyncDisposable
         }
     }
 
+    public async Task<string> ExamineAsync() => (await RunAsync(0, Program, "doctor")).Output;
+
     public Task KillAsync(int id) => RunAsync(id, Files["systemctl"], "kill -KILL");
 
     public async Task LoseDiskAsync(int id, string part = "")
