@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
 
@@ -145,7 +146,7 @@ public sealed class ServerConnection : IDisposable
             int size = BinaryPrimitives.ReadInt32BigEndian(_length);
             if (!ClientFrames.IsResponseSize(size))
             {
-                throw new IOException($"{Address.Host}:{Address.Port} sent a frame of {size} bytes. {ProtocolHint}");
+                throw new IOException($"{Address.HostAndPort()} sent a frame of {size} bytes. {ProtocolHint}");
             }
 
             if (isBorrowed && _lent.Length < size) _lent = GC.AllocateUninitializedArray<byte>(size + (size / 4));
@@ -163,11 +164,11 @@ public sealed class ServerConnection : IDisposable
         catch (IOException cause) when (cause is EndOfStreamException || cause.InnerException is SocketException)
         {
             string hint = _lastCorrelationId <= FirstRequests ? $" {ProtocolHint}" : "";
-            throw new IOException($"{Address.Host}:{Address.Port} closed the connection.{hint}", cause);
+            throw new IOException($"{Address.HostAndPort()} closed the connection.{hint}", cause);
         }
         catch (WireFormatException cause)
         {
-            throw new IOException($"{Address.Host}:{Address.Port} sent a malformed {request.ApiKey} response: {cause.Message}",
+            throw new IOException($"{Address.HostAndPort()} sent a malformed {request.ApiKey} response: {cause.Message}",
                 cause);
         }
     }
@@ -179,7 +180,7 @@ public sealed class ServerConnection : IDisposable
         _socket.Dispose();
     }
 
-    private TimeoutException TimedOut(ApiKey api, long ms) => new($"{Address.Host}:{Address.Port} did not respond to {api} in {ms} ms.");
+    private TimeoutException TimedOut(ApiKey api, long ms) => new($"{Address.HostAndPort()} did not respond to {api} in {ms} ms.");
 
     private void AwaitResponse(ApiKey api)
     {

@@ -45,6 +45,11 @@ public sealed class ConnectorTests : IDisposable
     }
 
     [Fact]
+    public void An_error_has_an_IPv6_host_in_brackets() => Assert.StartsWith(
+        $"Cannot connect to [::1]:{_server.Port}: ",
+        Assert.Throws<IOException>(() => new Connector().Connect(new("::1", _server.Port), new())).Message);
+
+    [Fact]
     public void The_timeout_doubles_up_to_its_maximum_while_one_look_up_goes_on()
     {
         int lookups = 0;

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Client.Peers;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Protocol.Wire;
@@ -96,7 +97,7 @@ public sealed class ControllerChannel(QuorumEndpoints endpoints, int nodeId, str
         Task<TResponse> call = connection.CallAsync<TResponse>(api, _ => sent, timeout > ResponseTimeout ? timeout : ResponseTimeout);
         await call.Observed().WaitAsync(waiting.Token).SuppressThrowing();
         return call.IsCompleted ? await call.WithoutHostPool() : throw new TimeoutException(
-            $"{api}: no response from {connection.Address.Host}:{connection.Address.Port} in {timeout.TotalMilliseconds} ms.");
+            $"{api}: no response from {connection.Address.HostAndPort()} in {timeout.TotalMilliseconds:F0} ms.");
     }
 
     private async Task<bool> IsDownAsync(int id) => id != nodeId && endpoints.Find(id) is { } voter

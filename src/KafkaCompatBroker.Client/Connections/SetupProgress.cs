@@ -24,7 +24,7 @@ internal sealed class SetupProgress(DnsEndPoint server)
     /// <inheritdoc cref="Connector.Describe"/>
     public string Addresses => Connector.Describe(server.Host, _addresses);
 
-    public string Server => $"{server.Host}:{server.Port}{Addresses}";
+    public string Server => $"{server.HostAndPort()}{Addresses}";
 
     /// <summary>What is in progress, as the subject of a sentence.</summary>
     public string Step => Stage switch

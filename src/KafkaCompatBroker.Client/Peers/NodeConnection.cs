@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using KafkaCompatBroker.Client.Connections;
 using KafkaCompatBroker.Network;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Wire;
@@ -179,7 +180,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         if (cause is OperationCanceledException)
         {
             if (!IsClosed) Peer?.Faults.NoteTimeout(Peer, api, timeout);
-            cause = new TimeoutException($"{api}: no response from {_progress.Server} in {timeout.TotalMilliseconds} ms.", cause);
+            cause = new TimeoutException($"{api}: no response from {_progress.Server} in {timeout.TotalMilliseconds:F0} ms.", cause);
         }
 
         Break(cause);
@@ -203,7 +204,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
 
         if (_versions!.Choose(api) is { } version) return version;
         Report(api is ApiKey.Vote or ApiKey.BeginQuorumEpoch ? PeerFault.NoControllerListener : null);
-        throw new IOException($"{Address.Host}:{Address.Port} does not serve {api} in a version that this node knows.");
+        throw new IOException($"{Address.HostAndPort()} does not serve {api} in a version that this node knows.");
     }
 
     private async Task WaitUntilOpenAsync(ApiKey api, TimeSpan timeout, CancellationToken token)
@@ -218,7 +219,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         catch (OperationCanceledException cause)
         {
             if (_isReported == 0) Peer?.Faults.Note(Peer, api: null, PeerFault.Of(_progress, cause));
-            throw new TimeoutException($"{api}: {_progress.Step} timed out after {timeout.TotalMilliseconds} ms.", cause);
+            throw new TimeoutException($"{api}: {_progress.Step} timed out after {timeout.TotalMilliseconds:F0} ms.", cause);
         }
         finally
         {
@@ -256,7 +257,7 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
             Report(PeerFault.Of(_progress, cause));
             Break(cause);
             if (cause is not OperationCanceledException) throw;
-            throw token.IsCancellationRequested ? new IOException($"It timed out after {limit.TotalMilliseconds} ms.", cause) : Closed();
+            throw token.IsCancellationRequested ? new IOException($"It timed out after {limit.TotalMilliseconds:F0} ms.", cause) : Closed();
         }
     }
 
@@ -366,8 +367,8 @@ public sealed class NodeConnection(DnsEndPoint address, string clientId, NodeSec
         _broken.TrySetResult();
         Link?.Remove(this);
         _socket.Dispose();
-        _pending.End(() => new IOException($"The connection to {Address.Host}:{Address.Port} ended: {cause.Message}", cause));
+        _pending.End(() => new IOException($"The connection to {Address.HostAndPort()} ended: {cause.Message}", cause));
     }
 
-    private IOException Closed() => new($"The connection to {Address.Host}:{Address.Port} is closed.");
+    private IOException Closed() => new($"The connection to {Address.HostAndPort()} is closed.");
 }

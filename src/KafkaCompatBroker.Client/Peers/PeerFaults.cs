@@ -95,7 +95,7 @@ public sealed partial class PeerFaults(TimeProvider time, ILogger logger)
     [LoggerMessage(7321, LogLevel.Information, "The connection to {Peer} works again")]
     private static partial void Recovered(ILogger logger, WatchedPeer peer);
 
-    [LoggerMessage(7329, LogLevel.Information, "Disconnecting from {Peer} due to request timeout: no response to {Api} in {Ms} ms")]
+    [LoggerMessage(7329, LogLevel.Information, "Disconnecting from {Peer} due to request timeout: no response to {Api} in {Ms:F0} ms")]
     private static partial void TimedOut(ILogger logger, WatchedPeer peer, ApiKey api, double ms);
 
     // Logged has remedies, not causes, because a cause may quote a peer's text that changes with each attempt.

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using KafkaCompatBroker.Client.Connections;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Network.Transports;
 using KafkaCompatBroker.Threading;
 
@@ -28,7 +29,7 @@ internal sealed class ResponseReceiver(DnsEndPoint address, PendingResponses pen
             await ReadAsync(stream, start).WithoutHostPool();
             if (Link is not null) await WaitAsync(Link.PassAsync()).WithoutHostPool();
             int size = BinaryPrimitives.ReadInt32BigEndian(start);
-            if (!ClientFrames.IsResponseSize(size)) throw new IOException($"{address.Host}:{address.Port} sent a frame of {size} bytes.");
+            if (!ClientFrames.IsResponseSize(size)) throw new IOException($"{address.HostAndPort()} sent a frame of {size} bytes.");
 
             int correlationId = BinaryPrimitives.ReadInt32BigEndian(start.AsSpan(ClientFrames.LengthBytes));
             PendingResponse? waiter = pending.Find(correlationId);

@@ -1,4 +1,5 @@
 using System.Net;
+using KafkaCompatBroker.Network.Connecting;
 using KafkaCompatBroker.Protocol.Messages;
 
 namespace KafkaCompatBroker.Client.Peers;
@@ -22,5 +23,5 @@ public sealed record WatchedPeer(PeerFaults Faults, string Role, int NodeId, Dns
     /// <summary>Reports, in place of <see cref="FetchedMetadata"/>, that the peer names a leader with the id of this new node.</summary>
     public void NamedOwnId() => Faults.Note(this, ApiKey.Fetch, PeerFault.SameId);
 
-    public override string ToString() => $"{(NodeId < 0 ? $"the {Role}" : $"{Role} {NodeId}")} at {Address.Host}:{Address.Port}";
+    public override string ToString() => $"{(NodeId < 0 ? $"the {Role}" : $"{Role} {NodeId}")} at {Address.HostAndPort()}";
 }

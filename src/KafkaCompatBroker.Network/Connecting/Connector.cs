@@ -44,7 +44,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
         Socket socket = BlockingSocket.From(Establish(server, options));
         if (socket.Connected) return socket;
         socket.Dispose();
-        throw new IOException($"{server.Host}:{server.Port} closed the connection.", new SocketException((int)SocketError.ConnectionReset));
+        throw new IOException($"{server.HostAndPort()} closed the connection.", new SocketException((int)SocketError.ConnectionReset));
     }
 
     /// <summary>As <see cref="Connect"/>, on a thread of its own. Returns a socket for asynchronous calls.</summary>
@@ -123,7 +123,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
             {
                 Exception cause = isAnswered
                     ? new SocketException((int)lookup.Error) : new TimeoutException("The name service did not respond in time");
-                throw new IOException($"Cannot resolve {server.Host}:{server.Port}: {cause.Message}", cause);
+                throw new IOException($"Cannot resolve {server.HostAndPort()}: {cause.Message}", cause);
             }
 
             options.OnResolved?.Invoke(addresses);
@@ -152,6 +152,6 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
         SocketException CauseOf(IPAddress address) => race.FailureOf(address) ?? new((int)SocketError.TimedOut);
         IEnumerable<string> causes = addresses.GroupBy(address => CauseOf(address).Message)
             .Select(alike => alike.Key + Describe(server.Host, [.. alike]));
-        return new($"Cannot connect to {server.Host}:{server.Port}: {string.Join("; ", causes)}", CauseOf(addresses[0]));
+        return new($"Cannot connect to {server.HostAndPort()}: {string.Join("; ", causes)}", CauseOf(addresses[0]));
     }
 }
