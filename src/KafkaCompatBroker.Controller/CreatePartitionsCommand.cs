@@ -93,7 +93,8 @@ internal static class CreatePartitionsCommand
         if (request.Assignments is null)
         {
             return ReplicaPlacement.Place(
-                context.Image, JavaHash.Of(topic.Name), topic.Partitions.Length, additional, (short)replicationFactor, out replicas);
+                context.Image, topic.Name, topic.Partitions.Length, additional, (short)replicationFactor,
+                context.MinInSyncReplicas(topic.Name, replicationFactor), out replicas);
         }
 
         replicas = request.Assignments.ToArray(static assignment => assignment.BrokerIds.ToArray());

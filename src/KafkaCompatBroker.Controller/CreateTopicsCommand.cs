@@ -68,7 +68,7 @@ internal static class CreateTopicsCommand
         Uuid id = context.NewTopicId();
         CommandError? badPlacement = topic.Assignments.Length > 0
             ? PlaceManually(context, topic, id, out List<PartitionRecord> partitions)
-            : PlaceAutomatically(context, topic, id, out partitions);
+            : PlaceAutomatically(context, topic, id, configs, out partitions);
         if (badPlacement is not null) return Failed(topic, badPlacement);
         string? violation = context.Rules.CheckCreate(
             topic.Name, context.Principal, partitions.Count, partitions[0].Replicas.Length,
@@ -180,7 +180,7 @@ internal static class CreateTopicsCommand
     }
 
     private static CommandError? PlaceAutomatically(
-        ControllerContext context, CreatableTopic topic, Uuid id, out List<PartitionRecord> partitions)
+        ControllerContext context, CreatableTopic topic, Uuid id, Dictionary<string, string> configs, out List<PartitionRecord> partitions)
     {
         partitions = [];
         if (topic.ReplicationFactor is 0 or < -1)
@@ -197,7 +197,8 @@ internal static class CreateTopicsCommand
         int count = topic.NumPartitions == -1 ? context.Settings.DefaultPartitions : topic.NumPartitions;
         short replicationFactor = topic.ReplicationFactor == -1 ? context.Settings.DefaultReplicationFactor : topic.ReplicationFactor;
         CommandError? problem = ReplicaPlacement.Place(
-            context.Image, JavaHash.Of(topic.Name), 0, count, replicationFactor, out int[][] replicas);
+            context.Image, topic.Name, 0, count, replicationFactor, context.MinInSyncReplicas(configs, replicationFactor),
+            out int[][] replicas);
         if (problem is not null) return problem;
         for (int index = 0; index < count; index++)
         {

@@ -4,20 +4,15 @@ using KafkaCompatBroker.Protocol.Types;
 
 namespace KafkaCompatBroker.Controller;
 
-/// <summary>
-/// Spreads replicas over brokers and racks. Leaders are placed round-robin over the racks and over the brokers of each rack, and each
-/// further replica goes to another rack while one is left. Brokers that are drained, full, stalled or down get replicas only when too
-/// few others are left. The placement is deterministic.
-/// </summary>
+/// <summary>Decides which brokers may get the replicas of new partitions, and builds their records.</summary>
 internal static class ReplicaPlacement
 {
     /// <summary>Largest number of partitions in one request, a bound on the size of one atomic write.</summary>
     public const int PartitionsMax = 10_000;
 
     /// <summary>Replica lists for partitions <paramref name="first"/> and up.</summary>
-    /// <param name="seed">Where to begin, so that topics do not all start at the same broker.</param>
     public static CommandError? Place(
-        MetadataImage image, int seed, int first, int count, short replicationFactor, out int[][] replicas)
+        MetadataImage image, string topic, int first, int count, short replicationFactor, int minInSyncReplicas, out int[][] replicas)
     {
         replicas = [];
         BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !HasOnlyCordonedDirs(broker) && !IsLeaving(broker))];
@@ -33,16 +28,10 @@ internal static class ReplicaPlacement
             return Refuse(replicationFactor, "All brokers are currently fenced or have all their log directories cordoned.");
         }
 
-        int[][] up = RacksOf(usable.Where(broker => broker.IsActive && !IsAvoided(image, broker.Id)));
-        int[][] avoided = RacksOf(usable.Where(broker => broker.IsActive && IsAvoided(image, broker.Id)));
-        int[][] down = RacksOf(usable.Where(static broker => !broker.IsActive));
-        replicas = new int[count][];
-        for (int index = 0; index < count; index++)
-        {
-            int turn = (seed & int.MaxValue) % 1024 + first + index;
-            replicas[index] = [.. Spread(up, turn).Concat(Spread(avoided, turn)).Concat(Spread(down, turn)).Take(replicationFactor)];
-        }
-
+        PlacementBroker[] brokers = usable.ToArray(broker =>
+            new PlacementBroker(broker.Id, broker.Rack) { IsDown = !broker.IsActive, IsAvoided = IsAvoided(image, broker.Id) });
+        ReplicaPlacer placer = new(brokers, topic);
+        replicas = Enumerable.Range(first, count).ToArray(index => placer.Place(index, replicationFactor, minInSyncReplicas));
         return null;
     }
 
@@ -139,23 +128,4 @@ internal static class ReplicaPlacement
 
     // A broker in controlled shutdown is not fenced yet, but soon will be.
     private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };
-
-    private static int[][] RacksOf(IEnumerable<BrokerImage> brokers) =>
-        brokers.GroupBy(static broker => broker.Rack ?? "", StringComparer.Ordinal)
-            .OrderBy(static rack => rack.Key, StringComparer.Ordinal)
-            .ToArray(static rack => rack.Select(static broker => broker.Id).Order().ToArray());
-
-    /// <summary>Yields every broker once, each from a different rack than the previous one while that is possible.</summary>
-    private static IEnumerable<int> Spread(int[][] racks, int turn)
-    {
-        int rounds = racks.Length == 0 ? 0 : racks.Max(static rack => rack.Length);
-        for (int round = 0; round < rounds; round++)
-        {
-            for (int step = 0; step < racks.Length; step++)
-            {
-                int[] rack = racks[(turn + step) % racks.Length];
-                if (round < rack.Length) yield return rack[((turn / racks.Length) + round) % rack.Length];
-            }
-        }
-    }
 }

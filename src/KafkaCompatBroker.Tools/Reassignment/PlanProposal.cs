@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Controller;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Tools.CommandLine;
@@ -6,7 +7,7 @@ using Node = KafkaCompatBroker.Protocol.Messages.MetadataResponse.MetadataRespon
 
 namespace KafkaCompatBroker.Tools.Reassignment;
 
-/// <summary>Proposes brokers for the partitions of topics: leaders in turn, and the replicas of a partition on different racks.</summary>
+/// <summary>Proposes brokers for the partitions of topics, as the controller places new ones.</summary>
 internal static class PlanProposal
 {
     private const string NoBroker = "All brokers are currently fenced, or have all their log directories cordoned.";
@@ -28,13 +29,13 @@ internal static class PlanProposal
 
         Dictionary<TopicPartition, int[]> present = moves.Replicas(topics);
         bool ignoresRacks = given.Has("disable-rack-aware");
-        List<Node> ring = Ring([.. moves.Brokers().Where(broker => brokers.Contains(broker.NodeId))], ignoresRacks);
-        foreach (int unknown in brokers.Except(ring.Select(static broker => broker.NodeId)))
+        PlacementBroker[] usable = Describe([.. moves.Brokers().Where(broker => brokers.Contains(broker.NodeId))], ignoresRacks);
+        foreach (int unknown in brokers.Except(usable.Select(static broker => broker.Id)))
         {
             context.Log("WARN", $"Broker {unknown} is not among those that run, and gets no replicas.");
         }
 
-        if (ring.Count == 0)
+        if (usable.Length == 0)
         {
             throw new ToolFailure($"{NoBroker}\n{new ServerErrorException(ErrorCode.InvalidReplicationFactor, NoBroker).WithName}\n");
         }
@@ -43,19 +44,17 @@ internal static class PlanProposal
         foreach (IGrouping<string, KeyValuePair<TopicPartition, int[]>> topic in present.GroupBy(static assignment => assignment.Key.Topic))
         {
             int factor = topic.First().Value.Length;
-            if (factor > ring.Count)
+            if (factor > usable.Length)
             {
                 throw new ToolFailure(
-                    $"The target replication factor of {factor} cannot be reached because only {ring.Count} broker(s) are registered "
+                    $"The target replication factor of {factor} cannot be reached because only {usable.Length} broker(s) are registered "
                     + "or some brokers have all their log directories cordoned.");
             }
 
-            int start = Random.Shared.Next(ring.Count);
-            foreach ((TopicPartition partition, int[] _) in topic)
+            ReplicaPlacer placer = new(usable, topic.Key);
+            foreach (TopicPartition name in topic.Select(static assignment => assignment.Key).OrderBy(static name => name.Partition))
             {
-                // Where racks differ in size, the ring ends with neighbours of one rack.
-                IEnumerable<Node> turned = Enumerable.Range(start + partition.Partition, ring.Count).Select(at => ring[at % ring.Count]);
-                proposed[partition] = [.. RackByRack(turned, ignoresRacks).Take(factor).Select(static broker => broker.NodeId)];
+                proposed[name] = placer.Place(name.Partition, factor, minInSyncReplicas: factor);
             }
         }
 
@@ -64,8 +63,7 @@ internal static class PlanProposal
             $"Proposed partition reassignment configuration\n{ReassignmentPlan.Write(proposed, new Dictionary<ReplicaPlace, string>())}");
     }
 
-    /// <summary>Orders the brokers so that neighbours are on different racks as far as possible.</summary>
-    private static List<Node> Ring(Node[] brokers, bool ignoresRacks)
+    private static PlacementBroker[] Describe(Node[] brokers, bool ignoresRacks)
     {
         int without = brokers.Count(static broker => broker.Rack is null);
         if (!ignoresRacks && without > 0 && without < brokers.Length)
@@ -75,12 +73,8 @@ internal static class PlanProposal
                     + "information.");
         }
 
-        return [.. RackByRack(brokers.OrderBy(static broker => broker.NodeId), ignoresRacks)];
+        return brokers.ToArray(broker => new PlacementBroker(broker.NodeId, ignoresRacks ? null : broker.Rack));
     }
-
-    private static IEnumerable<Node> RackByRack(IEnumerable<Node> brokers, bool ignoresRacks) =>
-        brokers.GroupBy(broker => ignoresRacks ? null : broker.Rack).SelectMany(static rack => rack.Index())
-            .OrderBy(static indexed => indexed.Index).Select(static indexed => indexed.Item);
 
     private static IEnumerable<T> Repeated<T>(IEnumerable<T> items) => items.GroupBy(static item => item)
         .Where(static same => same.Count() > 1).Select(static same => same.Key);
