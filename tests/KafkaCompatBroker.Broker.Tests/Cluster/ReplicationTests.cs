@@ -225,6 +225,27 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public async Task The_partitions_of_one_leader_spread_over_the_fetchers()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2, new() { ["num.replica.fetchers"] = "2" });
+        await cluster.CreateTopicAsync("t", [[1, 2], [2, 1], [1, 2], [2, 1]]);
+
+        await UntilAsync(() => ConnectionsTo(cluster.Brokers[1]) == 2);
+    }
+
+    [Fact]
+    public async Task The_partitions_of_one_leader_spread_over_its_directories()
+    {
+        await using TestCluster cluster =
+            await TestCluster.StartAsync(brokers: 2, new() { ["log.dirs"] = "{directory}/one,{directory}/two" });
+        await cluster.CreateTopicAsync("t", [.. Enumerable.Range(0, 8).Select(static at => (int[])[1 + (at % 2), 2 - (at % 2)])]);
+        int[] led = [0, 2, 4, 6];
+        foreach (int index in led) await ProduceAsync(cluster.Brokers[0], "t", index, acks: 1, Batches.Of("a"));
+
+        Assert.Equal(2, led.Count(index => Directory.Exists(Path.Combine(cluster.Brokers[0].Directory, "one", $"t-{index}"))));
+    }
+
+    [Fact]
     public async Task Fetcher_count_can_change_during_replication()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(brokers: 2);

@@ -17,6 +17,9 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
     private const int PreferredMax = 100_000;
     private const string All = "*";
 
+    // Outweighs a difference of one log but not of two, so a new disk is still filled first.
+    private const double RecentLeaderWeight = 1.5;
+
     private readonly ConcurrentDictionary<TopicPartition, string> _preferred = new();
 
     /// <summary>Sets the preferred directory of a replica that is not on this broker yet.</summary>
@@ -64,10 +67,26 @@ public sealed class DirectoryChoice(BrokerConfig config, LogStore logs)
             throw failed.Failure!;
         }
 
-        return usable.Where(directory => !IsCordoned(image, directory)).MinBy(Load)
-            ?? usable.MinBy(Load);
+        LogDirectory[] open = Array.FindAll(usable, directory => !IsCordoned(image, directory));
+        if (open.Length < 2) return open.FirstOrDefault() ?? usable.MinBy(Load);
+
+        // Brokers lead in turn and directories fill in turn, so by the count alone one directory may get all leaders of a topic.
+        string?[] recent = partition.Replicas is [int leader, _, ..] && leader == config.NodeId
+            ? [.. DirectoriesOfEarlierLeaders(image, name).Take(open.Length - 1)] : [];
+        return open.MinBy(directory =>
+            (directory.Disk.IsStalled, directory.LogCount + (recent.Contains(directory.Path) ? RecentLeaderWeight : 0)));
     }
 
     // A stalled directory is the last choice.
     private static (bool, int) Load(LogDirectory directory) => (directory.Disk.IsStalled, directory.LogCount);
+
+    /// <summary>The directories of the topic's lower partitions whose preferred leader is this broker, the nearest first.</summary>
+    private IEnumerable<string?> DirectoriesOfEarlierLeaders(MetadataImage image, TopicPartition name)
+    {
+        TopicImage? topic = image.Topic(name.Topic);
+        for (int index = name.Partition - 1; index >= 0; index--)
+        {
+            if (topic?.Partition(index)?.Replicas[0] == config.NodeId) yield return logs.Find(new(name.Topic, index))?.LogDirectory;
+        }
+    }
 }

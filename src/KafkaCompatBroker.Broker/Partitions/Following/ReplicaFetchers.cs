@@ -24,7 +24,8 @@ public sealed class ReplicaFetchers
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Directory, int Index), PeerConnections> _connections = [];
     private readonly Dictionary<(int LeaderId, string Directory, int Index), ReplicaFetcher> _fetchers = [];
-    private readonly Dictionary<TopicIdPartition, (LocalFollower Follower, ReplicaFetcher Lane)> _followed = [];
+    private readonly Dictionary<TopicIdPartition, (LocalFollower Follower, ReplicaFetcher Lane, long Turn)> _followed = [];
+    private readonly Dictionary<(int LeaderId, string Directory), long> _turns = [];
     private readonly int _receiveBufferBytes;
     private int _fetchersPerLeader;
     private bool _isStopped;
@@ -74,7 +75,12 @@ public sealed class ReplicaFetchers
             Unfollow(partition);
             LocalFollower follower = new(partition, leaderId, leaderEpoch, throttle);
             BrokerLog.Following(_context.Logger, partition.Name, leaderId, leaderEpoch, follower.Position.LogEndOffset);
-            Start(id, follower);
+
+            // Fetchers take replicas in turn. The indexes of one leader's partitions are at equal distances and could all select one.
+            (int, string) source = (leaderId, partition.Log.LogDirectory);
+            long turn = _turns.GetValueOrDefault(source);
+            _turns[source] = turn + 1;
+            Start(id, follower, turn);
         }
     }
 
@@ -86,7 +92,7 @@ public sealed class ReplicaFetchers
             if (_isStopped || fetchersPerLeader == _fetchersPerLeader) return;
 
             _fetchersPerLeader = fetchersPerLeader;
-            foreach ((LocalFollower follower, _) in _followed.Values.ToArray()) Relocate(follower.Partition);
+            foreach ((LocalFollower follower, _, _) in _followed.Values.ToArray()) Relocate(follower.Partition);
         }
     }
 
@@ -95,9 +101,10 @@ public sealed class ReplicaFetchers
     {
         lock (_lock)
         {
-            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known) || FetcherOf(known.Follower) == known.Lane) return;
+            if (_isStopped || !_followed.TryGetValue(partition.Id, out var known)) return;
+            if (FetcherOf(known.Follower, known.Turn) == known.Lane) return;
             Unfollow(partition);
-            Start(partition.Id, known.Follower.CloneForNewFetcher());
+            Start(partition.Id, known.Follower.CloneForNewFetcher(), known.Turn);
         }
     }
 
@@ -116,7 +123,7 @@ public sealed class ReplicaFetchers
     /// <summary>The replicas that are being fetched, each with its fetcher.</summary>
     internal (LocalFollower Follower, ReplicaFetcher Lane)[] Followed()
     {
-        lock (_lock) return [.. _followed.Values];
+        lock (_lock) return [.. _followed.Values.Select(static known => (known.Follower, known.Lane))];
     }
 
     /// <summary>Completes when no fetcher writes to a log any more.</summary>
@@ -133,19 +140,17 @@ public sealed class ReplicaFetchers
         await Task.WhenAll(stopping).WithoutHostPool();
     }
 
-    private void Start(TopicIdPartition id, LocalFollower follower)
+    private void Start(TopicIdPartition id, LocalFollower follower, long turn)
     {
-        ReplicaFetcher fetcher = FetcherOf(follower);
-        _followed[id] = (follower, fetcher);
+        ReplicaFetcher fetcher = FetcherOf(follower, turn);
+        _followed[id] = (follower, fetcher, turn);
         fetcher.Follow(follower);
     }
 
-    private int IndexOf(TopicPartition name) => (int)((uint)((31 * JavaHash.Of(name.Topic)) + name.Partition) % (uint)_fetchersPerLeader);
-
-    private ReplicaFetcher FetcherOf(LocalFollower follower)
+    private ReplicaFetcher FetcherOf(LocalFollower follower, long turn)
     {
         string directory = follower.Partition.Log.LogDirectory;
-        int index = IndexOf(follower.Partition.Name);
+        int index = (int)(turn % _fetchersPerLeader);
         if (_fetchers.TryGetValue((follower.LeaderId, directory, index), out ReplicaFetcher? fetcher)) return fetcher;
 
         if (!_connections.TryGetValue((directory, index), out PeerConnections? connections))
