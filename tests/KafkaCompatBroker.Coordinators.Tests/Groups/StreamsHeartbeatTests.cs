@@ -77,6 +77,25 @@ public sealed class StreamsHeartbeatTests
         Assert.Contains(orphan, keeper.Active);
     }
 
+    [Theory]
+    [InlineData(2, 6, true)]
+    [InlineData(2, 18, false)]
+    [InlineData(3, 18, true)]
+    [InlineData(3, 18, false)]
+    public void Each_subtopology_is_spread_over_the_members(int members, int clicks, bool startTogether)
+    {
+        StreamsThread[] threads = [.. Enumerable.Range(0, members)
+            .Select(at => new StreamsThread(_run, $"m{at}", $"p{at}") { Topology = [Part("0", "clicks"), Part("1", "refunds")] })];
+
+        // No task is assigned until the topics exist.
+        if (startTogether) RunUntilStable(threads);
+        _run.SetTopic("clicks", clicks);
+        _run.SetTopic("refunds", 6);
+        RunUntilStable(threads);
+
+        Assert.All(threads, thread => Assert.Equal(6 / members, thread.Active.Count(static task => task.Part == "1")));
+    }
+
     [Fact]
     public void A_member_describes_the_topology_once_for_each_coordinator()
     {

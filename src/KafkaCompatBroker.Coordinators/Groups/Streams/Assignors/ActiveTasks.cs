@@ -65,7 +65,9 @@ internal sealed class ActiveTasks
     {
         PriorityQueue<AssignorWorker, (int, double, int)> queue = new();
         for (int i = 0; i < _workers.Length; i++) queue.Enqueue(_workers[i], Busyness(i));
-        foreach (AssignedTask task in open)
+
+        // Subtopologies differ in their load, so each is spread over the members before the next.
+        foreach (AssignedTask task in open.OrderBy(static task => task.Subtopology, StringComparer.Ordinal))
         {
             while (true)
             {

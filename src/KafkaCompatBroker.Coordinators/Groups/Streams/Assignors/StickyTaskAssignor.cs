@@ -28,10 +28,11 @@ internal sealed class StickyTaskAssignor : IStreamsAssignor
             static worker => new StreamsTasks(TaskSet.Of(worker.Active), TaskSet.Of(worker.Standby), TaskSet.None));
     }
 
-    /// <summary>Tasks of the same partition are adjacent, so that a member usually gets the same partitions of joined topics.</summary>
+    /// <summary>Subtopologies alternate, so that a member with too many tasks gives up its share of each.</summary>
     private static AssignedTask[] Tasks(StreamsAssignorGroup group, bool isStateful) =>
         [.. group.Parts.Where(part => part.Value.IsStateful == isStateful)
             .SelectMany(static part => Enumerable.Range(0, part.Value.TaskCount)
                 .Select(partition => new AssignedTask(part.Key, partition)))
-            .OrderBy(static task => task.Partition).ThenBy(static task => task.Subtopology, StringComparer.Ordinal)];
+            .OrderBy(task => (task.Partition + 0.5) / group.Parts[task.Subtopology].TaskCount)
+            .ThenBy(static task => task.Subtopology, StringComparer.Ordinal)];
 }
