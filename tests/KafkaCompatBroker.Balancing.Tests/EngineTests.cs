@@ -72,6 +72,22 @@ public sealed class EngineTests
     }
 
     [Fact]
+    public void The_time_until_a_broker_is_lost_does_not_run_while_half_are_fenced()
+    {
+        BalancedCluster cluster = WithOrders(4, ("balance.mode", "repair"), ("balance.lost.after.ms", "20000"));
+        cluster.Fixture.Heartbeat(1, wantFence: true);
+        cluster.Fixture.Heartbeat(2, wantFence: true);
+        cluster.Run(30);
+
+        cluster.Fixture.Heartbeat(1);
+        cluster.Run(15);
+        Assert.Equal(9, cluster.ReplicasOn(2));
+
+        cluster.Run(15);
+        Assert.Equal(0, cluster.ReplicasOn(2));
+    }
+
+    [Fact]
     public void Repairs_are_cancelled_when_the_lost_broker_returns()
     {
         BalancedCluster cluster = WithOrders(4, ("balance.mode", "repair"));

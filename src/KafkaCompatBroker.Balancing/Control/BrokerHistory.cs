@@ -13,8 +13,13 @@ internal sealed class BrokerHistory
 
     private readonly Dictionary<int, (long Epoch, long SinceMs)> _fenced = [];
     private readonly Dictionary<int, (long Epoch, long SinceMs)> _inSync = [];
+    private readonly Dictionary<int, (long Epoch, long SinceMs)> _fencedByMajorityTime = [];
     private long? _disturbedAtMs;
     private long _nowMs;
+
+    // A clock that runs only while most brokers are up. After a wider outage the last to return still have their time.
+    private long _majorityMs;
+    private bool _hasMajority;
 
     /// <summary>Brokers whose replicas are replaced.</summary>
     public HashSet<int> Lost { get; private set; } = [];
@@ -25,21 +30,25 @@ internal sealed class BrokerHistory
     public void Observe(BalanceView view, ClusterSurvey survey, long nowMs)
     {
         MetadataImage image = view.Image;
+        if (_hasMajority) _majorityMs += nowMs - _nowMs;
         _nowMs = nowMs;
         foreach ((int id, ClusterSurvey.NodeCounts counts) in survey.Nodes)
         {
             long epoch = image.Brokers.GetValueOrDefault(id)?.Epoch ?? -1;
-            Track(_fenced, id, epoch, !image.IsAlive(id) && image.IntentOf(id) != NodeIntent.Maintenance);
-            Track(_inSync, id, epoch, image.IsActive(id) && counts.OutOfSync == 0);
+            Track(_fenced, id, epoch, !image.IsAlive(id) && image.IntentOf(id) != NodeIntent.Maintenance, nowMs);
+            Track(_fencedByMajorityTime, id, epoch, _fenced.ContainsKey(id), _majorityMs);
+            Track(_inSync, id, epoch, image.IsActive(id) && counts.OutOfSync == 0, nowMs);
         }
 
         // With half of the brokers fenced, a fault of the network is more likely than their loss. A broker without replicas does not count.
         int[] members = [.. survey.Nodes.Keys.Where(id => !image.IsDraining(id) && (image.IsAlive(id) || survey.Nodes[id].Replicas > 0))];
+        _hasMajority = 2 * members.Count(image.IsAlive) > members.Length;
         long lostAfterMs = view.Setting(BalanceDefinitions.LostAfterMs);
 
         // The command to balance once does not ask for the replicas of a broker that is down to be replaced.
-        bool mayLose = view.Mode != "manual" && lostAfterMs >= 0 && 2 * members.Count(image.IsAlive) > members.Length;
-        Lost = mayLose ? [.. survey.Nodes.Keys.Where(id => FencedMs(id) >= lostAfterMs)] : [];
+        bool mayLose = view.Mode != "manual" && lostAfterMs >= 0 && _hasMajority;
+        bool IsOverdue(int id) => _fencedByMajorityTime.TryGetValue(id, out var state) && _majorityMs - state.SinceMs >= lostAfterMs;
+        Lost = mayLose ? [.. survey.Nodes.Keys.Where(IsOverdue)] : [];
         Disturbance = members.Except(Lost).Select(id =>
             image.IsInMaintenance(id) ? $"broker {id} is in maintenance. End that with kafka-broker nodes resume {id}"
             : !image.IsActive(id) ? $"broker {id} is down. Start it, or remove it with kafka-broker nodes decommission {id}"
@@ -58,9 +67,9 @@ internal sealed class BrokerHistory
     /// <summary>Whether all replicas of a broker have been in sync for a few seconds.</summary>
     public bool IsSteady(int id) => _inSync.TryGetValue(id, out var state) && _nowMs - state.SinceMs >= SteadyMs;
 
-    private void Track(Dictionary<int, (long Epoch, long SinceMs)> states, int id, long epoch, bool holds)
+    private static void Track(Dictionary<int, (long Epoch, long SinceMs)> states, int id, long epoch, bool holds, long nowMs)
     {
         if (!holds) states.Remove(id);
-        else if (!states.TryGetValue(id, out var state) || state.Epoch != epoch) states[id] = (epoch, _nowMs);
+        else if (!states.TryGetValue(id, out var state) || state.Epoch != epoch) states[id] = (epoch, nowMs);
     }
 }
