@@ -107,7 +107,7 @@ internal sealed class RoundDecision(BalanceEngine engine, BalanceView view, Bala
         transition.TargetReplicas = move.Apply(partition.Replicas);
         if (move.Goal == BalanceGoal.EvenLeaders)
         {
-            transition.Election = ElectionKind.Preferred;
+            if (!move.SetsSuccessor) transition.Election = ElectionKind.Preferred;
             return Write(topic, move.Partition, transition);
         }
 

@@ -15,7 +15,7 @@ public enum BalanceGoal
 
 /// <summary>
 /// One step of a plan. It replaces, adds or removes one replica. For <see cref="BalanceGoal.EvenLeaders"/> it only makes another replica
-/// the preferred leader.
+/// the preferred leader or its successor.
 /// </summary>
 /// <param name="Goal">What the step improves.</param>
 /// <param name="From">The broker that loses the replica, or <see cref="NoBroker"/>.</param>
@@ -25,12 +25,16 @@ public readonly record struct Move(string Topic, int Partition, BalanceGoal Goal
 {
     public const int NoBroker = -1;
 
+    /// <summary>Whether <see cref="To"/> becomes the second replica, which leads when the preferred leader stops.</summary>
+    public bool SetsSuccessor { get; init; }
+
     /// <summary>The replicas after this step. A new replica takes the position of the one that it replaces.</summary>
     public int[] Apply(int[] replicas)
     {
         int from = From;
         int to = To;
-        return Goal == BalanceGoal.EvenLeaders ? [to, .. replicas.Where(id => id != to)]
+        return SetsSuccessor ? [replicas[0], to, .. replicas.Skip(1).Where(id => id != to)]
+            : Goal == BalanceGoal.EvenLeaders ? [to, .. replicas.Where(id => id != to)]
             : from == NoBroker ? [.. replicas, to]
             : to == NoBroker ? [.. replicas.Where(id => id != from)]
             : replicas.ToArray(id => id == from ? to : id);

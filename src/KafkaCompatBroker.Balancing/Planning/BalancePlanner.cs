@@ -17,6 +17,7 @@ public static class BalancePlanner
         if (lastGoal >= BalanceGoal.DiskLimit) required.RelieveDisks();
         if (lastGoal >= BalanceGoal.EvenReplicas) new EvenReplicas(layout).Plan(isEveningOut);
         if (lastGoal >= BalanceGoal.EvenLeaders) EvenLeaders.Plan(layout);
+        if (lastGoal >= BalanceGoal.EvenLeaders) EvenSuccessors.Plan(layout);
         return new BalancePlan(layout.Moves, layout.Obstacles);
     }
 }

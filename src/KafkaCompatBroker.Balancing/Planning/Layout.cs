@@ -48,6 +48,14 @@ internal sealed class Layout
         Assign(partition, [leader, .. Array.FindAll(partition.Replicas, node => node != leader)]);
     }
 
+    /// <summary>Plans a step that makes another follower the second replica.</summary>
+    public void SetSuccessor(PlannedPartition partition, PlannedNode successor)
+    {
+        Move move = new(partition.Topic.Load.Name, partition.Index, BalanceGoal.EvenLeaders, partition.Replicas[1].Id, successor.Id, 0);
+        Moves.Add(move with { SetsSuccessor = true });
+        Assign(partition, [partition.Replicas[0], successor, .. partition.Replicas.Skip(1).Where(node => node != successor)]);
+    }
+
     public void Obstruct(PlannedPartition partition, BalanceGoal goal, PlannedNode? node, ObstacleKind kind) =>
         Obstacles.Add(new Obstacle(partition.Topic.Load.Name, partition.Index, goal, node?.Id ?? Planning.Move.NoBroker, kind));
 

@@ -8,6 +8,7 @@ internal sealed class PlannedTopic(TopicLoad load, int nodeCount)
 
     private readonly int[]? _replicas = load.Partitions.Length >= CountedPartitionsMin ? new int[nodeCount] : null;
     private readonly int[]? _leaders = load.Partitions.Length >= CountedPartitionsMin ? new int[nodeCount] : null;
+    private readonly Dictionary<int, int>? _successions = load.Partitions.Length >= CountedPartitionsMin ? [] : null;
 
     public TopicLoad Load => load;
 
@@ -29,6 +30,10 @@ internal sealed class PlannedTopic(TopicLoad load, int nodeCount)
         return count;
     }
 
+    /// <summary>The number of partitions whose first two replicas are these.</summary>
+    public int Successions(PlannedNode leader, PlannedNode successor) => _successions?.GetValueOrDefault(Pair(leader, successor))
+        ?? Partitions.Count(partition => partition.Replicas is [var first, var second, ..] && first == leader && second == successor);
+
     /// <summary>Adds a partition to the sums of this topic and of its brokers, or with a sign of -1 subtracts it.</summary>
     public void Count(PlannedPartition partition, int sign)
     {
@@ -41,5 +46,11 @@ internal sealed class PlannedTopic(TopicLoad load, int nodeCount)
 
         partition.Replicas[0].Leaders += sign;
         if (_leaders is not null) _leaders[partition.Replicas[0].Index] += sign;
+        if (_successions is not null && partition.Replicas is [var leader, var successor, ..])
+        {
+            _successions[Pair(leader, successor)] = _successions.GetValueOrDefault(Pair(leader, successor)) + sign;
+        }
     }
+
+    private int Pair(PlannedNode leader, PlannedNode successor) => (leader.Index * nodeCount) + successor.Index;
 }

@@ -120,7 +120,7 @@ internal sealed class RequiredMoves(Layout layout)
             : (_racks > 1 ? BestTarget(partition, IsInNewRack) : null) ?? (needsNewRack ? null : BestTarget(partition, static _ => true));
         if (to is not null)
         {
-            layout.Move(partition, goal, from, to);
+            layout.Move(partition, goal, from, from is null && partition.Replicas.Length == 1 ? BestSuccessor(partition, to) : to);
             return true;
         }
 
@@ -130,6 +130,18 @@ internal sealed class RequiredMoves(Layout layout)
                 && suitable.All(static node => node.IsUp) ? ObstacleKind.NoRoom : ObstacleKind.TargetUnavailable);
         layout.Obstruct(partition, goal, from, kind);
         return false;
+    }
+
+    /// <summary>Of the brokers that are as good as the least loaded one, the one that succeeds this leader least often.</summary>
+    private PlannedNode BestSuccessor(PlannedPartition partition, PlannedNode leastLoaded)
+    {
+        (PlannedTopic topic, PlannedNode leader) = (partition.Topic, partition.Replicas[0]);
+
+        // A third replica makes up for a second one on a broker that has one more.
+        int replicasMax = topic.ReplicasOn(leastLoaded) + (topic.Load.ReplicasMin > 2 ? 1 : 0);
+        return layout.Nodes.Where(node => node.IsUp && node != leader && node.HasRoomFor(partition.Bytes)
+                && (node.Rack != leader.Rack || leastLoaded.Rack == leader.Rack) && topic.ReplicasOn(node) <= replicasMax)
+            .MinBy(node => (topic.Successions(leader, node), topic.ReplicasOn(node), node != leastLoaded))!;
     }
 
     private PlannedNode? BestTarget(PlannedPartition partition, Predicate<PlannedNode> isSuitable)
