@@ -58,6 +58,18 @@ public sealed class ClusterChecks(ClusterFacts cluster)
             OfTopics(Findings.SingleInternalReplica, static (topic, partition) => partition.Factor == 1 && IsInternal(topic.Name)), factor);
         yield return WithFactor(
             OfTopics(Findings.SingleReplica, static (topic, partition) => partition.Factor == 1 && !IsInternal(topic.Name)), factor);
+        yield return OfRacks();
+    }
+
+    private Finding? OfRacks()
+    {
+        Dictionary<int, string?> rackOf = cluster.Members.Where(static member => member.Rack is not null)
+            .ToDictionary(static member => member.Id, static member => member.Rack);
+        int racks = rackOf.Values.Distinct().Count();
+        bool LacksRack(PartitionFacts partition) => partition.Adding.Length == 0 && partition.Replicas.All(rackOf.ContainsKey)
+            && partition.Replicas.DistinctBy(id => rackOf[id]).Count() < Math.Min(racks, partition.Factor);
+        if (racks < 2 || OfTopics(Findings.FewRacks, (_, partition) => LacksRack(partition)) is not { } found) return null;
+        return found with { Command = cluster.HasBalancer ? "kafka-broker balance" : "kafka-broker balance --dry-run" };
     }
 
     private IEnumerable<Finding?> OfMinimums()

@@ -34,6 +34,9 @@ public sealed record MemberFacts(int Id)
 
     public bool IsFenced { get; init; }
 
+    /// <summary>Null without broker.rack, and for a broker that is being drained.</summary>
+    public string? Rack { get; init; }
+
     public bool IsVoter { get; init; }
 
     /// <summary>Whether it is a voter that has not had the whole metadata log for some seconds.</summary>

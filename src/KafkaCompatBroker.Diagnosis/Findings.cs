@@ -93,6 +93,10 @@ public static class Findings
         "singleDefault", IsCritical: false, "New topics will get one replica.",
         "Set these properties to 3 in the file of every node, and restart the nodes one after the other.");
 
+    public static readonly Finding FewRacks = new(
+        "fewRacks", IsCritical: false, "Partitions have several replicas in one rack and none in another.",
+        "Spread their replicas over the racks. The balancer moves a topic that you placed by hand only after --adopt.");
+
     public static readonly Finding FewVoters = new(
         "fewVoters", IsCritical: false, "The controller quorum has no voter to spare: one failure stops the cluster.",
         "Run three nodes that have controller in process.roles, and make them voters.");
@@ -180,7 +184,7 @@ public static class Findings
     [
         NoController, Offline, UnderMinIsr, FailedDirectory, RefusingDisk, LostRecords, ExpiredCertificate, Fenced, DeadInMaintenance,
         VoterDown, Silent, PeerFault, UnderReplicated, Damage, StrayLog, FullDisk, StateMemory, FailingWork,
-        MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault,
+        MissedTombstones, HeldTombstones, SingleInternalReplica, SingleReplica, SingleDefault, FewRacks,
         FewVoters, MinIsrOne, MinIsrBlocks, Maintenance, StuckMove, HangingTransaction, OpenListener, OpenHttp, IgnoredAcls,
         ExpiringCertificate, MixedVersions, MixedProperties, GroupDenial, IgnoredGroups, UnusedRule, OldBackup, MirrorBehind,
         FailingRegistry,

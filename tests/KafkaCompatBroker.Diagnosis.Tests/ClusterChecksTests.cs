@@ -20,6 +20,7 @@ public sealed class ClusterChecksTests
         ["fewVoters"] = WithThird(Three[2] with { IsVoter = false }),
         ["mixedVersions"] = WithThird(Three[2] with { Release = "old" }),
         ["singleInternalReplica singleReplica"] = Healthy with { Topics = [Topic("logs", 1, 2), Topic("__consumer_offsets", 1, 2)] },
+        ["fewRacks"] = InRacks("aabc"),
         ["minIsrOne"] = Healthy with { Topics = [Topic("orders", 3, 1), Topic("pair", 2, 1)] },
         ["minIsrBlocks"] = Healthy with { Topics = [Topic("orders", 3, 3)] },
         ["groupDenial"] = Healthy with { GroupDenials = ["Deny Group:guests"] },
@@ -45,6 +46,13 @@ public sealed class ClusterChecksTests
 
         Assert.Equal(details, string.Join("; ", findings.SelectMany(static finding => finding.Details)));
     }
+
+    [Theory]
+    [InlineData("abca")]
+    [InlineData("aabb")]
+    [InlineData("aaaa")]
+    public void Replicas_in_as_many_racks_as_possible_are_not_reported(string racks) =>
+        Assert.Empty(new ClusterChecks(InRacks(racks)).FindAll());
 
     [Fact]
     public void The_default_minimum_is_not_raised_for_topics_with_two_replicas() =>
@@ -80,6 +88,9 @@ public sealed class ClusterChecksTests
 
     private static TopicFacts Topic(string name, int factor, int minimum) =>
         new(name, [new(1, [.. Enumerable.Range(1, factor)], [.. Enumerable.Range(1, factor)], [])]) { MinInSync = minimum };
+
+    private static ClusterFacts InRacks(string racks) =>
+        Healthy with { Members = [.. racks.Select(static (rack, index) => Three[0] with { Id = index + 1, Rack = $"{rack}" })] };
 
     private static ClusterFacts WithPartition(PartitionFacts partition) =>
         Healthy with { Topics = [new("orders", [partition]) { MinInSync = 2 }] };

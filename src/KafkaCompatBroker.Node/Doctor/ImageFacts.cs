@@ -55,6 +55,7 @@ internal static class ImageFacts
             {
                 IsBroker = broker is not null,
                 IsFenced = broker is { IsFenced: true },
+                Rack = image.IsDraining(id) ? null : broker?.Rack,
                 IsVoter = voters.Contains(id),
                 IsBehind = behind.Contains(id),
                 IsInMaintenance = image.IsInMaintenance(id),

@@ -51,6 +51,7 @@ internal sealed class ProtocolFacts(ClusterClient client, DescribeClusterBroker[
         {
             IsBroker = ids.Contains(id),
             IsFenced = ids.Contains(id) && !brokers.Any(broker => broker.BrokerId == id && !broker.IsFenced),
+            Rack = brokers.FirstOrDefault(broker => broker.BrokerId == id)?.Rack,
             IsVoter = voters.Contains(id),
             IsBehind = behind.Contains(id),
             Release = releases.GetValueOrDefault(id),

@@ -359,6 +359,8 @@ export default {
         'Das Controller-Quorum kann auf keine Stimme verzichten: Ein Ausfall stoppt den Cluster.',
     'min.insync.replicas is 1: acks=all may be acknowledged by a single disk.':
         'min.insync.replicas ist 1: acks=all kann von einer einzigen Platte bestätigt werden.',
+    'Partitions have several replicas in one rack and none in another.':
+        'Partitionen haben mehrere Replikate in einem Rack und keines in einem anderen.',
     'min.insync.replicas needs all replicas: writes stop when any broker restarts.':
         'min.insync.replicas verlangt alle Replikate: Jeder Neustart eines Brokers stoppt das Schreiben.',
     'A node is in maintenance.': 'Ein Knoten ist in der Wartung.',

@@ -341,6 +341,8 @@ export default {
     'New topics will get one replica.': '新 Topic 将只有一个副本。',
     'The controller quorum has no voter to spare: one failure stops the cluster.': 'Controller 仲裁没有冗余：一个节点故障就会使集群停止。',
     'min.insync.replicas is 1: acks=all may be acknowledged by a single disk.': 'min.insync.replicas 为 1：acks=all 可能只由一块磁盘确认。',
+    'Partitions have several replicas in one rack and none in another.':
+        '部分分区在一个机架中有多个副本，而在另一个机架中没有副本。',
     'min.insync.replicas needs all replicas: writes stop when any broker restarts.': 'min.insync.replicas 需要全部副本：任一 Broker 重启都会中断写入。',
     'A node is in maintenance.': '节点正在维护。',
     'Replicas cannot move.': '副本无法迁移。',
