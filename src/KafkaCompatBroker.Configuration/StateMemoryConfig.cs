@@ -1,4 +1,4 @@
-using KafkaCompatBroker.Storage.Files;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Configuration;
 
@@ -28,7 +28,7 @@ public sealed record StateMemoryConfig(long? Bytes)
     public long QuotaBytes => Percent(2);
 
     internal static StateMemoryConfig Read(IReadOnlyDictionary<string, string> properties) =>
-        new((Property.Read(properties) ?? ProcessLimits.HeapBytesMax / 2) is > 0 and var bytes ? bytes : null);
+        new((Property.Read(properties) ?? ProcessMemory.HeapBytesMax / 2) is > 0 and var bytes ? bytes : null);
 
     private long Percent(int percent) => Math.Min(Bytes ?? UnboundedBytes, UnboundedBytes) * percent / 100;
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Host;
 
@@ -29,7 +30,7 @@ internal sealed partial class ResidentCode
     /// <summary>Watches the load until the process ends.</summary>
     public static void Watch(TimeProvider time)
     {
-        if (!OperatingSystem.IsLinux() || GC.GetGCMemoryInfo().TotalAvailableMemoryBytes < HeapBytesMin) return;
+        if (!OperatingSystem.IsLinux() || ProcessMemory.HeapBytesMax < HeapBytesMin) return;
 
         // Without a free descriptor the mappings cannot be read, and a later round retries.
         RepeatedWork.Every(new("resident code"), Interval, new ResidentCode().KeepIfBusy, report: static _ => { }, time)

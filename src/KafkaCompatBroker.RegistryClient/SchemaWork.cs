@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using KafkaCompatBroker.Schemas;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.RegistryClient;
 
@@ -32,7 +33,7 @@ public sealed class SchemaWork(TimeProvider time)
     private readonly SemaphoreSlim[] _lookUpSenders = NewSlots();
 
     /// <summary>By how much one turn may grow the heap: a quarter of what the process may use, and at most 256 MiB.</summary>
-    public long BytesMax { get; init; } = Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4, 256 * 1024 * 1024);
+    public long BytesMax { get; init; } = Math.Min(ProcessMemory.HeapBytesMax / 4, 256 * 1024 * 1024);
 
     /// <summary>Runs work on the calling thread or a pool thread when its turn has come.</summary>
     /// <exception cref="WorkBudgetException">The work, or the wait for its turn, exceeds a limit.</exception>

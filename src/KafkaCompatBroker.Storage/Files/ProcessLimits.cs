@@ -1,3 +1,5 @@
+using KafkaCompatBroker.Threading.Buffers;
+
 namespace KafkaCompatBroker.Storage.Files;
 
 /// <summary>What the host allows this process, and the budgets that follow from it.</summary>
@@ -6,12 +8,9 @@ public static class ProcessLimits
     // Requests, unread responses, the cleaner, mappings and remote reads get a share each. The rest is for the node's state and garbage.
     private const int MemoryShares = 8;
 
-    /// <summary>The runtime reads the limit of a container, and allows its heap three quarters of it.</summary>
-    public static long HeapBytesMax { get; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
-
     /// <summary>How many descriptors the process may have.</summary>
     public static long DescriptorsMax => NativeFile.OpenFilesMax();
 
     /// <summary>The size of a budget that the user has not set: the usual one, or less if the process has little memory.</summary>
-    public static long FitMemory(long usualBytes) => Math.Min(usualBytes, HeapBytesMax / MemoryShares);
+    public static long FitMemory(long usualBytes) => Math.Min(usualBytes, ProcessMemory.HeapBytesMax / MemoryShares);
 }
