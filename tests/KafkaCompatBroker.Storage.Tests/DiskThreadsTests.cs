@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Storage.Disks;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Tests;
 

@@ -1,4 +1,3 @@
-using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Broker.Image;

@@ -1,5 +1,4 @@
 using KafkaCompatBroker.Storage;
-using KafkaCompatBroker.Storage.Disks;
 using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.ObjectStorage.Objects;

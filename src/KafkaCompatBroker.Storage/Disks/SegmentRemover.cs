@@ -1,5 +1,6 @@
 using KafkaCompatBroker.Storage.Files;
 using KafkaCompatBroker.Storage.Segments;
+using KafkaCompatBroker.Threading;
 
 namespace KafkaCompatBroker.Storage.Disks;
 

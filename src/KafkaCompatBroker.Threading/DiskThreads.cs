@@ -1,12 +1,9 @@
-using KafkaCompatBroker.Threading;
-
-namespace KafkaCompatBroker.Storage.Disks;
+namespace KafkaCompatBroker.Threading;
 
 /// <summary>
-/// Threads of one log directory for work that waits for its disk side by side: syncs of several logs, and appends while the disk is slow.
-/// They start when work finds none idle and end when they have been idle for a while, so a disk that hangs costs no thread of anything
-/// else. The queue has no bound: each piece of work belongs to a log or to a request, and those are bounded. Work that throws
-/// stops the node.
+/// Threads for work that waits for one disk side by side, such as syncs of several logs. They start when work finds none idle and end when
+/// they have been idle for a while, so a disk that hangs costs no thread of anything else. The queue has no bound: each piece of work
+/// belongs to a log or to a request, and those are bounded. Work that throws stops the node.
 /// </summary>
 /// <param name="name">The name of the threads.</param>
 /// <param name="threadsMax">By default about as many commands as a device takes at once; a journal commits waiting syncs together.</param>
@@ -31,7 +28,7 @@ public sealed class DiskThreads(string name, int threadsMax = 64, int idleMsMax 
         }
     }
 
-    internal bool IsIdle
+    public bool IsIdle
     {
         get
         {
