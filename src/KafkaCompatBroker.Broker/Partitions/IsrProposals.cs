@@ -142,20 +142,6 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
         }),
     };
 
-    private bool ApplyOrStop(Partition partition, IsrProposal proposal, AlterPartitionResponse.PartitionData result)
-    {
-        try
-        {
-            FaultPoints.Pass("change of an ISR");
-            return partition.HandleProposalResponse(proposal, result, time.MonotonicMs());
-        }
-        catch (Exception cause)
-        {
-            Supervisor.Current.Fail(cause);
-            throw;
-        }
-    }
-
     private void RecordIsrChange(Partition partition, IReadOnlyList<int> before, AlterPartitionResponse.PartitionData now)
     {
         bool areFewer = now.Isr.Length < before.Count;
@@ -176,7 +162,7 @@ public sealed class IsrProposals(IActiveController controller, int brokerId, Fun
             {
                 TopicIdPartition id = new(topic.TopicId, result.PartitionIndex);
                 if (!batch.TryGetValue(id, out (Partition Partition, IsrProposal Proposal) proposed)) continue;
-                if (ApplyOrStop(proposed.Partition, proposed.Proposal, result))
+                if (proposed.Partition.HandleProposalResponse(proposed.Proposal, result, time.MonotonicMs()))
                 {
                     again = result.ErrorCode;
                     continue;

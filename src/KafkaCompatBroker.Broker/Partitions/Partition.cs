@@ -359,13 +359,22 @@ public sealed class Partition
     {
         ReadyWaits ready;
         bool mustRetry;
-        lock (_lock)
+        try
         {
-            PartitionAssignment decided = new(
-                response.LeaderId, response.LeaderEpoch, response.PartitionEpoch, _replica.Assignment.Replicas, response.Isr);
-            mustRetry = _replica.HandleProposalResponse(proposal, response.ErrorCode, decided, nowMs);
-            _state.PublishLeaderOffsets();
-            ready = _replica.TakeReady();
+            lock (_lock)
+            {
+                FaultPoints.Pass("change of an ISR");
+                PartitionAssignment decided = new(
+                    response.LeaderId, response.LeaderEpoch, response.PartitionEpoch, _replica.Assignment.Replicas, response.Isr);
+                mustRetry = _replica.HandleProposalResponse(proposal, response.ErrorCode, decided, nowMs);
+                _state.PublishLeaderOffsets();
+                ready = _replica.TakeReady();
+            }
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
 
         ready.CompleteOrStop();
@@ -390,13 +399,22 @@ public sealed class Partition
         if (error != ErrorCode.None) return error;
 
         ReadyWaits ready;
-        lock (_lock)
+        try
         {
-            _replica.MoveLogStart(Log.LogStartOffset);
-            _state.PublishLeaderOffsets();
-            requiredOffset = target;
-            lowWatermark = _replica.LowWatermark(_context.IsAlive);
-            ready = _replica.TakeReady();
+            lock (_lock)
+            {
+                FaultPoints.Pass("start of a leader's log");
+                _replica.MoveLogStart(Log.LogStartOffset);
+                _state.PublishLeaderOffsets();
+                requiredOffset = target;
+                lowWatermark = _replica.LowWatermark(_context.IsAlive);
+                ready = _replica.TakeReady();
+            }
+        }
+        catch (Exception cause)
+        {
+            Supervisor.Current.Fail(cause);
+            throw;
         }
 
         ready.CompleteOrStop();

@@ -62,6 +62,21 @@ public sealed class SupervisorTests
     }
 
     [Fact]
+    public async Task A_deletion_of_records_that_only_the_log_has_seen_stops_the_node()
+    {
+        await using TestBroker node = await TestBroker.StartAsync();
+        await node.CreateTopicAsync("t");
+        Assert.Equal(0, await TryProduceAsync(node, Batches.Of("deleted")));
+        ThrowAt(node, "start of a leader's log");
+        using TestClient client = await node.ConnectAsync();
+
+        DeleteRecordsRequest request = new() { Topics = [new() { Name = "t", Partitions = [new() { Offset = 1 }] }] };
+        await Task.WhenAny(client.CallAsync(request, 1));
+
+        Assert.IsType<InjectedFailure>(node.Server.Supervisor.Failure);
+    }
+
+    [Fact]
     public async Task A_failed_load_of_a_shard_is_retried_and_the_doctor_names_it_meanwhile()
     {
         await using TestBroker node = await TestBroker.StartAsync(
