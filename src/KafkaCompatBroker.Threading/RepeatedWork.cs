@@ -2,7 +2,7 @@ namespace KafkaCompatBroker.Threading;
 
 /// <summary>Repeats asynchronous work for as long as it is needed. Rounds never overlap, and otherwise there is no timer.</summary>
 /// <param name="isNeeded">Asked before each round, under a lock. Call <see cref="Start"/> after it has become true.</param>
-/// <param name="roundAsync">Does one round and returns the pause before the next. See <see cref="Failed"/> if it throws.</param>
+/// <param name="roundAsync">Does one round and returns the pause before the next. See <see cref="Retries"/> if it throws.</param>
 public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Task<TimeSpan>> roundAsync, TimeProvider time)
 {
     // A timer does not take much longer times.
@@ -20,18 +20,17 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
     /// <summary>Starts work in place of a worker. A simulation, which has one thread, makes it a later event.</summary>
     public Func<Func<Task>, Task>? Run { get; init; }
 
-    /// <summary>Takes the exception of a round, and returns the pause before the next. Without it, the node stops.</summary>
-    public Func<Exception, TimeSpan>? Failed { get; init; }
-
-    /// <summary>Is reset when a round succeeds or none is needed.</summary>
-    public RetriedWork? Retries { get; init; }
+    /// <summary>
+    /// PauseAfter takes the exception of a round, and Work is reset when a round succeeds or none is needed. Without them, the node stops.
+    /// </summary>
+    public (RetriedWork Work, Func<Exception, TimeSpan> PauseAfter)? Retries { get; init; }
 
     /// <summary>Work that is always needed and may block. A failure is reported, and repeated failures back off.</summary>
     public static RepeatedWork Every(
         RetriedWork retries, TimeSpan interval, Action round, Action<Exception> report, TimeProvider time,
         Func<Func<Task>, Task>? run = null)
     {
-        return new(static () => true, RoundAsync, time) { Failed = BackOff, Retries = retries, Run = run };
+        return new(static () => true, RoundAsync, time) { Retries = (retries, BackOff), Run = run };
 
         Task<TimeSpan> RoundAsync(CancellationToken _)
         {
@@ -96,13 +95,13 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
             if (!BeginRound()) return;
             try
             {
-                FaultPoints.Pass(Failed is null ? "round" : "round of retried work");
+                FaultPoints.Pass(Retries is null ? "round" : "round of retried work");
                 pause = await roundAsync(token).WithoutHostPool();
-                Retries?.Reset();
+                Retries?.Work.Reset();
             }
-            catch (Exception cause) when (Failed is not null)
+            catch (Exception cause) when (Retries is { } retries)
             {
-                pause = Failed(cause);
+                pause = retries.PauseAfter(cause);
             }
         }
     }
@@ -122,7 +121,7 @@ public sealed class RepeatedWork(Func<bool> isNeeded, Func<CancellationToken, Ta
         {
             (_isHurried, _pauseEnd) = (false, new());
             if (!_isStopped && isNeeded()) return true;
-            Retries?.Reset();
+            Retries?.Work.Reset();
             _running = null;
             return false;
         }

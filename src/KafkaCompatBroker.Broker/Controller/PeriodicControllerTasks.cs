@@ -55,7 +55,7 @@ internal sealed class PeriodicControllerTasks
         {
             TimeSpan interval = Deadlines.Wait(intervalMs);
             RetriedWork retries = new(name);
-            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time) { Failed = Report, Retries = retries }, interval));
+            _tasks.Add((new RepeatedWork(static () => true, RunAsync, time) { Retries = (retries, Report) }, interval));
 
             async Task<TimeSpan> RunAsync(CancellationToken stopping)
             {

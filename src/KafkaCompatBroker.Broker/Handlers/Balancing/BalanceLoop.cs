@@ -25,7 +25,7 @@ internal sealed class BalanceLoop
     {
         _cluster = cluster;
         RetriedWork retries = new("balancer");
-        _rounds = new(() => _isInUse, token => runAsync(token).WaitAsync(token), time) { Failed = Report, Retries = retries };
+        _rounds = new(() => _isInUse, token => runAsync(token).WaitAsync(token), time) { Retries = (retries, Report) };
 
         TimeSpan Report(Exception cause)
         {
