@@ -55,9 +55,9 @@ internal sealed class GroupAdmission(GroupTable table, OffsetTable offsets, ISta
             member.Protocols.Sum(static protocol => protocol.Name.Length + protocol.Metadata.Length);
     }
 
-    public bool AdmitsMetadata(string groupId, TopicPartition partition, string metadata) =>
+    public bool AdmitsMetadata(GroupClient client, string groupId, TopicPartition partition, string metadata) =>
         metadata.Length <= OrdinaryMetadataLength || bound is not { IsExhausted: true }
-        || metadata.Length <= offsets.Find(groupId, partition)?.Metadata.Length;
+        || metadata.Length <= offsets.Find(groupId, partition)?.Metadata.Length || Admit(client, group: null) is null;
 
     public string? AdmitOffsets(GroupClient client, string groupId, IEnumerable<(Uuid TopicId, TopicPartition Name)> partitions)
     {

@@ -18,6 +18,7 @@ public sealed class StateBoundTests
         using TestClient client = await node.ConnectAsync();
         int count = await FillAsync(at => client.CommitOffsetAsync($"g{at}"), ErrorCode.PolicyViolation);
         await FillAsync(at => client.CommitOffsetAsync($"g{at}", metadataLength: 4_000), ErrorCode.OffsetMetadataTooLarge);
+        Assert.Equal(2, (await node.ScrapeAsync())["""kafka_state_refused_total{kind="groups"}"""]);
         Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync("g0", metadataLength: 4_000));
         Assert.Equal(ErrorCode.None, await client.CommitOffsetAsync($"g{count - 1}"));
         Assert.Equal(ErrorCode.None, await client.JoinAsync("consumer", "g1", "restarted"));

@@ -31,7 +31,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, Grou
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = error != ErrorCode.None ? error : Write(
-                        step, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
+                        step, client, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
                         new(partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.CommittedMetadata ?? "",
                         expireTimestampMs)),
                 }),
@@ -62,7 +62,7 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, Grou
                 {
                     PartitionIndex = partition.PartitionIndex,
                     ErrorCode = error != ErrorCode.None ? error : Write(
-                        step, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
+                        step, client, request.GroupId, topic.TopicId, new(topic.Name, partition.PartitionIndex),
                         new(partition.CommittedOffset, partition.CommittedLeaderEpoch, partition.CommittedMetadata ?? "")),
                 }),
             }),
@@ -122,10 +122,10 @@ internal sealed class OffsetCommands(GroupTable table, OffsetTable offsets, Grou
     private ErrorCode Admit(GroupClient client, Committer committer, IEnumerable<(Uuid, TopicPartition)> partitions) =>
         admission.AdmitOffsets(client, committer.GroupId, partitions) is null ? ErrorCode.None : ErrorCode.PolicyViolation;
 
-    private ErrorCode Write(ShardStep step, string groupId, Uuid topicId, TopicPartition partition, Position position)
+    private ErrorCode Write(ShardStep step, GroupClient client, string groupId, Uuid topicId, TopicPartition partition, Position position)
     {
         if (position.Metadata.Length > table.Settings.OffsetMetadataMaxBytes) return ErrorCode.OffsetMetadataTooLarge;
-        if (!admission.AdmitsMetadata(groupId, partition, position.Metadata)) return ErrorCode.OffsetMetadataTooLarge;
+        if (!admission.AdmitsMetadata(client, groupId, partition, position.Metadata)) return ErrorCode.OffsetMetadataTooLarge;
         step.Write(OffsetRecords.Commit(groupId, partition, new OffsetCommitValue
         {
             Offset = position.Offset,
