@@ -4,7 +4,7 @@ namespace KafkaCompatBroker.Storage.Policies;
 /// <remarks>
 /// The node's own clock decides, because clients choose their timestamps. It says nothing about batches that were replayed or copied
 /// later. Such a producer is also idle if it is old by its timestamp, no recent producer wrote before it, and several wrote after it.
-/// That can be wrong, so it applies only when the node has more producers than it would have admitted.
+/// That can be wrong, so it applies only when the node would otherwise refuse all new producers, or run out of memory.
 /// </remarks>
 internal static class IdleProducers
 {

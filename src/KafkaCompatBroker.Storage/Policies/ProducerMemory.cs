@@ -42,7 +42,7 @@ public sealed class ProducerMemory(long bytesMax)
 
     internal long LoadedBytes { get; set; }
 
-    /// <summary>Whether there are more entries than leaders admit, so that a replay must have brought forgotten ones back.</summary>
+    /// <summary>Whether there are so many entries that no new producer is admitted, even just after a start.</summary>
     internal bool IsAboveHeadroom => Bytes - bytesMax > bytesMax / 4 * 3;
 
     /// <summary>Whether far more verifications have begun without an append than real transactions cause.</summary>
