@@ -22,6 +22,11 @@ public sealed class LargeRequestTests
         await AssertRefusedAsync(new OffsetFetchRequest { Topics = [new() { Name = "t", PartitionIndexes = new int[1_400_000] }] }, 1);
         DescribeConfigsRequest.DescribeConfigsResource broker = new() { ResourceType = 4, ResourceName = "1" };
         await AssertRefusedAsync(new DescribeConfigsRequest { Resources = [.. Enumerable.Repeat(broker, 2_000)] }, 4);
+
+        // As many topics as this node has room for.
+        DescribeConfigsRequest.DescribeConfigsResource topic = new() { ResourceType = 2, ResourceName = "t" };
+        DescribeConfigsRequest all = new() { Resources = [.. Enumerable.Repeat(topic, 2_200)], IncludeSynonyms = true };
+        Assert.Equal(2_200, (await client.CallAsync(all, 4)).Results.Count(static result => result.Configs.Length > 0));
         Assert.Equal(ErrorCode.MessageTooLarge, await ProduceAsync(Compressed(CompressionType.Gzip, 1, 40 << 20)));
 
         // This level asks the reader for a window of 32 MiB.

@@ -47,17 +47,41 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
         ]);
     }
 
-    public ValueTask<DescribeConfigsResponse> HandleAsync(
-        RequestContext context, DescribeConfigsRequest request, CancellationToken token) =>
-        ValueTask.FromResult(new DescribeConfigsResponse
+    public ValueTask<DescribeConfigsResponse> HandleAsync(RequestContext context, DescribeConfigsRequest request, CancellationToken token)
+    {
+        // Tools ask for all topics at once. Most of their properties are the same, so the response shares those objects.
+        Dictionary<string, DescribeConfigsResourceResult> latest = [];
+        return ValueTask.FromResult(new DescribeConfigsResponse { Results = request.Resources.ToArray(DescribeAndCharge) });
+
+        DescribeConfigsResult DescribeAndCharge(DescribeConfigsRequest.DescribeConfigsResource resource)
         {
-            Results = request.Resources.ToArray(resource =>
+            DescribeConfigsResult result = Describe(request, resource);
+            int parts = result.Configs.Length * IntPtr.Size / RequestCosts.PartBytes;
+            foreach (ref DescribeConfigsResourceResult config in result.Configs.AsSpan())
             {
-                DescribeConfigsResult result = Describe(request, resource);
-                context.ChargeParts(result.Configs.Sum(static config => 1 + config.Synonyms.Length));
-                return result;
-            }),
-        });
+                if (latest.TryGetValue(config.Name, out DescribeConfigsResourceResult? known) && AreSame(known, config))
+                {
+                    config = known;
+                }
+                else
+                {
+                    latest[config.Name] = config;
+                    parts += 1 + config.Synonyms.Length;
+                }
+            }
+
+            context.ChargeParts(parts);
+            return result;
+        }
+    }
+
+    private static bool AreSame(DescribeConfigsResourceResult first, DescribeConfigsResourceResult second) =>
+        (first.Value, first.ReadOnly, first.ConfigSource, first.IsSensitive, first.ConfigType, first.Documentation)
+            == (second.Value, second.ReadOnly, second.ConfigSource, second.IsSensitive, second.ConfigType, second.Documentation)
+        && first.Synonyms.Select(Fields).SequenceEqual(second.Synonyms.Select(Fields));
+
+    private static (string Name, string? Value, sbyte Source) Fields(DescribeConfigsSynonym synonym) =>
+        (synonym.Name, synonym.Value, synonym.Source);
 
     private DescribeConfigsResult Describe(DescribeConfigsRequest request, DescribeConfigsRequest.DescribeConfigsResource resource)
     {
