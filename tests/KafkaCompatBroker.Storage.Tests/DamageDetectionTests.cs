@@ -150,16 +150,16 @@ public class DamageDetectionTests
         Fill(test);
         string[] segments = FilesOf(test.Path, "*.log");
         File.WriteAllText(Path.Combine(test.Path, ".kafka_scrub"), $"0\n{TestLog.NowMs}\n0\ntopic-0\n1\n");
-        var time = new SettableTime();
+        var time = new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(TestLog.NowMs));
         using (var scrub = new DirectoryScrub(test.Store, test.Store.Directories[0], new(PeriodMs: 3_600_000, long.MaxValue), time))
         {
-            time.NowMs += 600_000;
+            time.Advance(TimeSpan.FromMinutes(10));
             AwaitPass(scrub);
             Assert.Equal(segments[1..^1].Sum(path => new FileInfo(path).Length), scrub.BytesRead);
         }
 
         using var next = new DirectoryScrub(test.Store, test.Store.Directories[0], new(PeriodMs: 3_600_000, long.MaxValue), time);
-        time.NowMs += 600_000;
+        time.Advance(TimeSpan.FromMinutes(10));
         AwaitPass(next);
         Assert.Equal(0, next.BytesRead);
     }
@@ -211,12 +211,5 @@ public class DamageDetectionTests
     private static void Fill(TestLog test)
     {
         for (int at = 0; at < RecordCount; at++) test.Append(Batches.Of($"value-{at}"), leaderEpoch: 3);
-    }
-
-    private sealed class SettableTime : TimeProvider
-    {
-        public long NowMs { get; set; } = TestLog.NowMs;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(NowMs);
     }
 }
