@@ -137,7 +137,7 @@ public sealed class BrokerServer : IAsyncDisposable
         try
         {
             await services.Supervisor.Enter(() => server.StartUnlessFailedAsync(beforeServing, token)).WithoutHostPool();
-            server.Failure.Then(server.StopAfterFailure);
+            server._services.StopOnFailure(server.StopAsync, server._logger, server.NodeId);
             return server;
         }
         catch
@@ -371,12 +371,6 @@ public sealed class BrokerServer : IAsyncDisposable
 
     private List<NodeEndpoint> Advertised(bool isController) =>
         [.. _config.Listeners.Where(listener => listener.IsAdvertised && listener.IsController == isController).Select(Advertise)];
-
-    private void StopAfterFailure()
-    {
-        if (Supervisor.Failure is { } cause) SupervisorLog.NodeFailed(_logger, cause, NodeId);
-        StopAsync().IgnoreFailure();
-    }
 
     // A second call waits for the first, because the files and ports are in use until then.
     private Task StopPartsAsync(bool isClean) =>

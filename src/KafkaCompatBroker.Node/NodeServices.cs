@@ -4,6 +4,8 @@ using KafkaCompatBroker.Protocol.Records;
 using KafkaCompatBroker.Protocol.Wire;
 using KafkaCompatBroker.Quorum;
 using KafkaCompatBroker.Threading;
+using KafkaCompatBroker.Threading.Buffers;
+using Microsoft.Extensions.Logging;
 
 namespace KafkaCompatBroker.Node;
 
@@ -32,6 +34,14 @@ internal sealed class NodeServices
 
     /// <summary>Completes with the cause when the node can no longer serve.</summary>
     public Task<Exception> Failure => _failure.Task;
+
+    public void StopOnFailure(Func<Task> stop, ILogger logger, int nodeId) => Failure.Then(() =>
+    {
+        // A part that runs out of memory while it stops keeps its ports and files. If the node itself fills the heap, no wait helps.
+        ProcessMemory.WaitForRoom(TimeSpan.FromSeconds(10));
+        if (Supervisor.Failure is { } cause) SupervisorLog.NodeFailed(logger, cause, nodeId);
+        stop().IgnoreFailure();
+    });
 
     public void Add(StartPhase phase, params IEnumerable<NodeService> services) =>
         _services.AddRange(services.Select(service => (phase, service)));

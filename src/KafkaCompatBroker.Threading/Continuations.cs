@@ -24,7 +24,10 @@ internal sealed class Continuations : SynchronizationContext
         SetSynchronizationContext(Instance);
         try
         {
-            awaiter.UnsafeOnCompleted(Wrap(continuation, isAlwaysInline));
+            // .NET would throw an exception of the registration again on its pool, which ends the host's process.
+            Workers.RetryWithoutMemory(
+                static call => call.awaiter.UnsafeOnCompleted(Wrap(call.continuation, call.isAlwaysInline, Supervisor.Current)),
+                (awaiter, continuation, isAlwaysInline));
         }
         finally
         {
@@ -34,19 +37,23 @@ internal sealed class Continuations : SynchronizationContext
 
     public override void Post(SendOrPostCallback d, object? state) => d(state);
 
-    private static Action Wrap(Action continuation, bool isAlwaysInline) => () =>
+    private static Action Wrap(Action continuation, bool isAlwaysInline, Supervisor supervisor) => () =>
     {
         // With this class's context, the task has completed during the registration.
         SynchronizationContext? current = Current;
         bool isInline = current is null || (isAlwaysInline && current != Instance);
-        if (!isInline || !RuntimeHelpers.TryEnsureSufficientExecutionStack())
+        SetSynchronizationContext(null);
+        try
         {
-            Workers.Queue(static work => work(), continuation);
-            return;
+            if (isInline && RuntimeHelpers.TryEnsureSufficientExecutionStack()) continuation();
+            else Workers.Queue(static work => work(), continuation);
+        }
+        catch (OutOfMemoryException cause)
+        {
+            // The method could not even store its exception, so its task never ends. .NET would end the process for that.
+            supervisor.Fail(cause);
         }
 
-        SetSynchronizationContext(null);
-        continuation();
         SetSynchronizationContext(current);
     };
 }

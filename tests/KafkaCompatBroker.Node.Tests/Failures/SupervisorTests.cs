@@ -35,6 +35,21 @@ public sealed class SupervisorTests
     }
 
     [Fact]
+    public async Task A_method_that_has_no_memory_to_store_its_exception_stops_its_node_and_not_the_process()
+    {
+        await using TestBroker node = await TestBroker.StartAsync();
+        InjectedFailure failure = new("continuation");
+        await node.Server.Supervisor.Enter(() => Workers.Run(() =>
+        {
+            TaskCompletionSource awaited = new();
+            awaited.Task.WithoutHostPool().UnsafeOnCompleted(() => throw failure);
+            awaited.SetResult();
+        }));
+
+        Assert.Same(failure, await node.Server.Failure.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task A_batch_that_always_throws_in_validation_fails_alone()
     {
         await using TestBroker node = await TestBroker.StartAsync();
