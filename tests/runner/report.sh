@@ -2,7 +2,7 @@
 # A part of tests/run: counts the results and sums them up.
 results=$PWD/artifacts/test-results
 
-# tally PASSED FAILED SKIPPED: in a file, because two lanes count.
+# tally PASSED FAILED SKIPPED: in a file, because several lanes count.
 tally() { echo "$1 $2 $3" >> "$results/tally"; }
 
 # skip REASON: counts as one test.
