@@ -93,6 +93,22 @@ public sealed class ConnectorTests : IDisposable
         Assert.Equal(Open, Connect(new() { OnResolved = _ => _lateAnswer.TrySetResult([Open]) }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_connection_to_a_remembered_address_ends_if_the_late_answer_lacks_it(bool hasMoved)
+    {
+        Connect();
+        _resolve = () => _lateAnswer.Task.Result;
+        using Socket socket = new Connector { Names = _names }.Connect(_server, new());
+        Task answered = _names.LookUp(_server.Host).Ended;
+
+        _lateAnswer.SetResult([Closed, hasMoved ? Silent : Open]);
+        await answered;
+
+        Assert.Equal(hasMoved, socket.Poll(TimeSpan.FromSeconds(hasMoved ? 60 : 0.1), SelectMode.SelectRead));
+    }
+
     [Fact]
     public async Task An_abort_ends_the_wait_for_a_silent_address()
     {

@@ -41,7 +41,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
     /// <exception cref="IOException">It names the step, the host and the addresses. The system's error is its inner exception.</exception>
     public Socket Connect(DnsEndPoint server, ConnectOptions options)
     {
-        Socket socket = BlockingSocket.From(Establish(server, options));
+        Socket socket = Establish(server, options, blocks: true);
         if (socket.Connected) return socket;
         socket.Dispose();
         throw new IOException($"{server.HostAndPort()} closed the connection.", new SocketException((int)SocketError.ConnectionReset));
@@ -55,7 +55,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
         {
             try
             {
-                connected.SetResult(Establish(server, options));
+                connected.SetResult(Establish(server, options, blocks: false));
             }
             catch (Exception cause) when (cause is IOException or SocketException or OperationCanceledException)
             {
@@ -69,7 +69,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
     public static async ValueTask<Stream> ConnectHttpAsync(SocketsHttpConnectionContext context, CancellationToken token)
     {
         Task<Socket> connecting = new Connector(int.MaxValue, int.MaxValue)
-            .ConnectAsync(context.DnsEndPoint, new() { ShouldAbort = () => token.IsCancellationRequested });
+            .ConnectAsync(context.DnsEndPoint, new() { ShouldAbort = () => token.IsCancellationRequested, HasManyServers = true });
         await connecting.SuppressThrowing();
 
         // The client recognizes its timeout by the token in the exception.
@@ -86,23 +86,28 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
         if (!supervisor.NewThread(name, work).TryStartDetached()) throw new IOException("The system refuses another thread.");
     }
 
-    private Socket Establish(DnsEndPoint server, ConnectOptions options)
+    private Socket Establish(DnsEndPoint server, ConnectOptions options, bool blocks)
     {
         int limitMs = TimeoutMsOf(server);
         long deadlineMs = NowMs + limitMs;
         try
         {
             HostLookup lookup = Names.LookUp(server.Host);
+
+            // Otherwise a name whose slow answers differ each time would never keep a connection.
+            long patienceMs = lookup.FollowsWrongAnswer ? limitMs / 4 * 3 : FreshAnswerMs;
             while (!lookup.Ended.IsCompleted && NowMs < deadlineMs)
             {
                 if (options.ShouldAbort?.Invoke() == true) throw new OperationCanceledException();
-                if (lookup.Addresses.Length > 0 && NowMs - lookup.StartedMs >= FreshAnswerMs) break;
+                if (lookup.Addresses.Length > 0 && NowMs - lookup.StartedMs >= patienceMs) break;
                 lookup.Ended.Wait(PollMs);
             }
 
-            Socket socket = Race(server, lookup, Math.Min(deadlineMs, NowMs + options.SilenceMsMax), options);
+            (Socket socket, IPAddress address) = Race(server, ref lookup, Math.Min(deadlineMs, NowMs + options.SilenceMsMax), options);
             lock (_raisedTimeoutsMs) _raisedTimeoutsMs.Remove(server);
             socket.Blocking = true;
+            if (blocks) socket = BlockingSocket.From(socket);
+            if (!options.HasManyServers) lookup.ShutDownUnlessConfirmed(socket, address);
             return socket;
         }
         catch (IOException) when (NowMs >= deadlineMs)
@@ -112,7 +117,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
         }
     }
 
-    private Socket Race(DnsEndPoint server, HostLookup lookup, long deadlineMs, ConnectOptions options)
+    private (Socket Socket, IPAddress Address) Race(DnsEndPoint server, ref HostLookup lookup, long deadlineMs, ConnectOptions options)
     {
         using AddressRace race = new(server.Port, options.ReceiveBufferBytes);
         for (long repeatAtMs = NowMs + RepeatMs; options.ShouldAbort?.Invoke() != true;)
@@ -130,7 +135,7 @@ public sealed class Connector(long timeoutMs = Connector.DefaultTimeoutMs, long 
             if (race.Advance(addresses, NowMs, TimeSpan.FromMilliseconds(PollMs)) is var (socket, winner))
             {
                 options.OnResolved?.Invoke([winner]);
-                return socket;
+                return (socket, winner);
             }
 
             if (NowMs >= deadlineMs || addresses.All(address => race.FailureOf(address) is not null))

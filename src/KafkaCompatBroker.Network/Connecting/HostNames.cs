@@ -31,7 +31,7 @@ public sealed class HostNames(Func<string, IPAddress[]> resolve)
         {
             if (_latest.TryGetValue(host, out HostLookup? last) && !last.Ended.IsCompleted) return last;
             TaskCompletionSource ended = new();
-            HostLookup lookup = new(last?.Addresses ?? [], ended.Task);
+            HostLookup lookup = new(last?.Addresses ?? [], ended.Task) { FollowsWrongAnswer = last is { HasShutDown: true } };
             Connector.StartThread(Supervisor.None, "kafka-resolver", () => Resolve(host, lookup, ended));
             return _latest[host] = lookup;
         }
@@ -68,18 +68,4 @@ public sealed class HostNames(Func<string, IPAddress[]> resolve)
             ended.SetResult();
         }
     }
-}
-
-/// <summary>One look-up of a host name.</summary>
-internal sealed class HostLookup(IPAddress[] remembered, Task ended)
-{
-    public long StartedMs { get; } = Workers.Time.MonotonicMs();
-
-    public Task Ended => ended;
-
-    /// <summary>The answer, and without one the last good answer, in the order in which to try them.</summary>
-    public IPAddress[] Addresses { get; set; } = remembered;
-
-    /// <summary>The reason, if it has ended without addresses.</summary>
-    public SocketError Error { get; set; } = SocketError.NoData;
 }
