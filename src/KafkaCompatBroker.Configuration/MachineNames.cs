@@ -20,7 +20,10 @@ public static class MachineNames
     {
         // Other hosts cannot reach a machine by a name that does not resolve.
         if (TryLookUp(hostName) is not { AddressList: [var first, ..] } own) return [Loopback];
+
+        // Java prefers IPv4. But to the answer for the machine's own name, .NET adds the addresses of all interfaces, such as a bridge.
         IPAddress address = Array.Find(own.AddressList, static each => each.AddressFamily == AddressFamily.InterNetwork) ?? first;
+        if (!address.Equals(first) && TryLookUp($"{address}")?.HostName != own.HostName) address = first;
         string canonical =
             TryLookUp($"{address}") is { } reverse && reverse.AddressList.Contains(address) ? reverse.HostName : $"{address}";
 

@@ -49,6 +49,13 @@ public sealed class ListenerAddressTests
     }
 
     [Fact]
+    public void A_name_with_only_an_IPv6_address_is_not_advertised_as_the_IPv4_address_of_a_bridge()
+    {
+        IPHostEntry own = new() { HostName = "node.test", AddressList = [IPAddress.Parse("2001:db8::1"), IPAddress.Parse("192.0.2.1")] };
+        Assert.Equal("node.test", MachineNames.Find("node", host => host == "192.0.2.1" ? throw new SocketException() : own)[0]);
+    }
+
+    [Fact]
     public void A_listener_keeps_the_short_name_if_its_certificate_has_no_other()
     {
         using TestCertificates certificates = new();

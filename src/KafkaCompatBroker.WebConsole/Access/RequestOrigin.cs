@@ -46,7 +46,8 @@ internal static class RequestOrigin
     private static bool IsOwn(string host, BrokerConfig config) => host.Length > 0
         && (IPAddress.TryParse(host, out _) || IsLoopback(host) || config.Observation.Console.Hosts.Contains(host)
             || AreSame(host, config.Observation.Host) || AreSame(host, Dns.GetHostName())
-            || config.Listeners.Any(listener => AreSame(host, listener.Host) || AreSame(host, listener.AdvertisedHost)));
+            || config.Listeners.Any(listener => AreSame(host, listener.Host) || AreSame(host, listener.AdvertisedHost))
+            || (config.Listeners.Any(static listener => !listener.NamesHost) && MachineNames.OfProcess.Any(name => AreSame(host, name))));
 
     private static bool IsLoopback(string host) =>
         host == "localhost" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
