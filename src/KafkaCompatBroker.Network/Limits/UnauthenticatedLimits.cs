@@ -23,7 +23,8 @@ public enum AuthenticationPoint
 public sealed record UnauthenticatedLimits(AuthenticationPoint EndsAt)
 {
     // A handshake holds about 64 KiB, so those of a listener take a sixteenth of the heap's size. Half of ConnectionsMax is left to wait.
-    private static readonly int FittingHandshakes = (int)Math.Clamp(ProcessMemory.HeapBytesMax / 16 / (64 * 1024), 128, 2048);
+    // With fewer than the minimum, a hundred stalled handshakes a second would take places faster than they are freed.
+    private static readonly int FittingHandshakes = (int)Math.Clamp(ProcessMemory.HeapBytesMax / 16 / (64 * 1024), 384, 2048);
 
     /// <summary>Open at once. Generous, because an idle socket is cheap and thousands of clients reconnect after a restart.</summary>
     public int ConnectionsMax { get; init; } = 4096;
