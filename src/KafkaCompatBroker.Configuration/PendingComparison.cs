@@ -11,6 +11,8 @@ public sealed class PendingComparison(BrokerConfig node)
     public const string Differ = "differ from those of running brokers, which can lose records or grant access";
     public const string Untold = "cannot be compared with those of any running broker";
     public const string NoBroker = "cannot be compared until another broker runs. Start one that has kept its properties.";
+    public const string Alone = "are newly installed, and there is no other broker to compare them with. Check that their retention "
+        + "keeps the records that you need.";
 
     public string FilePath { get; } = Path.Combine(node.MetadataDirectory, "compare-properties");
 

@@ -64,7 +64,8 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
     {
         // A new cluster has no topics, and all its brokers are here at the same time.
         int[] others = [.. image.Brokers.Keys.Where(id => id != NodeId)];
-        if (image.TopicsById.Count == 0 || others is []) return null;
+        if (image.TopicsById.Count == 0) return null;
+        if (others is []) return _pending.Describe(PendingComparison.Alone);
         Dictionary<int, Dictionary<string, string>> brokers = [];
         List<string> failures = [];
         foreach (int id in others.Where(image.IsAlive))

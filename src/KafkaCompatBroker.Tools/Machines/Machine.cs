@@ -92,9 +92,10 @@ internal sealed class Machine(ToolContext context)
     {
         if (!node.IsBroker) return;
         string file = new PendingComparison(node).FilePath;
-        Directory.CreateDirectory(node.MetadataDirectory);
+        bool isNew = !Directory.Exists(node.MetadataDirectory);
+        if (isNew) CreateClosedToOtherUsers(node.MetadataDirectory);
         PrivateFiles.Write(file, "");
-        GiveToNode(file);
+        GiveToNode(isNew ? node.MetadataDirectory : file);
     }
 
     public void RememberCluster(string clusterId)

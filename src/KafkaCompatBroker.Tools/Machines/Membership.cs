@@ -71,7 +71,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
             if (!start.HasExited)
             {
                 context.Say(_uncompared.Reason is null ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}"
-                    : $"{_uncompared.Reason}\nThe node runs, and waits for that. {Waiver}");
+                    : $"{_uncompared.Reason}\nThe node runs and waits. Afterwards, recover disk gives a new disk its vote. {Waiver}");
                 return false;
             }
 
@@ -151,6 +151,11 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     {
         string? reason = _comparison.ReadReason(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
         if (reason != _uncompared.Reason) _uncompared = (reason, context.NowMs);
+
+        if (reason == _comparison.Describe(PendingComparison.Alone))
+        {
+            throw new ToolFailure($"{reason}\nAfter a change, run kafka-broker nodes restart. {Waiver}");
+        }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.
         bool isLasting = context.NowMs - _uncompared.SinceMs >= ElectionMsMax;

@@ -28,7 +28,7 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         if (!node.IsBroker || FindProblem(controllers) is not { } problem) return _brokers.Count > 0;
         context.Say(given.Has(Accept.Name) ? problem : throw new ToolFailure(
             $"{problem}\nThe node was not started. Give {file} and the unit's variables the values of a running broker, and repeat this "
-            + $"command; kafka-broker cluster add HOST --like FILE makes such a folder. --{Accept.Name} joins all the same."));
+            + $"command. --{Accept.Name} joins all the same."));
         return true;
     }
 

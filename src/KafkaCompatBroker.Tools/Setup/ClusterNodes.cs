@@ -10,7 +10,8 @@ internal sealed record ClusterNodes(string ClusterId, Dictionary<int, string> Ho
 {
     private const int TimeoutMs = 5_000;
 
-    /// <summary>Null if the cluster cannot be asked, as before its first start or with expired certificates.</summary>
+    /// <summary>Also takes the first voters out of the folders.</summary>
+    /// <returns>Null if the cluster cannot be asked, as before its first start or with expired certificates.</returns>
     public static ClusterNodes? Ask(ToolContext context, string directory)
     {
         try
@@ -28,6 +29,8 @@ internal sealed record ClusterNodes(string ClusterId, Dictionary<int, string> Ho
                 throw new ToolFailure($"The administrator's file leads to another cluster, {cluster.ClusterId}.");
             }
 
+            // The cluster has run, even if its quorum does not respond now.
+            NodeFolder.ForgetFirstVoters(directory, cluster.ClusterId);
             var quorum = client.Call("describeQuorum", PartitionRequests.DescribeQuorum(), ResponseErrors.First).Topics[0].Partitions[0];
             var hosts = cluster.Brokers.ToDictionary(static broker => broker.BrokerId, static broker => broker.Host);
             return new(cluster.ClusterId, hosts, hosts.Keys.Concat(quorum.CurrentVoters.Select(static voter => voter.ReplicaId)).Max());

@@ -138,12 +138,7 @@ internal sealed class ClusterSetupTool(ToolContext context, GivenOptions given)
         context.Say($"{first.Root} can still found a new cluster. Once that node runs, end that: cluster add {first.Host}");
     }
 
-    private ClusterNodes? AskCluster()
-    {
-        ClusterNodes? cluster = ClusterNodes.Ask(context, _directory);
-        if (cluster is not null) NodeFolder.ForgetFirstVoters(_directory, cluster.ClusterId);
-        return cluster;
-    }
+    private ClusterNodes? AskCluster() => ClusterNodes.Ask(context, _directory);
 
     // With --like, the cluster may have nodes that never had a folder.
     private int ChooseId(string host, ClusterNodes? cluster)

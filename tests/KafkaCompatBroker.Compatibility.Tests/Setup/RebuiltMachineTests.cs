@@ -49,8 +49,24 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         await _machines.IsRefusedAsync(2, $"recover majority --voters {voters} --yes --aside .", Difference);
         await _machines.IsRefusedAsync(3, "recover disk --yes", Difference);
 
+        Assert.True(File.Exists(Files["3/data/compare-properties"]));
         await KeepRecordsAsync(3);
         Assert.Contains("Broker 3 is in service", await _machines.SucceedsAsync(3, "recover disk --yes"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_single_broker_serves_its_old_disk_with_new_properties_only_when_that_is_accepted()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await InstallAsync(1);
+        await _machines.SucceedsAsync(0, $"console-producer {AsAdmin} --sync --topic orders", "one\n");
+        await _machines.KillAsync(1);
+        File.Delete(Files["1/variables"]);
+        Directory.Delete(Files["1/etc"], recursive: true);
+
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "no other broker to compare");
+
+        Assert.Contains("has started", await _machines.SucceedsAsync(1, "nodes start --accept-differences"));
     }
 
     [BrokerExecutableFact]
