@@ -333,7 +333,9 @@ internal static class AlterConfigsCommand
         {
             ConfigResourceType.Topic => TopicConfigRules.Check(after, context.Resolver, context.Dynamic),
             ConfigResourceType.Broker =>
-                BrokerConfigRules.CheckDynamic(after, resource.Name.Length > 0, KnownValuesOf(context, resource))
+                BrokerConfigRules.CheckDynamic(
+                    OwnSettings.WithoutUnchanged(after, context.Image.ConfigsOf(resource)), resource.Name.Length > 0,
+                    KnownValuesOf(context, resource))
                 ?? CheckTogether(context, resource, after),
             ConfigResourceType.Group => GroupConfigRules.Check(after, context.Resolver, context.Dynamic),
             _ => ClientMetricsConfigRules.Check(after),

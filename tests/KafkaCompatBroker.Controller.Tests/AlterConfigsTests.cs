@@ -103,6 +103,18 @@ public class AlterConfigsTests
         Assert.Equal(ErrorCode.None, _fixture.Alter(ConfigResource.AllBrokers, "min.insync.replicas", 0, "2").ErrorCode);
     }
 
+    [Theory]
+    [InlineData("1", "5")]
+    [InlineData("", "-1")]
+    public void An_invalid_setting_that_another_controller_has_stored_blocks_no_other_change(string broker, string value)
+    {
+        const string Hold = "log.cleaner.tombstone.hold.max.ms";
+        ConfigResource resource = new(ConfigResourceType.Broker, broker);
+        Assert.Equal(ErrorCode.InvalidRequest, _fixture.Alter(resource, Hold, 0, value).ErrorCode);
+        _fixture.Commit([new ConfigRecord { ResourceType = (sbyte)resource.Type, ResourceName = broker, Name = Hold, Value = value }]);
+        Assert.Equal(ErrorCode.None, _fixture.Alter(resource, "log.retention.ms", 0, "5000").ErrorCode);
+    }
+
     [Fact]
     public void Broker_values_must_fit_together()
     {

@@ -29,6 +29,11 @@ public static class OwnSettings
         return null;
     }
 
+    /// <summary>A setting that Apache Kafka or an earlier release has stored unchecked must not block other changes.</summary>
+    public static Dictionary<string, string> WithoutUnchanged(
+        IReadOnlyDictionary<string, string> after, IReadOnlyDictionary<string, string> before) =>
+        new(after.Where(config => !Has(config.Key) || before.GetValueOrDefault(config.Key) != config.Value));
+
     /// <summary>
     /// The parsed value of a setting: the dynamic one, else that of the properties file, else the default. An invalid value is skipped,
     /// because a controller of Apache Kafka stores these settings without checking them.

@@ -77,8 +77,9 @@ internal static class OwnConfigRules
         DynamicBrokerConfigs before = cluster.Image.DynamicConfigsOf(cluster.NodeId);
         IReadOnlyDictionary<string, string> changed = Change(
             isOneBroker ? before.OfBroker : before.OfCluster, resource.Configs, name => cluster.Configs.BrokerValue(name, before));
-        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, current: null) is not null) return null;
-        if (BrokerConfigRules.CheckDynamic(changed, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
+        Dictionary<string, string> judged = OwnSettings.WithoutUnchanged(changed, isOneBroker ? before.OfBroker : before.OfCluster);
+        if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, current: null) is not null) return null;
+        if (BrokerConfigRules.CheckDynamic(judged, isOneBroker, cluster.Configs.BrokerValues(before.AtLevel(isOneBroker))) is { } leap)
         {
             return leap.Message;
         }
