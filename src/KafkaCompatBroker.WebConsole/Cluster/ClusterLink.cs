@@ -96,11 +96,11 @@ internal sealed class ClusterLink(IConsoleNode node, PeerListener listener) : ID
         PartitionFetch fetch = new(partition, offset, bytesMax) { IsReadCommitted = isCommitted };
         FetchResponse.PartitionData data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();
 
-        // A remote read that takes longer than remote.fetch.max.wait.ms returns nothing, and a later fetch gets its records.
-        const int RetriesMax = 20;
+        // A remote read that is slow or beyond its quota returns nothing, and a later fetch gets its records.
+        const int RetriesMax = 20, RetryWaitMs = 500;
         for (int retries = 0; retries < RetriesMax && IsPending(); retries++)
         {
-            data = await Brokers.FetchAsync(fetch, frame).WithoutHostPool();
+            data = await Brokers.FetchAsync(fetch with { WaitMsMax = RetryWaitMs }, frame).WithoutHostPool();
         }
 
         if (data.ErrorCode == ErrorCode.ThrottlingQuotaExceeded)
