@@ -19,6 +19,9 @@ internal sealed class Machine(ToolContext context)
     /// <summary>Set once this machine has belonged to a cluster. It outlasts the data disk.</summary>
     public string? ClusterId => Unit.Variables.GetValueOrDefault(ClusterIdVariable) ?? Unit.Variables.GetValueOrDefault("KAFKA_CLUSTER_ID");
 
+    /// <summary>Exists from the installation of a folder's properties until a command starts the node with them.</summary>
+    public string NewPropertiesMark => Files["new-properties"];
+
     /// <summary>False while the node is still starting.</summary>
     public static bool IsActive => ExternalProgram.Succeeds(new("systemctl", ["is-active", ServiceUnit.Name]), out _);
 

@@ -57,7 +57,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     /// <returns>Whether it serves.</returns>
     public bool Start(bool mayBeEarly)
     {
-        if (given.Has(PropertyCheck.Accept.Name)) _comparison.End();
+        PrepareComparison();
         using Process start = Machine.BeginStart();
         long beganMs = context.NowMs;
         long reportMs = ReportMs;
@@ -146,6 +146,22 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         context.Say($"Node {node.NodeId} is a voter.");
     }
 
+    private void PrepareComparison()
+    {
+        Machine machine = new(context);
+        if (File.Exists(machine.NewPropertiesMark))
+        {
+            machine.DeferComparison(node);
+            File.Delete(machine.NewPropertiesMark);
+        }
+
+        if (!given.Has(PropertyCheck.Accept.Name) || !_comparison.Exists) return;
+
+        // The user accepts the properties as they are now, and a waiting node still has those of its start.
+        if (!Machine.IsActive) Machine.Stop();
+        _comparison.End();
+    }
+
     /// <exception cref="ToolFailure">The broker will not join without the user.</exception>
     private bool WaitsForBrokers(long beganMs, bool mayBeEarly)
     {
@@ -154,7 +170,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
 
         if (reason == _comparison.Describe(PendingComparison.Alone))
         {
-            throw new ToolFailure($"{reason}\nAfter a change, run kafka-broker nodes restart. {Waiver}");
+            throw new ToolFailure($"{reason}\nThen run kafka-broker nodes start --{PropertyCheck.Accept.Name}.");
         }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.

@@ -32,17 +32,20 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
         BrokerConfig planned = _machine.Unit.ReadConfig(context, folder[NodeFolder.Properties]);
         RequireNoOtherNode(planned);
         if (!given.Has("other-address")) RequireOwnHost(planned);
-
-        // Once the properties are installed, a repeated command would no longer know that they are new to that disk.
         NodeDisks disks = new(planned);
         if (_machine.ClusterId is null || !File.Exists(_machine.Unit.PropertiesFile)) MountTable.RequireMounted(disks.Unformatted);
         foreach (string name in NodeFolder.Certificates.Where(folder.Has)) Install(name, _machine.Files[name]);
         _hadProperties = File.Exists(_machine.Unit.PropertiesFile);
         bool getsProperties = !_hadProperties
             || (_machine.ClusterId is null && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile));
+        if (getsProperties)
+        {
+            // The mark outlasts a disk that is mounted later. The file on the disk also holds back a start by systemd.
+            Directory.CreateDirectory(_machine.Files.Root);
+            PrivateFiles.Write(_machine.NewPropertiesMark, "");
+            if (disks.VoterDirectoryId is not null || given.Has("files-only")) _machine.DeferComparison(planned);
+        }
 
-        // After --files-only, any start may format an empty disk.
-        if (getsProperties && (disks.VoterDirectoryId is not null || given.Has("files-only"))) _machine.DeferComparison(planned);
         Install(NodeFolder.Properties, _machine.Unit.PropertiesFile);
         BrokerConfig node = _machine.Check();
         if (given.Has("files-only"))

@@ -64,9 +64,14 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         File.Delete(Files["1/variables"]);
         Directory.Delete(Files["1/etc"], recursive: true);
 
+        // As when the disk is mounted after the files were installed.
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)} --files-only");
+        File.Delete(Files["1/data/compare-properties"]);
         await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "no other broker to compare");
 
+        await KeepRecordsAsync(1);
         Assert.Contains("has started", await _machines.SucceedsAsync(1, "nodes start --accept-differences"));
+        Assert.Contains(" retention.ms=-1", await _machines.SucceedsAsync(0, $"configs {AsAdmin} --describe --all --topic orders"));
     }
 
     [BrokerExecutableFact]
