@@ -24,6 +24,7 @@ public sealed class ReplicaPlacer
     private readonly PlacementBroker[] _leaders;
     private readonly PlacementBroker[] _reserve;
     private readonly Dictionary<(int Position, int Id), int> _placed = [];
+    private readonly Dictionary<int, (int Index, int Size)> _inUnequalRacks = [];
     private readonly int _seed;
 
     /// <param name="brokers">At least one must be up.</param>
@@ -34,6 +35,11 @@ public sealed class ReplicaPlacer
         _leaders = AlternateRacks(brokers.Where(broker => !broker.IsDown && (areAllAvoided || !broker.IsAvoided)));
         _reserve = AlternateRacks(brokers.Except(_leaders));
         _seed = JavaHash.Of(topic) & int.MaxValue;
+        PlacementBroker[][] racks = _leaders.GroupBy(static broker => broker.Rack).ToArray(static rack => rack.ToArray());
+        foreach (PlacementBroker[] rack in racks.Any(rack => rack.Length != racks[0].Length) ? racks : [])
+        {
+            for (int index = 0; index < rack.Length; index++) _inUnequalRacks[rack[index].Id] = (index, rack.Length);
+        }
     }
 
     /// <summary>The replicas of the next partition, its preferred leader first and those that are down last.</summary>
@@ -54,7 +60,8 @@ public sealed class ReplicaPlacer
         ];
         for (int position = 1; position < replicationFactor; position++)
         {
-            PlacementBroker next = candidates.MinBy(broker => CostOf(broker, chosen, minInSyncReplicas))!;
+            PlacementBroker next = candidates.MinBy(broker =>
+                (CostOf(broker, chosen, minInSyncReplicas), position > 1 ? TurnInRack(broker, partition) : 0))!;
 
             // The successor follows from the round alone.
             if (position > 1) _placed[(position, next.Id)] = _placed.GetValueOrDefault((position, next.Id)) + 1;
@@ -78,6 +85,10 @@ public sealed class ReplicaPlacer
     // Within a round all leaders have their followers at the same distance, which keeps the numbers of replicas even.
     private PlacementBroker[] ForRound(PlacementBroker[] followers, int round) =>
         Rotate(followers, (int)((unchecked((uint)_seed * Scatter) * followers.LongLength) >> 32) + round);
+
+    // Where racks differ in size, the order of the ring favours some brokers of a rack, which adds up over many small topics.
+    private int TurnInRack(PlacementBroker broker, int partition) =>
+        _inUnequalRacks.TryGetValue(broker.Id, out var rack) ? (rack.Index + (_seed % 1009) + partition) % rack.Size : 0;
 
     private (bool IsLastResort, bool IsAvoided, int InRack, bool IsDown, int Placed) CostOf(
         PlacementBroker broker, List<PlacementBroker> chosen, int minInSyncReplicas)

@@ -47,6 +47,14 @@ public sealed class ReplicaPlacerTests
         }
     }
 
+    [Fact]
+    public void Small_topics_are_even_within_racks_of_different_sizes()
+    {
+        PlacementBroker[] brokers = Brokers("abc", 8);
+        int[] replicas = [.. Enumerable.Range(0, 2_000).SelectMany(topic => Place(brokers, $"t{topic}", 1)[0])];
+        Assert.All(brokers.GroupBy(static broker => broker.Rack), rack => Assert.InRange(Spread(rack, replicas), 0, 80));
+    }
+
     // Each broker leads about 40. With Apache Kafka's placement of the first case, the busiest survivor gained 9.
     [Theory]
     [InlineData(10, 48, 6)]
