@@ -69,7 +69,7 @@ public sealed class ClusterChecks(ClusterFacts cluster)
         bool LacksRack(PartitionFacts partition) => partition.Adding.Length == 0 && partition.Replicas.All(rackOf.ContainsKey)
             && partition.Replicas.DistinctBy(id => rackOf[id]).Count() < Math.Min(racks, partition.Factor);
         if (racks < 2 || OfTopics(Findings.FewRacks, (_, partition) => LacksRack(partition)) is not { } found) return null;
-        return found with { Command = cluster.HasBalancer ? "kafka-broker balance" : "kafka-broker balance --dry-run" };
+        return found with { Command = "kafka-broker balance --dry-run" };
     }
 
     private IEnumerable<Finding?> OfMinimums()

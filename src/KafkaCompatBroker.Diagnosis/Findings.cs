@@ -95,7 +95,7 @@ public static class Findings
 
     public static readonly Finding FewRacks = new(
         "fewRacks", IsCritical: false, "Partitions have several replicas in one rack and none in another.",
-        "Spread their replicas over the racks. The balancer moves a topic that you placed by hand only after --adopt.");
+        "Spread their replicas over the racks. Read the plan first: it may also move topics that you placed by hand.");
 
     public static readonly Finding FewVoters = new(
         "fewVoters", IsCritical: false, "The controller quorum has no voter to spare: one failure stops the cluster.",
