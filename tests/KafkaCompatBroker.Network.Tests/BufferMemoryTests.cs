@@ -1,3 +1,4 @@
+using KafkaCompatBroker.Network.Requests;
 using KafkaCompatBroker.Threading.Buffers;
 
 namespace KafkaCompatBroker.Network.Tests;
@@ -5,6 +6,23 @@ namespace KafkaCompatBroker.Network.Tests;
 public sealed class BufferMemoryTests
 {
     private const int MiB = 1024 * 1024;
+
+    [Fact]
+    public void The_buffer_of_a_frame_that_arrives_in_small_pieces_doubles()
+    {
+        const int Kibibyte = 1024, FrameBytes = (8 * Kibibyte * Kibibyte) - FrameReader.PrefixBytes;
+        FrameReader frames = new(FrameBytes, new(long.MaxValue));
+        SortedSet<int> sizes = [];
+        foreach (byte[] piece in RawClient.Frame(new byte[FrameBytes]).Chunk(32 * Kibibyte))
+        {
+            Assert.True(frames.TryPrepare(out Span<byte> room));
+            piece.CopyTo(room);
+            frames.Commit(piece.Length);
+            sizes.Add(frames.Buffer!.Bytes.Length / Kibibyte);
+        }
+
+        Assert.Equal([64, 128, 256, 512, 1024, 2048, 4096, 8192], sizes.ToArray());
+    }
 
     [Fact]
     public void Small_users_that_stay_do_not_starve_large_ones()

@@ -131,6 +131,9 @@ internal sealed class FrameReader(int frameBytesMax, MemoryBudget budget)
         int target = Math.Min(needed, Math.Max(BaseBytes, Math.Max(2 * BufferedBytes, _provenBytes)));
         int capacity = _buffer!.Bytes.Length;
         if (capacity - _start >= target) return true;
+
+        // The pool rounds large sizes only to a mebibyte, so growing before the buffer is full would copy a slow frame again and again.
+        if (capacity > BaseBytes && _start == 0 && _end < capacity) return true;
         if (capacity >= target && _buffer.IsExclusive && (target > BaseBytes || !MustReturnBuffer))
         {
             _buffer.Bytes.AsSpan(_start, BufferedBytes).CopyTo(_buffer.Bytes);
