@@ -151,7 +151,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         Machine machine = new(context);
         if (File.Exists(machine.NewPropertiesMark))
         {
-            machine.DeferComparison(node);
+            if (!Machine.IsActive) machine.DeferComparison(node);
             File.Delete(machine.NewPropertiesMark);
         }
 
@@ -170,7 +170,8 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
 
         if (reason == _comparison.Describe(PendingComparison.Alone))
         {
-            throw new ToolFailure($"{reason}\nThen run kafka-broker nodes start --{PropertyCheck.Accept.Name}.");
+            string file = new Machine(context).Unit.PropertiesFile;
+            throw new ToolFailure($"{reason}\nMake any change in {file}, and run kafka-broker nodes start --{PropertyCheck.Accept.Name}.");
         }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.

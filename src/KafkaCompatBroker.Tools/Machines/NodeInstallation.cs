@@ -45,6 +45,12 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             PrivateFiles.Write(_machine.NewPropertiesMark, "");
             if (disks.VoterDirectoryId is not null || given.Has("files-only")) _machine.DeferComparison(planned);
         }
+        else if (given.Has(PropertyCheck.Accept.Name) && new PendingComparison(planned).Exists
+            && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile))
+        {
+            throw new ToolFailure(
+                $"The node would join with {_machine.Unit.PropertiesFile}, which differs from the folder's file. Make both the same.");
+        }
 
         Install(NodeFolder.Properties, _machine.Unit.PropertiesFile);
         BrokerConfig node = _machine.Check();

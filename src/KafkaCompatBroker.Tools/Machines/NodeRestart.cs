@@ -45,6 +45,9 @@ internal static class NodeRestart
         }
 
         Membership membership = new(context, given, node);
+
+        // A node that serves has passed its comparison, also if systemd has started it.
+        if (File.Exists(machine.NewPropertiesMark) && Machine.IsActive) File.Delete(machine.NewPropertiesMark);
         if (Machine.IsActive)
         {
             using BalanceClient client = membership.Connect();

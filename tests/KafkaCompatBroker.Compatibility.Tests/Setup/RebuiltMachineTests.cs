@@ -68,6 +68,8 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         await _machines.SucceedsAsync(1, $"nodes install {Folder(1)} --files-only");
         File.Delete(Files["1/data/compare-properties"]);
         await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "no other broker to compare");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], ["log.retention.ms=-1"]);
+        await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)} --accept-differences", "differs from the folder's file");
 
         await KeepRecordsAsync(1);
         Assert.Contains("has started", await _machines.SucceedsAsync(1, "nodes start --accept-differences"));
