@@ -59,7 +59,9 @@ public sealed class DescribeConfigsHandler(ClusterView cluster, LoggerConfigs lo
             int parts = result.Configs.Length * IntPtr.Size / RequestCosts.PartBytes;
             foreach (ref DescribeConfigsResourceResult config in result.Configs.AsSpan())
             {
-                if (latest.TryGetValue(config.Name, out DescribeConfigsResourceResult? known) && AreSame(known, config))
+                // A broker is slow to describe, so a request that repeats it must meet its limit early.
+                if (resource.ResourceType == (sbyte)ConfigResourceType.Topic
+                    && latest.TryGetValue(config.Name, out DescribeConfigsResourceResult? known) && AreSame(known, config))
                 {
                     config = known;
                 }
