@@ -9,8 +9,8 @@ image=${XDG_CACHE_HOME:-$HOME/.cache}/kafka-compat-broker/machine
 [[ ${1:-} = [1-9] ]] || { echo "Usage: $0 COUNT [COMMAND...]" >&2; exit 1; }
 
 make_image() {
-  rm -rf --one-file-system "$image.incomplete"
-  unshare --mount debootstrap --variant=minbase --include=systemd-sysv,dbus,openssh-server,curl,bash-completion,needrestart,rpm \
+  rm -rf --one-file-system "$image" "$image.incomplete"
+  unshare --mount debootstrap --variant=minbase --include=systemd-sysv,dbus,openssh-server,curl,bash-completion,needrestart,rpm,sudo \
     bookworm "$image.incomplete"
   rm "$image.incomplete"/etc/{hostname,machine-id}
   # The machines reach no mirror, so apt must not know the packages that ours recommends.
@@ -69,7 +69,7 @@ wait_for_ssh() {
 
 if [ $$ != 1 ]; then
   mkdir -p "${image%/*}"
-  (flock 9; [ -d "$image" ] || make_image) 9> "$image.lock"
+  (flock 9; [ -e "$image/usr/bin/sudo" ] || make_image) 9> "$image.lock"
   MACHINES=$(mktemp -d)
   # Each systemd needs a control group of its own. They are below that of the caller.
   own=$(sed -n 's/^0:://p' /proc/self/cgroup)/machines-$$

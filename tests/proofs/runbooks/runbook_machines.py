@@ -92,7 +92,7 @@ class StandIns(Machines):
     def __init__(self, work):
         self.work = work
         (work / "bin").mkdir()
-        for name, text in ("ssh", SSH), ("scp", SCP), ("systemctl", SYSTEMCTL), ("useradd", USERADD):
+        for name, text in ("ssh", SSH), ("scp", SCP), ("systemctl", SYSTEMCTL), ("useradd", USERADD), ("sudo", 'exec "$@"'):
             (work / "bin" / name).write_text(f"#!/bin/bash\n{text}")
             (work / "bin" / name).chmod(0o755)
         os.environ.update(MACHINES=str(work), PATH=f"{work}/bin:{os.environ['PATH']}:/usr/sbin")
