@@ -31,7 +31,7 @@ public sealed class SimpleAssignor : IShareAssignor
         Keep(shares, owners);
         foreach ((Uuid Topic, int Partition) partition in owners.Where(static entry => entry.Value == 0).ToArray(static entry => entry.Key))
         {
-            Give(subscribers[partition.Topic].MinBy(static share => share.Partitions.Count)!, partition, owners);
+            Give(subscribers[partition.Topic].MinBy(share => (share.Partitions.Count, !share.Had(partition)))!, partition, owners);
         }
 
         foreach (Share idle in shares.Where(static share => share.Partitions.Count == 0))
@@ -63,21 +63,24 @@ public sealed class SimpleAssignor : IShareAssignor
         foreach (Share share in shares.OrderByDescending(static share => share.Member.Target.Count))
         {
             int most = even + (more > 0 ? 1 : 0);
-            foreach ((Uuid topic, int[] partitions) in share.Member.Target.Topics)
+            foreach ((Uuid Topic, int Partition) partition in AlternateTopics(share.Member.Target))
             {
-                foreach (int partition in partitions)
+                if (share.Partitions.Count < most && share.Member.Topics.Contains(partition.Topic)
+                    && owners.TryGetValue(partition, out int count) && count == 0)
                 {
-                    if (share.Partitions.Count < most && share.Member.Topics.Contains(topic)
-                        && owners.TryGetValue((topic, partition), out int count) && count == 0)
-                    {
-                        Give(share, (topic, partition), owners);
-                    }
+                    Give(share, partition, owners);
                 }
             }
 
             if (share.Partitions.Count > even) more--;
         }
     }
+
+    // Topics differ in their load, so a member with too many partitions gives up some of each.
+    private static IEnumerable<(Uuid Topic, int Partition)> AlternateTopics(PartitionsByTopic target) => target.Topics
+        .SelectMany(static topic => topic.Partitions.Select(
+            (partition, index) => (Partition: (topic.Topic, partition), At: (index + 0.5) / topic.Partitions.Length)))
+        .OrderBy(static entry => entry.At).Select(static entry => entry.Partition);
 
     private static void Give(Share share, (Uuid Topic, int Partition) partition, Dictionary<(Uuid Topic, int Partition), int> owners)
     {

@@ -7,7 +7,8 @@ internal sealed class StandbyTasks(AssignorProcess[] processes, StreamsAssignorG
 {
     // A process that already has the state is preferred only while its load is below an even share.
     private readonly double _evenLoad = Math.Ceiling(
-        (group.Parts.Values.Sum(static part => (long)part.TaskCount) + ((double)tasks.Length * group.StandbyCount)) / group.Members.Count);
+        (group.Parts.Values.Sum(static part => (long)part.TaskCount)
+            + ((double)tasks.Length * Math.Min(group.StandbyCount, processes.Length - 1))) / group.Members.Count);
 
     public void Assign()
     {
@@ -17,7 +18,8 @@ internal sealed class StandbyTasks(AssignorProcess[] processes, StreamsAssignorG
             {
                 if (Choose(task) is not { } process) continue;
                 process.Add(task);
-                AssignorWorker worker = Array.Find(process.Workers, worker => worker.Member.Present.Standby.Has(task))
+                AssignorWorker worker =
+                    Array.Find(process.Workers, worker => worker.Count < _evenLoad && worker.Member.Present.Standby.Has(task))
                     ?? process.Workers.MinBy(static worker => worker.Count)!;
                 worker.Standby.Add(task);
             }
