@@ -17,7 +17,10 @@ COMMON = "reconnect.backoff.max.ms=1000 enable.metrics.push=false"
 OF_LIBRARY = {JAVA: "request.timeout.ms=4000 default.api.timeout.ms=15000 max.block.ms=15000 metadata.max.age.ms=5000 metric.reporters=",
               CONFLUENT: "socket.timeout.ms=4000 topic.metadata.refresh.interval.ms=5000"}
 PRODUCER = "linger.ms=0 delivery.timeout.ms=15000"
-CONSUMER = "enable.auto.commit=false auto.offset.reset=earliest isolation.level=read_committed"
+CONSUMER = "enable.auto.commit=false isolation.level=read_committed"
+FROM_START = f"{CONSUMER} auto.offset.reset=earliest"
+# After two rebalances while a transaction's offsets are pending, librdkafka applies auto.offset.reset, on Apache Kafka too.
+OF_TRANSACTIONS = {JAVA: FROM_START, CONFLUENT: f"{CONSUMER} auto.offset.reset=error"}
 OF_PROTOCOL = {"classic": "session.timeout.ms=8000 heartbeat.interval.ms=1000 max.poll.interval.ms=30000",
                "consumer": "group.protocol=consumer max.poll.interval.ms=30000"}
 
@@ -30,6 +33,7 @@ class Workload:
         self._plan, self._libraries, self._recorder, self._access = plan, libraries, recorder, access
         self._writers: list[threading.Thread] = []
         self._writers_stop, self._all_stop = threading.Event(), threading.Event()
+        self._has_first_offsets = threading.Event()
 
     def start(self) -> None:
         dice = random.Random(self._plan.seed)
@@ -99,7 +103,9 @@ class Workload:
         """Transactions poll the topic to which they have just sent, so a lack of isolation lets them read from each other."""
         self._open(session, "producer", f"{PRODUCER} transactional.id={session.client} transaction.timeout.ms=15000")
         session.require("init")
-        self._open(session, "consumer", f"{CONSUMER} group.id={session.group} {OF_PROTOCOL[protocol]}")
+        while not self._has_first_offsets.is_set():
+            yield
+        self._open(session, "consumer", f"{OF_TRANSACTIONS[session.library.name]} group.id={session.group} {OF_PROTOCOL[protocol]}")
         session.require("subscribe", detail=TRANSACTIONAL)
         while True:
             session.transaction = next(self._recorder.numbers)
@@ -119,7 +125,7 @@ class Workload:
                 session.require("seek", {record.partition: record for record in reversed(polled)}.values())
 
     def _consume(self, session: Session, dice: random.Random) -> Steps:
-        self._open(session, "consumer", f"{CONSUMER} group.id={session.group} {OF_PROTOCOL[session.group]}")
+        self._open(session, "consumer", f"{FROM_START} group.id={session.group} {OF_PROTOCOL[session.group]}")
         session.require("subscribe", detail=PLAIN)
         while dice.random() > LEAVE_CHANCE:
             if polled := session.call("poll").results:
@@ -136,6 +142,9 @@ class Workload:
 
     def _watch_offsets(self, session: Session, _: random.Random) -> Steps:
         self._open(session, "consumer", f"{CONSUMER} group.id={session.group}")
+        if session.group == TRANSACTIONS_GROUP and not self._has_first_offsets.is_set():
+            session.require("commit-offsets", _starts(TRANSACTIONAL))
+            self._has_first_offsets.set()
         while True:
             # After a timeout, the Java client would give the next call the response to this one.
             session.require("fetch-offsets", _starts(TRANSACTIONAL if session.group == TRANSACTIONS_GROUP else PLAIN))
@@ -143,7 +152,7 @@ class Workload:
 
     def _read(self, session: Session, _: random.Random) -> Steps:
         # Confluent.Kafka needs the name of a group even if it never joins.
-        self._open(session, "consumer", CONSUMER + " group.id=unused" * (session.library.name == CONFLUENT))
+        self._open(session, "consumer", FROM_START + " group.id=unused" * (session.library.name == CONFLUENT))
         session.require("assign", _starts(*TOPICS))
         while True:
             session.call("poll")
