@@ -15,11 +15,12 @@ internal static class ReplicaPlacement
         MetadataImage image, string topic, int first, int count, short replicationFactor, int minInSyncReplicas, out int[][] replicas)
     {
         replicas = [];
-        BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !HasOnlyCordonedDirs(broker) && !IsLeaving(broker))];
-        if (replicationFactor > usable.Length)
+        BrokerImage[] usable = [.. image.Brokers.Values.Where(static broker => !HasOnlyCordonedDirs(broker))];
+        int staying = usable.Count(static broker => !IsLeaving(broker));
+        if (replicationFactor > staying)
         {
             return Refuse(replicationFactor,
-                $"The target replication factor of {replicationFactor} cannot be reached because only {usable.Length} broker(s) are "
+                $"The target replication factor of {replicationFactor} cannot be reached because only {staying} broker(s) are "
                 + "registered or some brokers have all their log directories cordoned.");
         }
 
@@ -126,6 +127,6 @@ internal static class ReplicaPlacement
         !broker.CordonedLogDirs.IsDefaultOrEmpty && broker.LogDirs.Length > 0
             && broker.LogDirs.All(dir => broker.CordonedLogDirs.Contains(dir));
 
-    // A broker in controlled shutdown is not fenced yet, but soon will be.
+    // Kafka counts a fenced broker towards the replication factor, but not one that is still in controlled shutdown.
     private static bool IsLeaving(BrokerImage broker) => broker is { IsInControlledShutdown: true, IsFenced: false };
 }

@@ -9,6 +9,17 @@ public class PlacementTests
 {
     private readonly ControllerFixture _fixture = new(4);
 
+    [Fact]
+    public void A_broker_that_is_stopping_gets_replicas_if_it_is_alone_in_its_rack()
+    {
+        _fixture.Start(5, "third");
+        _fixture.Create("led", 10, 3);
+        _fixture.Heartbeat(5, wantShutDown: true);
+        Assert.False(_fixture.Image.Brokers[5].IsFenced);
+        _fixture.Create("t", 20, 3);
+        Assert.All(Partitions("t"), static partition => Assert.Equal([5], partition.Replicas.Except(partition.Isr)));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
