@@ -68,6 +68,9 @@ public sealed record BrokerConfig
     /// <inheritdoc cref="Storage.LogStoreOptions.IsDiskFull"/>
     public Func<bool>? IsDiskFull { get; init; }
 
+    /// <summary>Set if a command has installed the properties; see <see cref="AcceptedProperties"/>.</summary>
+    public string? InstallationId { get; init; }
+
     /// <summary>log.dirs, or log.dir</summary>
     public required IReadOnlyList<string> LogDirectories { get; init; }
 

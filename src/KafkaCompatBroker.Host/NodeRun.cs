@@ -27,7 +27,7 @@ internal sealed class NodeRun(HostOptions options, IDictionary environment, Time
         InitialTopics topics = new(properties, findings);
         if (findings.Errors is [var refusal, ..]) throw new BrokerConfigException(refusal);
         properties.TryAdd(ObservationConfig.ListenerProperty.Name, DefaultHttpListener);
-        var config = BrokerConfig.From(properties);
+        var config = BrokerConfig.From(properties) with { InstallationId = AcceptedProperties.ReadInstallationId(options.PropertiesFile) };
         _ = RemoteStores.Read(config, findings);
         PrepareDirectories(new DataDirectories(config, properties), properties);
 

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace KafkaCompatBroker.Node;
 
 /// <summary>
-/// Makes a <see cref="PendingComparison"/>. The node keeps running while it fails, because the broker that has the right properties may
-/// need this node's vote. A broker that waits here serves no request, so two of them cannot confirm each other.
+/// Holds a broker back until its disk has <see cref="AcceptedProperties"/>. The node keeps running, because the broker that has the right
+/// properties may need this node's vote. A broker that waits here serves no request, so two of them cannot confirm each other.
 /// </summary>
 internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, MetadataPublisher publisher)
 {
@@ -20,7 +20,7 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly PendingComparison _pending = new(node.Config);
+    private readonly AcceptedProperties _accepted = new(node.Config, node.Config.InstallationId);
 
     private int NodeId => node.Config.NodeId;
 
@@ -28,19 +28,31 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
     /// <exception cref="BrokerStartException">The quorum has had no leader within the timeout.</exception>
     public async Task WaitAsync(TimeSpan quorumTimeout, CancellationToken token)
     {
-        if (!_pending.Exists) return;
+        if (!_accepted.IsPending) return;
         await CatchUpAsync(quorumTimeout, token).WithoutHostPool();
         PeerListener listener = new(node.Config.InterBrokerListener, node.Protection.ForBrokerConnections(), node.Config.Link);
         using PeerConnections peers = new(listener, $"broker-{NodeId}-properties", () => publisher.Image);
         string? logged = null;
-        while (_pending.Exists && await FindProblemAsync(peers, publisher.Image).WithoutHostPool() is { } problem)
+        while (await FindProblemAsync(peers, publisher.Image).WithoutHostPool() is { } problem)
         {
-            if (problem != logged) Waiting(node.Logger, _pending.FilePath, logged = problem);
-            _pending.WriteReason(problem);
+            if (problem.Text != logged) Waiting(node.Logger, logged = problem.Text);
+            TryWrite(() => _accepted.WriteProblem(problem));
             await Task.Delay(RetryPause, node.Time, token).OnWorker().WithoutHostPool();
         }
 
-        _pending.End();
+        TryWrite(_accepted.Accept);
+    }
+
+    private static void TryWrite(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (IOException)
+        {
+            // A node must start on a full disk. The log has the problem too, and the next start compares again.
+        }
     }
 
     private async Task CatchUpAsync(TimeSpan timeout, CancellationToken token)
@@ -60,12 +72,12 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
         await publisher.AppliedAsync(log.InitialHighWatermark.Value - 1).WaitAsync(token).WithoutHostPool();
     }
 
-    private async Task<string?> FindProblemAsync(PeerConnections peers, MetadataImage image)
+    private async Task<ComparisonProblem?> FindProblemAsync(PeerConnections peers, MetadataImage image)
     {
         // A new cluster has no topics, and all its brokers are here at the same time.
         int[] others = [.. image.Brokers.Keys.Where(id => id != NodeId)];
         if (image.TopicsById.Count == 0) return null;
-        if (others is []) return _pending.Describe(PendingComparison.Alone);
+        if (others is []) return ComparisonProblem.Of(NodeId, ComparisonVerdict.Alone);
         Dictionary<int, Dictionary<string, string>> brokers = [];
         List<string> failures = [];
         foreach (int id in others.Where(image.IsAlive))
@@ -84,14 +96,15 @@ internal sealed partial class JoinComparison(NodeContext node, MetadataLog log, 
 
         if (brokers.Count == 0)
         {
-            return _pending.Describe(failures is [] ? PendingComparison.NoBroker : PendingComparison.Untold, [.. failures]);
+            return ComparisonProblem.Of(NodeId, failures is [] ? ComparisonVerdict.NoBroker : ComparisonVerdict.Untold, [.. failures]);
         }
 
         brokers[NodeId] = SharedProperties.Of(node.Config, image.DynamicConfigsOf(NodeId));
-        return SharedProperties.Compare(brokers, NodeId) is [_, ..] lines ? _pending.Describe(PendingComparison.Differ, lines) : null;
+        return SharedProperties.Compare(brokers, NodeId) is [_, ..] lines
+            ? ComparisonProblem.Of(NodeId, ComparisonVerdict.Differ, lines) : null;
     }
 
     [LoggerMessage(3190, LogLevel.Warning,
-        "The broker joins only with a running broker's properties, which take a restart, or when you delete {File}. {Problem}")]
-    private static partial void Waiting(ILogger logger, string file, string problem);
+        "The broker joins only with a running broker's properties, after a restart, or by nodes start --accept-differences. {Problem}")]
+    private static partial void Waiting(ILogger logger, string problem);
 }

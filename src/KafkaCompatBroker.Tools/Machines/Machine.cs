@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using System.Text;
 using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Formatting;
 using KafkaCompatBroker.Security.SignOn;
+using KafkaCompatBroker.Storage;
 using KafkaCompatBroker.Tools.Setup;
 
 namespace KafkaCompatBroker.Tools.Machines;
@@ -18,9 +20,6 @@ internal sealed class Machine(ToolContext context)
 
     /// <summary>Set once this machine has belonged to a cluster. It outlasts the data disk.</summary>
     public string? ClusterId => Unit.Variables.GetValueOrDefault(ClusterIdVariable) ?? Unit.Variables.GetValueOrDefault("KAFKA_CLUSTER_ID");
-
-    /// <summary>Exists from the installation of a folder's properties until a command starts the node with them.</summary>
-    public string NewPropertiesMark => Files["new-properties"];
 
     /// <summary>False while the node is still starting.</summary>
     public static bool IsActive => ExternalProgram.Succeeds(new("systemctl", ["is-active", ServiceUnit.Name]), out _);
@@ -59,14 +58,20 @@ internal sealed class Machine(ToolContext context)
     /// <summary>What the unit's program prints for --version.</summary>
     public string ReadVersion() => RunsAsUnit(Unit.Program, ["--version"], out string output) ? output : throw new ToolFailure(output);
 
-    /// <summary>A running node sees either the old file or the new one, and can read both.</summary>
     public void Install(string source, string target)
     {
-        if (OperatingSystem.IsWindows() || PrivateFiles.AreEqual(source, target)) return;
-        Directory.CreateDirectory(Files.Root);
+        if (PrivateFiles.AreEqual(source, target)) return;
         PrivateFiles.KeepPrevious(context, target);
+        Write(target, File.ReadAllBytes(source));
+    }
+
+    /// <summary>A running node sees either the old file or the new one, and can read both.</summary>
+    public void Write(string target, byte[] content)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        Directory.CreateDirectory(Files.Root);
         string next = $"{target}.new";
-        TokenFiles.WritePrivately(next, File.ReadAllBytes(source));
+        TokenFiles.WritePrivately(next, content);
         GiveToNode(next);
 
         // The node reads by its group. It must not write what these commands obey as root. A check lacks a Group= of the unit.
@@ -90,15 +95,24 @@ internal sealed class Machine(ToolContext context)
         RememberCluster(clusterId);
     }
 
-    /// <summary>Leaves the comparison to the broker. It must precede the step after which the node could start.</summary>
-    public void DeferComparison(BrokerConfig node)
+    /// <summary>Makes the properties new to every disk. It must precede the step after which the node could start.</summary>
+    public void RequireComparison() =>
+        Write(AcceptedProperties.InstallationFileOf(Unit.PropertiesFile), Encoding.UTF8.GetBytes($"{RandomId.Next()}\n"));
+
+    public AcceptedProperties AcceptedBy(BrokerConfig node) => new(node, AcceptedProperties.ReadInstallationId(Unit.PropertiesFile));
+
+    /// <summary>Waives the comparison for the disk that is mounted now.</summary>
+    public void AcceptProperties(BrokerConfig node)
     {
-        if (!node.IsBroker) return;
-        string file = new PendingComparison(node).FilePath;
+        AcceptedProperties accepted = AcceptedBy(node);
+        if (!accepted.IsPending) return;
+
+        // The user accepts the properties as they are now, and a waiting node still has those of its start.
+        if (!IsActive) Stop();
         bool isNew = !Directory.Exists(node.MetadataDirectory);
         if (isNew) CreateClosedToOtherUsers(node.MetadataDirectory);
-        PrivateFiles.Write(file, "");
-        GiveToNode(isNew ? node.MetadataDirectory : file);
+        PrivateFiles.Write(accepted.FilePath, AcceptedProperties.ReadInstallationId(Unit.PropertiesFile)!);
+        GiveToNode(isNew ? node.MetadataDirectory : accepted.FilePath);
     }
 
     public void RememberCluster(string clusterId)

@@ -14,7 +14,7 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// Brings this machine's node into its cluster. It talks to the controllers, which every node can reach, whatever its roles are and
 /// whether or not it runs.
 /// </summary>
-internal sealed class Membership(ToolContext context, GivenOptions given, BrokerConfig node)
+internal sealed class Membership(ToolContext context, GivenOptions given, Machine machine, BrokerConfig node)
 {
     private const int ElectionMsMax = 15_000;
     private const int ReportMs = 20_000;
@@ -23,10 +23,9 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
 
     private readonly ClientSettings _controllers = QuorumSurvey.SettingsOf(context, node);
     private readonly long _timeoutMs = (given.Int(BalanceClient.Timeout.Name) ?? int.MaxValue) * 1000L;
-    private readonly PendingComparison _comparison = new(node);
 
     // Why the broker does not register, and since when.
-    private (string? Reason, long SinceMs) _uncompared;
+    private (ComparisonProblem? Problem, long SinceMs) _uncompared;
 
     // When the quorum last had a leader, since the wait for this node began.
     private long _ledAtMs;
@@ -57,7 +56,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
     /// <returns>Whether it serves.</returns>
     public bool Start(bool mayBeEarly)
     {
-        PrepareComparison();
+        if (given.Has(PropertyCheck.Accept.Name)) machine.AcceptProperties(node);
         using Process start = Machine.BeginStart();
         long beganMs = context.NowMs;
         long reportMs = ReportMs;
@@ -70,8 +69,9 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
 
             if (!start.HasExited)
             {
-                context.Say(_uncompared.Reason is null ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}"
-                    : $"{_uncompared.Reason}\nThe node runs and waits. Afterwards, recover disk gives a new disk its vote. {Waiver}");
+                context.Say(_uncompared.Problem is not { } problem
+                    ? $"Node {node.NodeId} runs, and waits for the other voters.{Survey().Problems}"
+                    : $"{problem.Text}\nThe node runs and waits. Afterwards, recover disk gives a new disk its vote. {Waiver}");
                 return false;
             }
 
@@ -88,7 +88,7 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
             long waitedMs = context.NowMs - beganMs;
             if (start.HasExited || WaitsForBrokers(beganMs, mayBeEarly) || (mayBeEarly && WaitsForVoters(waitedMs))) return true;
             if (waitedMs < reportMs) return false;
-            context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {_uncompared.Reason ?? NodeHealth.Read(node)?.Text}");
+            context.Say($"Node {node.NodeId} does not serve yet; {Journal}. {_uncompared.Problem?.Text ?? NodeHealth.Read(node)?.Text}");
             reportMs *= 2;
             return false;
         }
@@ -146,38 +146,22 @@ internal sealed class Membership(ToolContext context, GivenOptions given, Broker
         context.Say($"Node {node.NodeId} is a voter.");
     }
 
-    private void PrepareComparison()
-    {
-        Machine machine = new(context);
-        if (File.Exists(machine.NewPropertiesMark))
-        {
-            if (!Machine.IsActive) machine.DeferComparison(node);
-            File.Delete(machine.NewPropertiesMark);
-        }
-
-        if (!given.Has(PropertyCheck.Accept.Name) || !_comparison.Exists) return;
-
-        // The user accepts the properties as they are now, and a waiting node still has those of its start.
-        if (!Machine.IsActive) Machine.Stop();
-        _comparison.End();
-    }
-
     /// <exception cref="ToolFailure">The broker will not join without the user.</exception>
     private bool WaitsForBrokers(long beganMs, bool mayBeEarly)
     {
-        string? reason = _comparison.ReadReason(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
-        if (reason != _uncompared.Reason) _uncompared = (reason, context.NowMs);
-
-        if (reason == _comparison.Describe(PendingComparison.Alone))
+        ComparisonProblem? problem = machine.AcceptedBy(node).ReadProblem(DateTimeOffset.FromUnixTimeMilliseconds(beganMs));
+        if (problem != _uncompared.Problem) _uncompared = (problem, context.NowMs);
+        if (problem is not var (verdict, reason)) return false;
+        if (verdict == ComparisonVerdict.Alone)
         {
-            string file = new Machine(context).Unit.PropertiesFile;
+            string file = machine.Unit.PropertiesFile;
             throw new ToolFailure($"{reason}\nMake any change in {file}, and run kafka-broker nodes start --{PropertyCheck.Accept.Name}.");
         }
 
         // After an election, it takes a session timeout until the controller knows which brokers run.
         bool isLasting = context.NowMs - _uncompared.SinceMs >= ElectionMsMax;
-        if (reason is null || !(isLasting || reason.Contains(PendingComparison.Differ, StringComparison.Ordinal))) return false;
-        if (mayBeEarly && reason == _comparison.Describe(PendingComparison.NoBroker)) return true;
+        if (!isLasting && verdict != ComparisonVerdict.Differ) return false;
+        if (mayBeEarly && verdict == ComparisonVerdict.NoBroker) return true;
         throw new ToolFailure(
             $"{reason}\nThe node runs, but its broker has not joined. Give its properties and the unit's variables the values of the other "
             + $"brokers, and run kafka-broker nodes restart. {Waiver}");

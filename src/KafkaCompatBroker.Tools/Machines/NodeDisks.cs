@@ -53,7 +53,7 @@ internal sealed class NodeDisks(BrokerConfig node)
     public void RequireUnformattedAreEmpty()
     {
         // An interrupted format leaves the directory of the metadata log, or a temporary file.
-        string[] expected = [.. Directories, new PendingComparison(node).FilePath];
+        string[] expected = [.. Directories, AcceptedProperties.PathOf(node)];
         string? found = Unformatted.SelectMany(EntriesOf).Except(expected).FirstOrDefault(path =>
             path == MetadataLog ? FindMetadata() is not null : Path.GetFileName(path) != $"{MetaProperties.FileName}.tmp");
         if (found is null) return;

@@ -40,12 +40,9 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             || (_machine.ClusterId is null && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile));
         if (getsProperties)
         {
-            // The mark outlasts a disk that is mounted later. The file on the disk also holds back a start by systemd.
-            Directory.CreateDirectory(_machine.Files.Root);
-            PrivateFiles.Write(_machine.NewPropertiesMark, "");
-            if (disks.VoterDirectoryId is not null || given.Has("files-only")) _machine.DeferComparison(planned);
+            _machine.RequireComparison();
         }
-        else if (given.Has(PropertyCheck.Accept.Name) && new PendingComparison(planned).Exists
+        else if (given.Has(PropertyCheck.Accept.Name) && _machine.AcceptedBy(planned).IsPending
             && !PrivateFiles.AreEqual(folder[NodeFolder.Properties], _machine.Unit.PropertiesFile))
         {
             throw new ToolFailure(
@@ -61,7 +58,7 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             return;
         }
 
-        Membership membership = new(context, given, node);
+        Membership membership = new(context, given, _machine, node);
         try
         {
             if (!Machine.IsActive) Format(node, membership);
@@ -141,13 +138,13 @@ internal sealed class NodeInstallation(ToolContext context, GivenOptions given, 
             // one. The marker comes first, so that an interruption leaves no formatted disk without it.
             Directory.CreateDirectory(disks.MetadataLog);
             PrivateFiles.Write(disks.FoundingMarker, "");
-            _machine.DeferComparison(node);
+            _machine.RequireComparison();
             _machine.Format(node, clusterId, voters, administrator);
         }
         else
         {
             string joined = RequireMayJoin(node, membership);
-            if (!CompareProperties(node, membership)) _machine.DeferComparison(node);
+            if (!CompareProperties(node, membership)) _machine.RequireComparison();
             _machine.Format(node, joined);
         }
     }

@@ -44,10 +44,7 @@ internal static class NodeRestart
             return;
         }
 
-        Membership membership = new(context, given, node);
-
-        // A node that serves has passed its comparison, also if systemd has started it.
-        if (File.Exists(machine.NewPropertiesMark) && Machine.IsActive) File.Delete(machine.NewPropertiesMark);
+        Membership membership = new(context, given, machine, node);
         if (Machine.IsActive)
         {
             using BalanceClient client = membership.Connect();
@@ -71,8 +68,9 @@ internal static class NodeRestart
     // It does not wait for the node's partitions: after a full stop they may wait for nodes that come later in the loop.
     private static void Start(ToolContext context, GivenOptions given)
     {
-        BrokerConfig node = new Machine(context).Check();
+        Machine machine = new(context);
+        BrokerConfig node = machine.Check();
         Machine.Enable();
-        if (new Membership(context, given, node).Start(mayBeEarly: true)) context.Say($"Node {node.NodeId} has started.");
+        if (new Membership(context, given, machine, node).Start(mayBeEarly: true)) context.Say($"Node {node.NodeId} has started.");
     }
 }

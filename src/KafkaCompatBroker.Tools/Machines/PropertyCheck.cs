@@ -38,13 +38,13 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         EndpointData[] endpoints = cluster.Endpoints;
         string[] failures =
             [.. endpoints.Where(each => each.NodeId != node.NodeId).GroupBy(static each => each.NodeId).Select(Ask).OfType<string>()];
-        if (_brokers.Count == 0) return Report(PendingComparison.Untold, failures);
+        if (_brokers.Count == 0) return Report(ComparisonVerdict.Untold, failures);
 
         foreach (string failure in failures) context.Say($"The properties were not compared with {failure}");
         Dictionary<string, string> own =
             cluster.Overrides.Where(each => each.NodeId == node.NodeId).ToDictionary(static each => each.Name, static each => each.Value);
         _brokers[node.NodeId] = SharedProperties.Of(node, new DynamicBrokerConfigs(own, ReadDefaults(controllers)));
-        return Report(PendingComparison.Differ, SharedProperties.Compare(_brokers, node.NodeId));
+        return Report(ComparisonVerdict.Differ, SharedProperties.Compare(_brokers, node.NodeId));
     }
 
     /// <returns>Why the broker has not told its properties, or null.</returns>
@@ -68,7 +68,8 @@ internal sealed class PropertyCheck(ToolContext context, GivenOptions given, Bro
         }
     }
 
-    private string? Report(string verdict, string[] lines) => lines is [] ? null : new PendingComparison(node).Describe(verdict, lines);
+    private string? Report(ComparisonVerdict verdict, string[] lines) =>
+        lines is [] ? null : ComparisonProblem.Of(node.NodeId, verdict, lines).Text;
 
     private static DescribeFindingsResponse Describe(ServerConnection server) =>
         server.Serves(ApiKey.DescribeFindings) ? server.Call(new DescribeFindingsRequest()) : new();

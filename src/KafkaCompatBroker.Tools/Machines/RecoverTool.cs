@@ -33,7 +33,7 @@ internal sealed class RecoverTool
         _machine = new(context);
         _node = _machine.Check();
         _disks = new(_node);
-        _membership = new(context, given, _node);
+        _membership = new(context, given, _machine, _node);
         _plan = new(context, given);
     }
 
@@ -105,7 +105,7 @@ internal sealed class RecoverTool
                 _disks.Unformatted is [] ? "keep its formatted directories" : $"format {string.Join(", ", _disks.Unformatted)}",
                 () =>
                 {
-                    if (isUncompared) _machine.DeferComparison(_node);
+                    if (isUncompared) _machine.RequireComparison();
                     _machine.Format(_node, clusterId);
                 });
         }
@@ -139,7 +139,7 @@ internal sealed class RecoverTool
             .OrderBy(static path => Path.GetFileName(path) == MetaProperties.FileName));
         _plan.Add("start it under the identity of its lost disk. Metadata that only the lost disks had is given up", () =>
         {
-            _machine.DeferComparison(_node);
+            _machine.RequireComparison();
             _machine.Format(_node, clusterId, voters);
             Machine.Enable();
             if (_membership.Start(mayBeEarly: true)) _membership.EnterService(votes: false);

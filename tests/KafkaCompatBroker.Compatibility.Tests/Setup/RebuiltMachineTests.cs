@@ -35,7 +35,7 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         Assert.False(Directory.Exists(Files["2/data/orders-0"]));
         await KeepRecordsAsync(2);
         await _machines.SucceedsAsync(2, "nodes restart");
-        Assert.False(File.Exists(Files["2/data/compare-properties"]));
+        Assert.Equal(_machines.Read("2/etc/installation-id"), _machines.Read("2/data/accepted-properties"));
         Assert.Contains("has started", await _machines.SucceedsAsync(3, "nodes start --accept-differences"));
     }
 
@@ -49,7 +49,7 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         await _machines.IsRefusedAsync(2, $"recover majority --voters {voters} --yes --aside .", Difference);
         await _machines.IsRefusedAsync(3, "recover disk --yes", Difference);
 
-        Assert.True(File.Exists(Files["3/data/compare-properties"]));
+        Assert.False(File.Exists(Files["3/data/accepted-properties"]));
         await KeepRecordsAsync(3);
         Assert.Contains("Broker 3 is in service", await _machines.SucceedsAsync(3, "recover disk --yes"));
     }
@@ -64,9 +64,13 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         File.Delete(Files["1/variables"]);
         Directory.Delete(Files["1/etc"], recursive: true);
 
-        // As when the disk is mounted after the files were installed.
-        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)} --files-only");
-        File.Delete(Files["1/data/compare-properties"]);
+        // The disk is mounted only after the first start.
+        Directory.Move(Files["1/data"], Files["1/disk"]);
+        await InstallAsync(1);
+        await _machines.LoseDiskAsync(1);
+        Directory.Move(Files["1/disk"], Files["1/data"]);
+        Task boot = _machines.BootAsync(1);
+        await Eventually.UntilAsync(() => _machines.Read("1/log").Contains("no other broker to compare", StringComparison.Ordinal));
         await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)}", "no other broker to compare");
         await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], ["log.retention.ms=-1"]);
         await _machines.IsRefusedAsync(1, $"nodes install {Folder(1)} --accept-differences", "differs from the folder's file");
@@ -74,6 +78,18 @@ public sealed class RebuiltMachineTests : IAsyncLifetime
         await KeepRecordsAsync(1);
         Assert.Contains("has started", await _machines.SucceedsAsync(1, "nodes start --accept-differences"));
         Assert.Contains(" retention.ms=-1", await _machines.SucceedsAsync(0, $"configs {AsAdmin} --describe --all --topic orders"));
+        await boot;
+
+        // Neither moved data nor an added disk needs another acceptance.
+        await _machines.KillAsync(1);
+        Directory.Move(Files["1/data"], Files["1/moved"]);
+        await File.AppendAllLinesAsync(Files["1/etc/server.properties"], [$"log.dirs={Files["1/moved"]},{Files["1/added"]}"]);
+        Assert.Contains("has started", await _machines.SucceedsAsync(1, "nodes start"));
+
+        // As after an upgrade from 0.4.0.
+        File.Delete(Files["1/etc/installation-id"]);
+        File.Delete(Files["1/moved/accepted-properties"]);
+        await _machines.SucceedsAsync(1, "nodes restart --accept-unavoidable");
     }
 
     [BrokerExecutableFact]

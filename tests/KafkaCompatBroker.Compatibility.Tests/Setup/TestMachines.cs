@@ -86,6 +86,9 @@ internal sealed class TestMachines : IAsyncDisposable
 
     public async Task<string> ExamineAsync() => (await RunAsync(0, Program, "doctor")).Output;
 
+    /// <summary>As at boot: without a command of the product. It ends when the node serves or has ended.</summary>
+    public Task BootAsync(int id) => RunAsync(id, Files["systemctl"], "start");
+
     public Task KillAsync(int id) => RunAsync(id, Files["systemctl"], "kill -KILL");
 
     public async Task LoseDiskAsync(int id, string part = "")
