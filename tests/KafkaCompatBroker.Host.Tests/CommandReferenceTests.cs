@@ -11,7 +11,7 @@ public sealed class CommandReferenceTests
     [
         "cluster init", "cluster add", "cluster renew", "cluster local", "user add", "nodes install", "nodes renew", "nodes restart",
         "nodes start", "recover disk", "recover voters", "recover majority", "recover accept-loss", "recover restored", "recover metadata",
-        "login", "logout", "whoami", "doctor",
+        "cluster trust", "login", "logout", "whoami", "doctor",
         "nodes", "nodes maintenance", "nodes resume", "nodes drain", "nodes decommission", "nodes add-voter", "nodes grow",
         "balance", "backup", "backup list", "backup verify", "backup forget-time", "restore", "mirror", "mirror run",
         "mirror describe", "mirror verify", "mirror promote", "mirror stop", "tier rebuild",

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Configuration;
+using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Tools.CommandLine;
 using KafkaCompatBroker.Tools.Setup;
 
@@ -8,37 +9,60 @@ namespace KafkaCompatBroker.Tools.Machines;
 /// <summary>kafka-broker nodes renew: installs the certificates of a folder, which a running node uses from its next connection.</summary>
 internal static class CertificateRenewal
 {
-    public static GroupCommand Command { get; } = new(
-        "renew FOLDER", "on a node: installs the certificates of its folder from cluster renew, without a restart", [],
-        static (context, folders, _) => Run(context, new(Path.GetFullPath(folders[0]))));
+    private static readonly Option Step =
+        new("step", "STEP", "For a folder with a new authority: trust, use or drop. All nodes make one before any makes the next.");
 
-    private static void Run(ToolContext context, NodeFolder folder)
+    public static GroupCommand Command { get; } = new(
+        "renew FOLDER", "on a node: installs the certificates of its folder from cluster renew, without a restart", [Step],
+        static (context, folders, given) => Run(context, given, new(Path.GetFullPath(folders[0]))));
+
+    private static void Run(ToolContext context, GivenOptions given, NodeFolder folder)
     {
         Machine machine = new(context);
         BrokerConfig node = machine.Unit.ReadConfig(context);
         NodeFolder installed = machine.Files;
         string host = NodeIdentity.ListenerOf(node, asController: !node.IsBroker).Advertise(0).Host;
-        List<string> results = [Check(NodeFolder.Key, NodeFolder.Authority)];
-        if (folder.Has(NodeFolder.CompanyKey)) results.Add(Check(NodeFolder.CompanyKey, NodeFolder.CompanyAuthority));
-        if (installed.Has(NodeFolder.Authority) && !PrivateFiles.AreEqual(folder[NodeFolder.Authority], installed[NodeFolder.Authority]))
+        List<string> results = [Check(NodeFolder.Key, NodeFolder.Authority, host)];
+        if (folder.Has(NodeFolder.CompanyKey))
         {
-            throw new ToolFailure(
-                $"This node already trusts another authority. Give cluster renew the --dir that has {installed[NodeFolder.Authority]}.");
+            results.Add(Check(NodeFolder.CompanyKey, NodeFolder.CompanyAuthority, folder.ClientName ?? host));
         }
 
-        foreach (string name in NodeFolder.Certificates.Where(folder.Has)) machine.Install(folder[name], installed[name]);
+        IEnumerable<string> files = NodeFolder.Certificates.Where(folder.Has);
+        switch (given.Value(Step.Name))
+        {
+            case null:
+                RequireSameAuthority(folder, installed);
+                break;
+            case "trust":
+                new AuthorityChange(context, machine, node, folder).Trust();
+                return;
+            case "use":
+                new AuthorityChange(context, machine, node, folder).RequireMayUse();
+                files = files.Except([NodeFolder.Authority]);
+                results.Add("When all nodes use their new keys, go on with --step drop.");
+                break;
+            case "drop":
+                new AuthorityChange(context, machine, node, folder).Drop();
+                return;
+            default:
+                throw given.Refuse("--step takes trust, use or drop");
+        }
+
+        foreach (string name in files) machine.Install(folder[name], installed[name]);
         machine.Check(needsDisks: false);
         foreach (string result in results) context.Say(result);
 
-        string Check(string key, string authority)
+        string Check(string key, string authority, string name)
         {
-            X509Certificate2 renewed = CertificateCheck.Require(folder[key], folder[authority], host);
+            X509Certificate2 renewed = CertificateCheck.Require(folder[key], folder[authority], name);
             string result = $"{installed[key]} is valid until {renewed.NotAfter:yyyy-MM-dd}.";
             if (!node.Resolver.StaticConfigs.Values.Contains(installed[key])) return $"{result} The node's properties do not name it yet.";
             try
             {
-                CertificateCheck.Open(CertificateCheck.StoresOf(installed[key], installed[authority]))
-                    .CheckChange(CertificateCheck.StoresOf(folder[key], folder[authority]), isBetweenBrokers: false);
+                TlsStores stores = CertificateCheck.Open(CertificateCheck.StoresOf(installed[key], installed[authority]));
+                RequireAdvertisedNames(node, stores.Now().Own!.Certificate, renewed);
+                stores.CheckChange(CertificateCheck.StoresOf(folder[key], folder[authority]), isBetweenBrokers: false);
                 return result;
             }
             catch (BrokerConfigException cause)
@@ -46,5 +70,24 @@ internal static class CertificateRenewal
                 return $"{result} Run kafka-broker nodes restart, because a running node may not take it: {cause.Message}";
             }
         }
+    }
+
+    private static void RequireSameAuthority(NodeFolder folder, NodeFolder installed)
+    {
+        string trusted = installed[NodeFolder.Authority];
+        if (!File.Exists(trusted) || PrivateFiles.AreEqual(folder[NodeFolder.Authority], trusted)) return;
+        throw new ToolFailure(
+            $"This node already trusts another authority. Give cluster renew the --dir that has {trusted}. To change the authority, "
+            + "give --step trust on all nodes, then --step use, and then --step drop. Nothing was changed.");
+    }
+
+    // The folder may be from an older copy of the cluster's directory.
+    private static void RequireAdvertisedNames(BrokerConfig node, X509Certificate2 old, X509Certificate2 renewed)
+    {
+        string? lost = node.Listeners.Where(static listener => listener.HasTls).Select(static listener => listener.Advertise(0).Host)
+            .FirstOrDefault(name => NodeFolder.IsHost(name) && old.MatchesHostname(name) && !renewed.MatchesHostname(name));
+        if (lost is null) return;
+        throw new ToolFailure(
+            $"The new certificate does not name {lost}, which this node advertises. Give cluster renew --names. Nothing was changed.");
     }
 }

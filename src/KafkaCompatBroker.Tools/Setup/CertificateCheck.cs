@@ -26,6 +26,15 @@ internal static class CertificateCheck
 
     public static TlsStores Open(ListenerProperties stores) => new(stores, static _ => { }, isServer: true);
 
+    /// <summary>The certificates of a trust store, each in PEM.</summary>
+    public static string[] AuthoritiesIn(string file) => AuthoritiesOf("ssl.truststore.location", file);
+
+    public static string[] AuthoritiesOf(string property, string value) =>
+    [
+        .. Open(ListenerProperties.OfClient(new Dictionary<string, string> { [property] = value })).Now().Trusted?
+            .Select(static authority => PemOf([authority])) ?? [],
+    ];
+
     public static string PemOf(IEnumerable<X509Certificate2> certificates) =>
         string.Concat(certificates.Select(static certificate => $"{certificate.ExportCertificatePem()}\n"));
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using KafkaCompatBroker.Security.Tls;
+using KafkaCompatBroker.Storage;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
@@ -23,37 +24,68 @@ internal sealed class ClusterAuthority(string directory, DateTimeOffset now)
 
     public string CertificatePath => Path.Combine(directory, NodeFolder.Authority);
 
+    public bool HasKey => File.Exists(KeyPath);
+
     private string KeyPath => Path.Combine(directory, KeyFile);
 
     // The clock of a node or a client may be behind.
     private DateTimeOffset Start => now.AddDays(-1);
 
-    public void Create(string name)
+    public void Create(string name) => CreateAs($"CN=Kafka cluster {name}");
+
+    public void CopyFrom(string source)
+    {
+        PrivateFiles.Write(KeyPath, InputFile.ReadText(Path.Combine(source, KeyFile)));
+        PrivateFiles.Write(CertificatePath, InputFile.ReadText(Path.Combine(source, NodeFolder.Authority)));
+    }
+
+    /// <summary>Needs only the certificate of the old authority.</summary>
+    public void Replace(ToolContext context)
+    {
+        using X509Certificate2 old = X509Certificate2.CreateFromPem(CertificateCheck.AuthoritiesIn(CertificatePath)[0]);
+        PrivateFiles.KeepPrevious(context, KeyPath);
+        PrivateFiles.KeepPrevious(context, CertificatePath);
+        if (old.Subject == EarlierSubject) CreateAs(EarlierSubject);
+        else Create($"{RandomId.Next()}");
+    }
+
+    /// <summary>Gives a folder a new certificate. It keeps its key, unless another authority has certified that.</summary>
+    public void Certify(NodeFolder folder, string host, int days) => Issue(folder, host, days, isNode: true);
+
+    /// <summary>For a node of another site: neither the subject nor the usage of this certificate lets it log in as a node.</summary>
+    public void CertifyForClients(NodeFolder folder, string host, int days) => Issue(folder, host, days, isNode: false);
+
+    private void CreateAs(string subject)
     {
         using RSA key = RSA.Create(AuthorityKeyBits);
-        CertificateRequest request = Request($"CN=Kafka cluster {name}", key, X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign);
+        CertificateRequest request = Request(subject, key, X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         using X509Certificate2 certificate = request.CreateSelfSigned(Start, now.AddYears(AuthorityYears));
         PrivateFiles.Write(KeyPath, $"{key.ExportPkcs8PrivateKeyPem()}\n");
         PrivateFiles.Write(CertificatePath, $"{certificate.ExportCertificatePem()}\n");
     }
 
-    /// <summary>Gives a folder a new certificate. It keeps its key, if it has one.</summary>
-    public void Certify(NodeFolder folder, string host, int days)
+    private void Issue(NodeFolder folder, string host, int days, bool isNode)
     {
-        if (!File.Exists(KeyPath)) throw new ToolFailure($"{KeyPath} is missing. Name the directory of the cluster with --dir.");
+        const string Remedy = "kafka-broker cluster renew --new-authority replaces the authority.";
+        if (!HasKey) throw new ToolFailure($"{KeyPath} is missing. Name the directory of the cluster with --dir. If it is lost, {Remedy}");
+        string keyFile = folder[isNode ? NodeFolder.Key : NodeFolder.CompanyKey];
         try
         {
             using X509Certificate2 authority = X509Certificate2.CreateFromPemFile(CertificatePath, KeyPath);
-            if (authority.NotAfter < now) throw new ToolFailure($"{CertificatePath} has expired on {authority.NotAfter:yyyy-MM-dd}.");
+            if (authority.NotAfter < now)
+            {
+                throw new ToolFailure($"{CertificatePath} has expired on {authority.NotAfter:yyyy-MM-dd}. {Remedy}");
+            }
+
             using RSA key = RSA.Create(NodeKeyBits);
-            if (folder.Has(NodeFolder.Key)) key.ImportFromPem(File.ReadAllText(folder[NodeFolder.Key]));
-            using X509Certificate2 certificate = RequestFor(host, key, authority).Create(
+            if (isNode && File.Exists(keyFile) && !IsOfOther(keyFile, authority)) key.ImportFromPem(File.ReadAllText(keyFile));
+            using X509Certificate2 certificate = RequestFor(folder, host, key, authority, isNode).Create(
                 authority, Start < authority.NotBefore ? authority.NotBefore : Start,
                 (authority.NotAfter - now).TotalDays < days ? authority.NotAfter : now.AddDays(days),
                 RandomNumberGenerator.GetBytes(SerialBytes));
-            PrivateFiles.Write(folder[NodeFolder.Authority], File.ReadAllText(CertificatePath));
-            PrivateFiles.Write(folder[NodeFolder.Key], $"{key.ExportPkcs8PrivateKeyPem()}\n{certificate.ExportCertificatePem()}\n");
+            PrivateFiles.Write(folder[isNode ? NodeFolder.Authority : NodeFolder.CompanyAuthority], File.ReadAllText(CertificatePath));
+            PrivateFiles.Write(keyFile, $"{key.ExportPkcs8PrivateKeyPem()}\n{certificate.ExportCertificatePem()}\n");
         }
         catch (Exception cause) when (cause is CryptographicException or ArgumentException)
         {
@@ -61,18 +93,30 @@ internal sealed class ClusterAuthority(string directory, DateTimeOffset now)
         }
     }
 
-    private static CertificateRequest RequestFor(string host, RSA key, X509Certificate2 authority)
+    private static bool IsOfOther(string keyFile, X509Certificate2 authority)
     {
-        CertificateRequest request = Request(
-            authority.Subject == EarlierSubject ? $"CN={host}" : $"CN={host},OU={NodeUnit}", key,
-            X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment);
+        X509Certificate2Collection chain = [];
+        chain.ImportFromPemFile(keyFile);
+        return chain is [var own, ..] && !CertificateRules.IsSignedBy(own, authority);
+    }
+
+    private static CertificateRequest RequestFor(NodeFolder folder, string host, RSA key, X509Certificate2 authority, bool isNode)
+    {
+        string unit = !isNode ? ",OU=Kafka server" : authority.Subject == EarlierSubject ? "" : $",OU={NodeUnit}";
+        CertificateRequest request =
+            Request($"CN={host}{unit}", key, X509KeyUsageFlags.DigitalSignature | X509KeyUsageFlags.KeyEncipherment);
         SubjectAlternativeNameBuilder names = new();
-        if (IPAddress.TryParse(host, out IPAddress? address)) names.AddIpAddress(address);
-        else names.AddDnsName(host);
+        foreach (string name in folder.Names.Prepend(host).Union([folder.ClientName ?? host]))
+        {
+            if (IPAddress.TryParse(name, out IPAddress? address)) names.AddIpAddress(address);
+            else names.AddDnsName(name);
+        }
+
+        OidCollection usages = [new(CertificateRules.ServerUsage)];
+        if (isNode) usages.Add(new(CertificateRules.ClientUsage));
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity());
-        request.CertificateExtensions.Add(
-            new X509EnhancedKeyUsageExtension([new(CertificateRules.ServerUsage), new(CertificateRules.ClientUsage)], critical: false));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, true, includeIssuerAndSerial: false));
         return request;

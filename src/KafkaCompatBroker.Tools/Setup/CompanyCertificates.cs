@@ -16,7 +16,7 @@ internal sealed class CompanyCertificates(string source, string directory)
 {
     private readonly string _kept = Path.Combine(directory, NodeFolder.CompanyAuthority);
 
-    public void CopyTo(NodeFolder folder, string host)
+    public void CopyTo(NodeFolder folder, string host, string? clientName)
     {
         string authority = File.Exists(_kept) ? _kept : Path.Combine(source, NodeFolder.Authority);
         string chain = Path.Combine(source, $"{host}.crt");
@@ -28,7 +28,7 @@ internal sealed class CompanyCertificates(string source, string directory)
         });
         try
         {
-            OwnCertificate own = CertificateCheck.Require(chain, stores, host);
+            OwnCertificate own = CertificateCheck.Require(chain, stores, clientName ?? host);
             string trusted = CertificateCheck.PemOf(CertificateCheck.Open(stores).Now().Trusted!);
             if (authority != _kept) PrivateFiles.Write(_kept, trusted);
             PrivateFiles.Write(folder[NodeFolder.CompanyAuthority], trusted);

@@ -17,6 +17,7 @@ internal sealed record NodeFolder(string Root)
     public static readonly string[] Certificates = [Authority, Key, CompanyAuthority, CompanyKey];
 
     private const string FirstStart = "first-start.properties";
+    private const string NamesFile = "names.properties";
 
     public string Host => Path.GetFileName(Root);
 
@@ -31,6 +32,12 @@ internal sealed record NodeFolder(string Root)
 
     /// <summary>The controllers whose folders were made after that of a single first voter, as HOST:PORT.</summary>
     public string[] LaterControllers => Read(FirstStart, "later.controllers")?.Split(',') ?? [];
+
+    /// <summary>What its certificates name beside the host and the name for clients.</summary>
+    public string[] Names => Read(NamesFile, "names")?.Split(',') ?? [];
+
+    /// <summary>Null if clients use the host.</summary>
+    public string? ClientName => Read(NamesFile, "client.name");
 
     public int? NodeId => int.TryParse(Read(Properties, "node.id"), out int id) ? id : null;
 
@@ -55,7 +62,8 @@ internal sealed record NodeFolder(string Root)
     }
 
     public static bool IsHost(string host) =>
-        Ascii.IsValid(host) && Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4;
+        Ascii.IsValid(host) && !host.AsSpan().ContainsAny("[%/")
+        && Uri.CheckHostName(host) is UriHostNameType.Dns or UriHostNameType.IPv4 or UriHostNameType.IPv6;
 
     public bool Has(string name) => File.Exists(this[name]);
 
@@ -70,6 +78,13 @@ internal sealed record NodeFolder(string Root)
             later.controllers={string.Join(',', later)}
 
             """);
+
+    public void WriteNames(string[] names, string? clientName) => PrivateFiles.Write(this[NamesFile], $"""
+        # From --names and --client-name, for later certificates. This file is not installed.
+        names={string.Join(',', names)}
+        client.name={clientName}
+
+        """);
 
     private string? Read(string file, string name) =>
         Has(file) && JavaProperties.ReadFile(this[file]).GetValueOrDefault(name) is { Length: > 0 } value ? value : null;

@@ -1,5 +1,6 @@
 using System.Net;
 using KafkaCompatBroker.Storage.Checkpoints;
+using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
@@ -15,7 +16,7 @@ internal static class ServerProperties
 
     private const string CompanyStores = $"""
 
-        # Clients and browsers see the company's certificate. Its authority does not count between nodes.
+        # Clients and browsers see a certificate of the company or the first site. That authority does not count between nodes.
         listener.name.client.ssl.keystore.location=/etc/kafka/{NodeFolder.CompanyKey}
         listener.name.client.ssl.truststore.location=/etc/kafka/{NodeFolder.CompanyAuthority}
         listener.name.http.ssl.keystore.location=/etc/kafka/{NodeFolder.CompanyKey}
@@ -31,13 +32,13 @@ internal static class ServerProperties
             node.id=1
             process.roles=broker,controller
             log.dirs={PropertiesText.Escape(logDirectories)}
-            {Bootstrap}={string.Join(',', voters.Select(static host => $"{host}:{ControllerPort}"))}
+            {Bootstrap}={string.Join(',', voters.Select(static host => NodeIdentity.Join(host, ControllerPort)))}
             # With an empty disk the node joins the others, and does not vote as the disk that it has lost.
             initial.controllers=none
 
             # Applications use CLIENT. Only the nodes need to reach the other two ports.
             listeners=CLIENT://:{ClientPort},CONTROLLER://:{ControllerPort},NODE://:9094
-            advertised.listeners=CLIENT://{voters[0]}:{ClientPort},CONTROLLER://{voters[0]}:{ControllerPort},NODE://{voters[0]}:9094
+            advertised.listeners=CLIENT://{At(ClientPort)},CONTROLLER://{At(ControllerPort)},NODE://{At(9094)}
             listener.security.protocol.map=CLIENT:SASL_SSL,CONTROLLER:SSL,NODE:SSL
             controller.listener.names=CONTROLLER
             inter.broker.listener.name=NODE
@@ -74,6 +75,21 @@ internal static class ServerProperties
             delete.topic.keep.ms=86400000
 
             """;
+
+        string At(int port) => NodeIdentity.Join(voters[0], port);
+    }
+
+    /// <param name="name">Null changes nothing.</param>
+    public static string WithClientName(string text, string? name)
+    {
+        const string Property = "advertised.listeners";
+        const string Prefix = "CLIENT://";
+        if (name is null) return text;
+        string[] listeners = JavaProperties.Parse(text).GetValueOrDefault(Property, "").Split(',', StringSplitOptions.TrimEntries);
+        int index = Array.FindIndex(listeners, static listener => listener.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase));
+        if (index < 0) throw new ToolFailure($"--client-name needs {Prefix} in {Property}. Edit that property, and give --names.");
+        listeners[index] = Prefix + NodeIdentity.Join(name, ClientProperties.Address(listeners[index]).Port);
+        return PropertiesText.With(text, new Dictionary<string, string> { [Property] = string.Join(',', listeners) });
     }
 
     /// <summary>The properties of a node that is like another, but for its id, its host, its roles and its rack.</summary>
@@ -102,7 +118,7 @@ internal static class ServerProperties
         Move("advertised.listeners", keeps: static _ => false);
         if (isController && servers is [var first, ..])
         {
-            changes[Bootstrap] = string.Join(',', servers.Union([$"{host}:{ClientProperties.Address(first).Port}"]));
+            changes[Bootstrap] = string.Join(',', servers.Union([NodeIdentity.Join(host, ClientProperties.Address(first).Port)]));
         }
 
         return PropertiesText.With(PropertiesText.Without(text, ["broker.id", "broker.rack"]), changes);
@@ -119,7 +135,7 @@ internal static class ServerProperties
                 from listener in Items(name)
                 where isController || !IsForControllers(listener)
                 let address = ClientProperties.Address(listener)
-                select keeps(address.Host) ? listener : $"{listener.Split(':')[0]}://{host}:{address.Port}");
+                select keeps(address.Host) ? listener : $"{listener.Split(':')[0]}://{NodeIdentity.Join(host, address.Port)}");
         }
     }
 

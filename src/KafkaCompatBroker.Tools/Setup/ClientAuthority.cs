@@ -1,0 +1,42 @@
+using KafkaCompatBroker.Tools.CommandLine;
+
+namespace KafkaCompatBroker.Tools.Setup;
+
+/// <summary>
+/// The authority of another site, which certifies what the clients of this one see. It takes the place of a company's authority, so the
+/// nodes do not trust it among themselves. Its key is never copied, because it gives every right at its own site.
+/// </summary>
+/// <param name="directory">That of this site.</param>
+internal sealed class ClientAuthority(ToolContext context, GivenOptions given, string directory)
+{
+    public static readonly Option Source =
+        new("client-authority", "DIRECTORY", "For a second site: the first one's directory, whose authority its clients trust.");
+
+    private readonly string _pathFile = Path.Combine(directory, "client-authority.path");
+    private readonly string _kept = Path.Combine(directory, NodeFolder.CompanyAuthority);
+
+    public bool IsRemembered => File.Exists(_pathFile);
+
+    public void Certify(NodeFolder folder, string host, int days)
+    {
+        string source = Path.GetFullPath(given.Value(Source.Name) ?? Path.Combine(directory, File.ReadAllText(_pathFile).Trim()));
+        ClusterAuthority authority = new(source, context.Time.GetUtcNow());
+        bool isChanged = File.Exists(_kept) && !PrivateFiles.AreEqual(authority.CertificatePath, _kept);
+        string? refusal = !authority.HasKey ? $"it has no {ClusterAuthority.KeyFile}. Name the first site's directory with --{Source.Name}"
+            : File.Exists(Path.Combine(source, NodeFolder.CompanyAuthority))
+                ? $"its own clients trust another authority. Give the --certificates or the --{Source.Name} that it has got"
+            : PrivateFiles.AreEqual(authority.CertificatePath, Path.Combine(directory, NodeFolder.Authority))
+                ? "it has the authority of this site's nodes. Leave out --authority"
+            : isChanged && !given.Has(Source.Name)
+                ? $"it has a new authority. Once this site's clients trust that, run kafka-broker cluster renew with --{Source.Name}"
+                : null;
+        if (refusal is not null) throw new ToolFailure($"{source} cannot certify this site for its clients: {refusal}.");
+
+        authority.CertifyForClients(folder, host, days);
+        if (isChanged) ClientTrust.AddToAdministrator(context, directory, authority.CertificatePath);
+        PrivateFiles.Write(_kept, File.ReadAllText(authority.CertificatePath));
+
+        // Relative, so that both directories can move together.
+        PrivateFiles.Write(_pathFile, $"{Path.GetRelativePath(directory, source)}\n");
+    }
+}

@@ -1,0 +1,72 @@
+using System.Security.Authentication;
+using System.Text;
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Security.SignOn;
+using KafkaCompatBroker.Storage.Checkpoints;
+
+namespace KafkaCompatBroker.Tools.Setup;
+
+/// <summary>kafka-broker cluster trust: changes the authorities in the <see cref="ClientFiles"/> of users, and nothing else.</summary>
+internal static class ClientTrust
+{
+    private const string Property = "ssl.truststore.certificates";
+
+    /// <param name="dropsOthers">Whether the files are to trust no other authority.</param>
+    public static void Run(ToolContext context, string directory, string[] files, bool dropsOthers)
+    {
+        string ofCompany = Path.Combine(directory, NodeFolder.CompanyAuthority);
+        string source = File.Exists(ofCompany) ? ofCompany : Path.Combine(directory, NodeFolder.Authority);
+        string[] current = CertificateCheck.AuthoritiesIn(source);
+        foreach (string file in files)
+        {
+            if (AuthoritiesOf(file) is []) throw new ToolFailure($"{file} has no {Property}. Name a user's file for Java, from user add.");
+            if (dropsOthers) RequireConnects(context, file, current);
+        }
+
+        foreach (string file in files) Write(context, file, dropsOthers ? current : [.. AuthoritiesOf(file).Union(current)]);
+    }
+
+    /// <summary>More than one while the authority is being replaced.</summary>
+    public static string[] OfAdministrator(string directory) =>
+        File.Exists(AdministratorIn(directory)) ? AuthoritiesOf(AdministratorIn(directory)) : [];
+
+    public static void AddToAdministrator(ToolContext context, string directory, string authorityFile)
+    {
+        string[] trusted = OfAdministrator(directory);
+        if (trusted is []) context.Say($"Add {authorityFile} to the administrator's trust store, beside the old authority.");
+        else Write(context, AdministratorIn(directory), [.. trusted.Union(CertificateCheck.AuthoritiesIn(authorityFile))]);
+    }
+
+    private static string AdministratorIn(string directory) => Path.Combine(directory, $"{ServerProperties.Administrator}.properties");
+
+    private static string[] AuthoritiesOf(string file) =>
+        JavaProperties.ReadFile(file).TryGetValue(Property, out string? text) ? CertificateCheck.AuthoritiesOf(Property, text) : [];
+
+    private static void RequireConnects(ToolContext context, string file, string[] authorities)
+    {
+        Dictionary<string, string> properties = new(ClientProperties.Read(context, file)) { [Property] = string.Concat(authorities) };
+        ClientSettings settings = ClientProperties.Settings(context, properties.GetValueOrDefault("bootstrap.servers", ""), properties);
+        using ClusterClient client = new(settings);
+        try
+        {
+            foreach (var broker in client.Metadata("listNodes", []).Brokers) _ = client.Broker(broker.NodeId);
+        }
+        catch (AuthenticationException cause)
+        {
+            throw new ToolFailure(
+                $"{file} still needs another authority: {cause.Message}\nFirst give every node its new certificate, as with kafka-broker "
+                + "nodes renew FOLDER --step use. Nothing was changed.");
+        }
+    }
+
+    private static void Write(ToolContext context, string file, string[] authorities)
+    {
+        string pem = string.Concat(authorities);
+        string ofLibrdkafka = Path.ChangeExtension(file, NodeFolder.Authority);
+        if (File.Exists(ofLibrdkafka)) PrivateFiles.Write(ofLibrdkafka, pem);
+        string others = PropertiesText.Without(File.ReadAllText(file, Encoding.Latin1), [Property]).TrimEnd('\r', '\n');
+        TokenFiles.WritePrivately(file, Encoding.Latin1.GetBytes($"{others}\n{Property}={pem.Trim().ReplaceLineEndings("\\n\\\n  ")}\n"));
+        context.Say($"{file} trusts {(authorities.Length == 1 ? "one authority" : $"{authorities.Length} authorities")}."
+            + (File.Exists(ofLibrdkafka) ? $" So does {ofLibrdkafka}." : ""));
+    }
+}

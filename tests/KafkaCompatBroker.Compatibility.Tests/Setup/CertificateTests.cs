@@ -1,0 +1,133 @@
+using System.Runtime.Versioning;
+using System.Security.Cryptography.X509Certificates;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+/// <summary>The names in the certificates of nodes, and changes of their authority.</summary>
+[SupportedOSPlatform("linux")]
+[Trait("Group", "Slow")]
+public sealed class CertificateTests : IAsyncLifetime
+{
+    private const string TrustOnly = "cluster trust --only kafka-cluster/admin.properties";
+
+    private readonly TestMachines _machines = new();
+
+    private ScratchDirectory Files => _machines.Files;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _machines.DisposeAsync();
+
+    [BrokerExecutableFact]
+    public async Task A_node_keeps_its_names_through_a_renewal_and_a_replacement_and_passes_none_on()
+    {
+        await _machines.IsRefusedAsync(0, "cluster init ::1 --names other=a.test", "not among the hosts");
+        await _machines.IsRefusedAsync(0, "cluster init ::1 --names ::1=a.test:9092", "no host name");
+        await _machines.SucceedsAsync(0, "cluster init ::1 --names ::1=a.test,2001:db8::1 --client-name ::1=outside.test");
+        await _machines.IsRefusedAsync(0, "cluster init ::1 --names ::1=b.test", "exists");
+        Assert.Contains("bootstrap.servers=outside.test:9092", _machines.Read("kafka-cluster/admin.properties"));
+
+        // So that no command looks that name up.
+        File.Delete(Files["kafka-cluster/admin.properties"]);
+        await _machines.SucceedsAsync(0, "cluster add localhost");
+        await _machines.SucceedsAsync(0, "cluster add ::1 --like kafka-cluster/localhost/server.properties");
+        await _machines.SucceedsAsync(0, "cluster renew");
+
+        Assert.All(["::1", "a.test", "2001:db8::1", "outside.test"], name => Assert.True(Names("::1", name) && !Names("localhost", name)));
+        Assert.Contains("=CLIENT://outside.test:9092,CONTROLLER://[::1]:9093,", _machines.Read("kafka-cluster/::1/server.properties"));
+        Assert.DoesNotContain("outside.test", _machines.Read("kafka-cluster/localhost/server.properties"));
+
+        bool Names(string host, string name) => CertificateIn($"kafka-cluster/{host}/node.pem").MatchesHostname(name);
+    }
+
+    [BrokerExecutableFact]
+    public async Task An_authority_without_its_key_is_replaced_only_in_order_and_old_keys_lose_their_rights()
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await _machines.PrepareAsync("cluster add 127.0.0.2 --broker-only");
+        for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, $"nodes install {Folder(id)}");
+        File.Copy(Files["2/etc/node.pem"], Files["retired.pem"]);
+        File.Copy(Files["kafka-cluster/admin.properties"], Files["application.properties"]);
+        File.Delete(Files["kafka-cluster/ca.key"]);
+
+        await _machines.SucceedsAsync(0, "cluster renew --new-authority");
+        await _machines.IsRefusedAsync(0, "cluster renew --new-authority", "is not finished");
+        await _machines.SucceedsAsync(0, "cluster trust application.properties");
+        await _machines.IsRefusedAsync(1, Step(1, "use"), "--step trust");
+        await _machines.SucceedsAsync(1, Step(1, "trust"));
+        await _machines.IsRefusedAsync(1, Step(1, "use"), "no longer reach 127.0.0.2");
+        await _machines.SucceedsAsync(2, Step(2, "trust"));
+        await _machines.SucceedsAsync(2, Step(2, "use"));
+        await _machines.IsRefusedAsync(1, Step(1, "drop"), "--step use");
+        await _machines.IsRefusedAsync(2, Step(2, "drop"), "no longer reach 127.0.0.1");
+        await _machines.IsRefusedAsync(0, TrustOnly, "still needs another authority");
+        await _machines.SucceedsAsync(1, Step(1, "use"));
+        Assert.StartsWith("User:node\n", await _machines.SucceedsAsync(0, WhoIs("retired.pem")));
+        for (int id = 1; id <= 2; id++) await _machines.SucceedsAsync(id, Step(id, "drop"));
+        await _machines.SucceedsAsync(0, TrustOnly);
+
+        await _machines.IsRefusedAsync(0, WhoIs("retired.pem"), "Exception");
+        Assert.NotEqual(CertificateIn("retired.pem").GetPublicKey(), CertificateIn("2/etc/node.pem").GetPublicKey());
+        Assert.Equal(_machines.Read("kafka-cluster/ca.pem"), _machines.Read("kafka-cluster/admin.ca.pem"));
+        Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami --command-config application.properties"));
+
+        static string Step(int id, string step) => $"nodes renew {Folder(id)} --step {step}";
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_restored_cluster_keeps_its_authority_and_admits_no_key_of_its_second_site()
+    {
+        await _machines.SucceedsAsync(0, "cluster init 127.0.0.1 --dir lost");
+        await _machines.SucceedsAsync(0, "cluster init 127.0.0.2 --dir second --client-authority lost");
+        await _machines.IsRefusedAsync(0, "cluster init 127.0.0.2 --authority second", "trust another authority");
+        await _machines.PrepareAsync("cluster init 127.0.0.1 --authority lost --client-name 127.0.0.1=localhost");
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+
+        await RequireClientsTrustAsync("lost");
+        await _machines.IsRefusedAsync(0, WhoIs("second/127.0.0.2/node.pem"), "Exception");
+        await _machines.IsRefusedAsync(0, WhoIs("second/127.0.0.2/company.pem"), "Exception");
+        await _machines.IsRefusedAsync(1, "nodes renew lost/127.0.0.1", "does not name localhost");
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_second_site_follows_the_first_authority_for_clients_and_admits_none_of_its_nodes()
+    {
+        await _machines.SucceedsAsync(0, "cluster init 127.0.0.2 --dir first --certificates-only");
+        await _machines.PrepareAsync("cluster init 127.0.0.1 --client-authority first");
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+        await _machines.SucceedsAsync(0, "cluster add 127.0.0.3");
+        Assert.Equal(CertificateIn("first/ca.pem").Subject, CertificateIn($"{Folder(3)}/company.pem").Issuer);
+        await RequireClientsTrustAsync("first");
+        await _machines.IsRefusedAsync(0, WhoIs("first/127.0.0.2/node.pem"), "Exception");
+
+        await _machines.SucceedsAsync(0, "cluster renew --dir first --new-authority");
+        await _machines.IsRefusedAsync(0, "cluster renew", "has a new authority");
+        await _machines.SucceedsAsync(0, "cluster renew --client-authority first");
+        await _machines.SucceedsAsync(1, $"nodes renew {Folder(1)}");
+        await _machines.SucceedsAsync(0, TrustOnly);
+
+        await RequireClientsTrustAsync("first");
+    }
+
+    private X509Certificate2 CertificateIn(string file) => X509Certificate2.CreateFromPem(_machines.Read(file));
+
+    private async Task RequireClientsTrustAsync(string directory)
+    {
+        Assert.Equal(_machines.Read($"{directory}/ca.pem"), _machines.Read("kafka-cluster/admin.ca.pem"));
+        Assert.StartsWith("User:admin\n", await _machines.SucceedsAsync(0, "whoami"));
+    }
+
+    /// <summary>The command that shows who has this key at the listener for nodes.</summary>
+    private string WhoIs(string keyFile)
+    {
+        Files.Write("peer.properties", $"""
+            bootstrap.servers=127.0.0.1:{_machines.PortFor(9094)}
+            security.protocol=SSL
+            ssl.truststore.location=1/etc/ca.pem
+            ssl.keystore.location={keyFile}
+            """);
+        return "whoami --command-config peer.properties";
+    }
+}
