@@ -98,6 +98,7 @@ internal sealed class NodeFacade(
     {
         ConsoleRoutes? routes = null;
         ConsoleIssuer? issuer = ConsoleIssuer.From(Config, reason => NodeLog.ProtectionRefused(Logger, reason));
+        if (issuer is not null) Authenticator.SignOnListener = issuer.Listener;
         return NodeService.Of("console", static () => { }, () => routes?.Dispose()) with
         {
             CreateRoutes = () => (routes = new(this, registry, issuer)).CreateRoutes(),

@@ -49,12 +49,11 @@ internal sealed class ConsoleListener
     public static ListenerIdentity Choose(IConsoleNode node, string? signOnListener = null)
     {
         IReadOnlyDictionary<string, IPEndPoint> open = node.Endpoints;
-        // The inter-broker listener comes last: people have their accounts on the others, but only it surely reaches all brokers.
         List<ListenerIdentity> usable =
         [
-            .. node.Listeners.Where(listener => open.ContainsKey(listener.Name) && listener.Tls is not { RequiresCertificates: true })
-                .Where(static listener => listener.Sasl is null || Offers(listener, static name => name != SaslMechanisms.Kerberos))
-                .OrderBy(listener => (listener.Name == node.Config.InterBrokerListener, listener.Name)),
+            .. ByPreference(node, signOnListener, node.Listeners)
+                .Where(listener => open.ContainsKey(listener.Name) && listener.Tls is not { RequiresCertificates: true })
+                .Where(static listener => listener.Sasl is null || Offers(listener, static name => name != SaslMechanisms.Kerberos)),
         ];
         if ((signOnListener ?? node.Config.Observation.Console.Listener) is { } named)
         {
@@ -74,6 +73,15 @@ internal sealed class ConsoleListener
             "This cluster is secured, and this broker has no listener where a password or a token is enough. Add one with SASL, or set "
             + $"{ConsoleConfig.ListenerProperty}: to HTTP for certificates of browsers, or to a listener that every user may use.");
     }
+
+    /// <summary>
+    /// The console's listener comes first. The inter-broker listener comes last of those that it can use: people have their accounts on
+    /// the others, but only it surely reaches all brokers.
+    /// </summary>
+    public static IEnumerable<ListenerIdentity> ByPreference(
+        IConsoleNode node, string? signOnListener, IEnumerable<ListenerIdentity> listeners) => listeners.OrderBy(listener => (
+            listener.Name != (signOnListener ?? node.Config.Observation.Console.Listener), listener.Tls is { RequiresCertificates: true },
+            listener.Name == node.Config.InterBrokerListener, listener.Name));
 
     /// <summary>The principal of a caller on a listener without SASL.</summary>
     /// <exception cref="RefusedCallException">A certificate is needed, and there is none that names a user.</exception>

@@ -28,6 +28,9 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
     // One attempt at a time, so that the delay after a wrong password slows all guessing.
     private readonly RequestQueue _attempts = new(concurrency: 1, ProcessorShare, node.Time);
 
+    /// <summary>The listener that accepts the tokens of single sign-on; null without it. Set before the first request.</summary>
+    public string? SignOnListener { get; set; }
+
     /// <summary>Closed listeners count, too: one that is being moved must not open anything for a moment.</summary>
     public static bool IsSecured(IConsoleNode node) => node.Authorizer is not null
         || node.Listeners.Any(static listener => listener.Sasl is not null || listener.Tls is { RequestsCertificates: true });
@@ -84,7 +87,9 @@ internal sealed class HttpAuthenticator(IConsoleNode node)
         if (credentials.IsToken)
         {
             byte[] message = credentials.Clients[0]().First();
-            listeners = ListenersFor(OAuthExchange.TokenOf(message), listeners);
+
+            // Listeners may read different users and groups from one token, and people expect the rights that the console shows.
+            listeners = [.. ConsoleListener.ByPreference(node, SignOnListener, ListenersFor(OAuthExchange.TokenOf(message), listeners))];
 
             // Before the turn, so that a slow issuer delays nobody else.
             await Task.WhenAll(listeners.Select(listener => listener.Sasl!.PrepareFor(SaslMechanisms.OAuth, message)))

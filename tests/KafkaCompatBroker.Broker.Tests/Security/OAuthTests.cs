@@ -80,6 +80,35 @@ public sealed class OAuthTests : IDisposable
     }
 
     [Theory]
+    [InlineData("clients", "other", true)]
+    [InlineData("other", "clients", true)]
+    [InlineData("clients", "other", false)]
+    public async Task Over_http_the_listener_of_the_console_reads_a_token_first(string ofConsole, string second, bool isNamed)
+    {
+        await using TestBroker broker = await SecuredBroker.StartAsync(
+        [
+            .. OfIssuer, Browser.Endpoint, ("metrics.login.required", "true"), ("sasl.enabled.mechanisms", "OAUTHBEARER"),
+            ("listeners", "PLAINTEXT://127.0.0.1:0,OTHER://127.0.0.1:0,CLIENTS://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,CLIENTS:SASL_PLAINTEXT,OTHER:SASL_PLAINTEXT"),
+            ("sasl.oauthbearer.expected.audience", "kafka"), ("sasl.oauthbearer.expected.issuer", _issuer.Address),
+            ($"listener.name.{ofConsole}.oauthbearer.sasl.oauthbearer.groups.claim.name", "scp"),
+            ($"listener.name.{second}.oauthbearer.sasl.oauthbearer.expected.audience", "kafka,mail"),
+            ("super.users", "User:ANONYMOUS;User:root;Group:shop"),
+            .. isNamed ? [("console.listener.name", ofConsole.ToUpperInvariant())] : Array.Empty<(string, string)>(),
+        ]);
+
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(_issuer.Token("ann", scope: "shop")));
+        Assert.Equal(HttpStatusCode.OK, await AskAsync(_issuer.Token("root", audience: "mail")));
+        Assert.Equal(HttpStatusCode.Forbidden, await AskAsync(_issuer.Token("ann", audience: "mail", scope: "shop")));
+
+        async Task<HttpStatusCode> AskAsync(string token)
+        {
+            using HttpClient http = new() { DefaultRequestHeaders = { Authorization = new("Bearer", token) } };
+            return (await http.GetAsync($"http://{broker.Server.HttpEndpoint}/metrics")).StatusCode;
+        }
+    }
+
+    [Theory]
     [InlineData("jwks.endpoint.url", null, null, "ann")]
     [InlineData("expected.issuer", null, null, null)]
     [InlineData("sub.claim.name", null, null, null)] // Only the audience is named.
