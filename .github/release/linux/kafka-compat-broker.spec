@@ -12,6 +12,8 @@ License: Apache-2.0
 Requires: libssl.so.3()(64bit)
 Recommends: ca-certificates libgssapi_krb5.so.2()(64bit) liblz4.so.1()(64bit) libzstd.so.1()(64bit)
 Requires(post): (shadow-utils or shadow)
+# For semanage.
+Recommends: (policycoreutils-python-utils if selinux-policy)
 
 %description
 A node of a cluster, its systemd unit, and Kafka's command-line tools.
@@ -21,6 +23,8 @@ It needs neither Java nor .NET.
 cp -a "%{tree}/usr" "%{buildroot}"
 
 %post -f %{parts}/postinst
+
+%posttrans -f %{parts}/selinux-label
 
 %postun -f %{parts}/postrm
 
