@@ -9,9 +9,9 @@ public sealed class CommandReferenceTests
 {
     private static readonly string[] Commands =
     [
-        "cluster init", "cluster add", "cluster renew", "cluster local", "user add", "nodes install", "nodes renew", "nodes restart",
+        "cluster init", "cluster add", "cluster renew", "cluster local", "nodes install", "nodes renew", "nodes restart",
         "nodes start", "recover disk", "recover voters", "recover majority", "recover accept-loss", "recover restored", "recover metadata",
-        "cluster trust", "login", "logout", "whoami", "doctor",
+        "cluster trust", "user add", "user grant", "user list", "user remove", "login", "logout", "whoami", "doctor",
         "nodes", "nodes maintenance", "nodes resume", "nodes drain", "nodes decommission", "nodes add-voter", "nodes grow",
         "balance", "backup", "backup list", "backup verify", "backup forget-time", "restore", "mirror", "mirror run",
         "mirror describe", "mirror verify", "mirror promote", "mirror stop", "tier rebuild",

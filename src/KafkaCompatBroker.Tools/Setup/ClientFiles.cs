@@ -19,22 +19,26 @@ internal sealed record ClientFiles(string User, string Password, string Servers,
     public string ForJava => $"""
         # For Java clients, for --command-config of the tools, and for {ClusterConnection.Variable}.
         {Common}
-        sasl.jaas.config={PropertiesText.Escape($"{LoginModule} required username={Json.Quote(User)} password={Json.Quote(Password)};")}
+        sasl.jaas.config={PropertiesText.Escape(JaasOf(User, Password))}
 
         """ + (Authority is null ? ""
         : $"ssl.truststore.type=PEM\nssl.truststore.certificates={Authority.Trim().ReplaceLineEndings("\\n\\\n  ")}\n");
 
+    public string AuthorityFile => $"{User}.ca.pem";
+
     private string Common => $"bootstrap.servers={Servers}\nsecurity.protocol={Protocol}\nsasl.mechanism={Mechanism}";
+
+    public static string JaasOf(string user, string password) =>
+        $"{LoginModule} required username={Json.Quote(user)} password={Json.Quote(password)};";
 
     public static string NewPassword() => RandomNumberGenerator.GetHexString(PasswordDigits, lowercase: true);
 
     /// <summary>The names and the contents of the files, for a directory.</summary>
     public IEnumerable<(string Name, string Text)> For(string directory)
     {
-        string authorityFile = $"{User}.ca.pem";
-        if (Authority is not null) yield return (authorityFile, Authority);
+        if (Authority is not null) yield return (AuthorityFile, Authority);
         string trust = Authority is null ? ""
-            : $"# On another machine, name your copy of this file.\nssl.ca.location={Path.Combine(directory, authorityFile)}\n";
+            : $"# On another machine, name your copy of this file.\nssl.ca.location={Path.Combine(directory, AuthorityFile)}\n";
         yield return (
             $"{User}.librdkafka.properties",
             $"# For kcat -F and other clients of librdkafka.\n{Common}\nsasl.username={User}\nsasl.password={Password}\n{trust}");

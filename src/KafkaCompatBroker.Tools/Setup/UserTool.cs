@@ -1,11 +1,8 @@
 using KafkaCompatBroker.Client;
-using KafkaCompatBroker.Client.Admin;
-using KafkaCompatBroker.Configuration;
 using KafkaCompatBroker.Metadata.Security;
 using KafkaCompatBroker.Protocol.Messages;
 using KafkaCompatBroker.Protocol.Types;
 using KafkaCompatBroker.Security;
-using KafkaCompatBroker.Security.Sasl;
 using KafkaCompatBroker.Security.Tls;
 using KafkaCompatBroker.Storage.Checkpoints;
 using KafkaCompatBroker.Tools.Balance;
@@ -15,25 +12,63 @@ using KafkaCompatBroker.Tools.Machines;
 
 namespace KafkaCompatBroker.Tools.Setup;
 
-/// <summary>kafka-broker user add: a SCRAM user, its ACLs, and the files of its clients.</summary>
+/// <summary>kafka-broker user: SCRAM users, their ACLs, and the files of their clients.</summary>
 internal static class UserTool
 {
     // The controller responds before the brokers know the password.
     private const int SpreadMsMax = 30_000;
 
-    public static CommandGroup Commands { get; } = new("user", new GroupCommand(
-        "add NAME", "makes a user, its ACLs, and files for Java and librdkafka. A repeat keeps the password",
-        [
-            BalanceClient.Server, Option.Config,
-            new("produce", "TOPICS", "It may create and write these. In all lists of names, 'shop*' is a prefix and '*' is all."),
-            new("consume", "TOPICS", "It may read these. Needs --group."),
-            new("group", "GROUPS", "It may be a member of these."),
-            new("transactional-id", "IDS", "It may use these for transactions."),
-            new("monitor", null, "It may read the metrics and run the doctor."),
-            new("new-password", null, "Replaces the password. Clients with the old one can no longer log in."),
-            new("dir", "DIRECTORY", "Where the files go; by default the current one, or that of your own file."),
-        ],
-        static (context, names, given) => Add(context, names[0], given)));
+    private static readonly Option[] Connection = [BalanceClient.Server, Option.Config];
+
+    public static CommandGroup Commands { get; } = new(
+        "user",
+        new GroupCommand(
+            "add NAME", "makes a user, its ACLs, and files for Java and librdkafka. A repeat keeps the password",
+            [
+                .. Connection, .. UserRights.Options,
+                new("from", "FILE", "Takes the password of this client's file, also of another cluster, and writes the files anew."),
+                new("new-password", null, "Replaces the password. Clients with the old one can no longer log in."),
+                new("dir", "DIRECTORY", "Where the files go; by default the current one, or that of your own file."),
+            ],
+            static (context, names, given) => Add(context, Unreserved(names[0]), given)),
+        new GroupCommand(
+            "grant NAME", "gives a user more rights, without its files or its password", [.. Connection, .. UserRights.Options],
+            static (context, names, given) => Grant(context, Unreserved(names[0]), given)),
+        new GroupCommand("list", "shows the users and their ACLs", Connection, static (context, _, given) => List(context, given)),
+        new GroupCommand(
+            "remove NAME", "removes a user's password and rights, but no data", [.. Connection, RecoveryPlan.Yes, RecoveryPlan.DryRun],
+            static (context, names, given) => Remove(context, Unreserved(names[0]), given)));
+
+    private static string Unreserved(string user) => user is ServerProperties.NodeUser or "ANONYMOUS" or AclNames.Wildcard
+        ? throw new ToolFailure($"User:{user} is reserved. Choose another name.") : user;
+
+    private static void Grant(ToolContext context, string user, GivenOptions given)
+    {
+        Acl[] acls = UserRights.Of(user, given);
+        if (acls is []) throw given.Refuse("Name the rights, such as --produce TOPICS");
+        using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
+        ClusterUsers users = new(context, client);
+        if (!users.HasPassword(user))
+        {
+            throw new ToolFailure($"No user {user} has a password. Use user add, or kafka-acls.sh for tokens and certificates.");
+        }
+
+        users.Grant(user, acls);
+        context.Say($"User {user} has the new rights.");
+    }
+
+    private static void List(ToolContext context, GivenOptions given)
+    {
+        using ClusterClient client = new(ClusterConnection.Choose(context, given).Settings(context));
+        new ClusterUsers(context, client).List();
+    }
+
+    private static void Remove(ToolContext context, string user, GivenOptions given)
+    {
+        ClusterConnection connection = ClusterConnection.Choose(context, given);
+        using ClusterClient client = new(connection.Settings(context));
+        new ClusterUsers(context, client).Remove(user, ClientFileCheck.LoginIn(connection.Properties)?.Option("username"), given);
+    }
 
     private static void Add(ToolContext context, string user, GivenOptions given)
     {
@@ -42,15 +77,17 @@ internal static class UserTool
             throw new ToolFailure("The name is also that of files: use letters, digits and . _ - @, and no dot at the start.");
         }
 
-        if (user is ServerProperties.NodeUser or "ANONYMOUS") throw new ToolFailure($"User:{user} is reserved. Choose another name.");
-        Acl[] acls = AclsOf(user, given);
+        Acl[] acls = UserRights.Of(user, given);
         ClusterConnection connection = ClusterConnection.Choose(context, given);
         string? ownFile = Path.GetFileName(connection.File) == $"{user}.properties" ? Path.GetFullPath(connection.File!) : null;
         string directory = Path.GetFullPath(given.Value("dir") ?? Path.GetDirectoryName(ownFile) ?? ".");
         string file = Path.Combine(directory, $"{user}.properties");
         string pending = $"{file}.new";
         string? kept = PasswordIn(file, user);
-        string? fresh = PasswordIn(pending, user) ?? (kept is null || given.Has("new-password") ? ClientFiles.NewPassword() : null);
+        string? source = given.Value("from");
+        string? fresh = source is null
+            ? PasswordIn(pending, user) ?? (kept is null || given.Has("new-password") ? ClientFiles.NewPassword() : null)
+            : ClientFileCheck.PasswordIn(source, user) ?? throw new ToolFailure($"{source} has no password of {user}. Name its own file.");
 
         // An administrator's interrupted change of its own password may have taken effect.
         if (File.Exists(pending) && ownFile == file && IsRefused(context, connection))
@@ -60,41 +97,75 @@ internal static class UserTool
 
         ClientFiles files = FilesFor(connection, user, fresh ?? kept!);
         using ClusterClient client = new(connection.Settings(context));
-        bool exists = Exists(client, user);
-        if (exists && kept is null && !File.Exists(pending) && !given.Has("new-password"))
+        ClusterUsers users = new(context, client);
+        bool exists = users.HasPassword(user);
+        bool keepsPassword = exists && !given.Has("new-password") && (source is not null || !File.Exists(pending));
+        if (keepsPassword && source is null && kept is null)
         {
-            throw new ToolFailure($"User {user} exists, and there is no {file}. Name its --dir, or give it a --new-password.");
+            throw new ToolFailure(
+                $"User {user} exists, and there is no {file}. For more rights, use user grant. Else name its --dir, or a --new-password.");
         }
 
-        if (!exists && fresh is null && !NamesAnyOf(file, files.Servers))
+        if (keepsPassword && IsRefused(context, new(files.Servers, JavaProperties.Parse(files.ForJava))))
         {
-            throw new ToolFailure($"{file} is for other servers than {files.Servers}, and is left alone. Name another --dir.");
+            throw new ToolFailure($"User {user} has another password than {source ?? file}. --new-password replaces it.");
+        }
+
+        if (!exists && fresh is null && !ClientFileCheck.NamesAnyOf(file, files.Servers))
+        {
+            throw new ToolFailure($"{file} is for other servers than {files.Servers}, and is left alone. Name another --dir, "
+                + $"with --from {user}.properties to keep the password.");
         }
 
         // The ACLs come first: a broker that accepts the new password then has them too.
-        if (acls.Length > 0) client.Call("createAcls", AclRequests.Create(acls), ResponseErrors.First);
+        users.Grant(user, acls);
 
         // The password is on the disk before the cluster has it, so that an interruption cannot lose it.
         Directory.CreateDirectory(directory);
-        if (fresh is not null) PrivateFiles.Write(pending, files.ForJava);
+        if (fresh is not null && !keepsPassword) Replace(context, pending, files.ForJava);
         if (!exists && fresh is null) context.Say($"The cluster has no user {user}. It gets the password of {file}.");
-        if (!exists || fresh is not null) UserCredentials.Set(client, user, files.Mechanism, files.Password);
-        files = files with { Servers = LogIn(context, files, isNew: !exists || fresh is not null) };
+        if (!keepsPassword) UserCredentials.Set(client, user, files.Mechanism, files.Password);
+        files = files with { Servers = LogIn(context, files) };
+        if (source is not null) context.Say($"Clients with {source} need {ChangeFor(context, source, files)}");
         foreach ((string name, string text) in files.For(directory))
         {
             string path = Path.Combine(directory, name);
-            if (File.Exists(path) && (fresh is null || File.ReadAllText(path) == text)) continue;
-            PrivateFiles.KeepPrevious(context, path);
-            PrivateFiles.Write(path, text);
+            if (fresh is not null || !File.Exists(path)) Replace(context, path, text);
         }
 
         File.Delete(pending);
         if (connection.File is not null) ForgetFirstVoters(context, client, Path.GetDirectoryName(Path.GetFullPath(connection.File))!);
-        context.Say($"User {user} can log in. Java takes {user}.properties, and librdkafka {user}.librdkafka.properties, in {directory}.");
+        RequireLogIn(context, files, directory);
     }
 
-    private static bool NamesAnyOf(string file, string servers) => JavaProperties.ReadFile(file).GetValueOrDefault("bootstrap.servers", "")
-        .Split(',', StringSplitOptions.TrimEntries).Intersect(servers.Split(',', StringSplitOptions.TrimEntries)).Any();
+    private static void Replace(ToolContext context, string path, string text)
+    {
+        if (File.Exists(path) && File.ReadAllText(path) == text) return;
+        PrivateFiles.KeepPrevious(context, path);
+        PrivateFiles.Write(path, text);
+    }
+
+    private static string ChangeFor(ToolContext context, string source, ClientFiles files) =>
+        ClientFileCheck.FindProblem(context, source, files) is { } problem ? $"the new files, because it cannot log in here: {problem}"
+        : ClientFileCheck.NamesAnyOf(source, files.Servers) ? "no change." : $"only bootstrap.servers={files.Servers}";
+
+    private static void RequireLogIn(ToolContext context, ClientFiles files, string directory)
+    {
+        string user = files.User;
+        string[] paths = [Path.Combine(directory, $"{user}.properties"), Path.Combine(directory, $"{user}.librdkafka.properties")];
+        foreach (string path in paths)
+        {
+            if (ClientFileCheck.FindProblem(context, path, files) is { } problem)
+            {
+                throw new ToolFailure($"User {user} has its password and its rights, but {path} cannot log in: {problem}\n"
+                    + $"Repeat this with --from {paths[0]} to write the files anew, and hand them out.");
+            }
+
+            if (!ClientFileCheck.NamesAnyOf(path, files.Servers)) context.Say($"{path} was tried at {files.Servers}, not at its servers.");
+        }
+
+        context.Say($"User {user} can log in. Java takes {user}.properties, and librdkafka {user}.librdkafka.properties, in {directory}.");
+    }
 
     /// <summary>
     /// The cluster has now had an election. If two machines later got their first folders again while the third is down, they would vote
@@ -128,40 +199,8 @@ internal static class UserTool
         }
     }
 
-    private static Acl[] AclsOf(string user, GivenOptions given)
-    {
-        if (given.Has("consume") && !given.Has("group")) throw given.Refuse("--consume needs --group, the group.id of the consumers");
-        return
-        [
-            .. Allow(given.Items("produce"), AclResourceType.Topic, [AclOperation.Write, AclOperation.Create]),
-            .. Allow(given.Items("consume"), AclResourceType.Topic, [AclOperation.Read]),
-            .. Allow(given.Items("group"), AclResourceType.Group, [AclOperation.Read]),
-            .. Allow(given.Items("transactional-id"), AclResourceType.TransactionalId, [AclOperation.Write]),
-            .. Allow(given.Has("monitor") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [AclOperation.Describe]),
-        ];
-
-        IEnumerable<Acl> Allow(string[] names, AclResourceType type, AclOperation[] operations) =>
-            from name in names
-            let isPrefix = name is [_, .., '*']
-            from operation in operations
-            select name[..^1].Contains('*', StringComparison.Ordinal) ? throw given.Refuse($"{name}: a * may stand only at the end")
-                : new Acl(
-                    type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, $"User:{user}",
-                    AclNames.Wildcard, operation, AclPermission.Allow);
-    }
-
-    private static string? PasswordIn(string file, string user)
-    {
-        if (!File.Exists(file)) return null;
-        JaasModule? module =
-            JavaProperties.ReadFile(file).TryGetValue("sasl.jaas.config", out string? text) ? JaasText.ReadModule(text) : null;
-        return module?.Option("username") == user && module.Option("password") is { } password && !ConfigProviders.IsVariable(password)
-            ? password : throw new ToolFailure($"{file} has no password of {user}, and is left alone. Name another --dir.");
-    }
-
-    private static bool Exists(ClusterClient client, string user) => client.Call(
-        "describeUserScramCredentials", new DescribeUserScramCredentialsRequest { Users = [new() { Name = user }] },
-        static response => (response.ErrorCode, response.ErrorMessage)).Results is not [{ ErrorCode: ErrorCode.ResourceNotFound }];
+    private static string? PasswordIn(string file, string user) => !File.Exists(file) ? null : ClientFileCheck.PasswordIn(file, user)
+        ?? throw new ToolFailure($"{file} has no password of {user}, and is left alone. Name another --dir.");
 
     /// <summary>The user gets the listener that this command uses, or on a node the first one with SCRAM.</summary>
     private static ClientFiles FilesFor(ClusterConnection connection, string user, string password)
@@ -191,7 +230,7 @@ internal static class UserTool
     }
 
     /// <returns>The servers, with the brokers that they have named.</returns>
-    private static string LogIn(ToolContext context, ClientFiles files, bool isNew)
+    private static string LogIn(ToolContext context, ClientFiles files)
     {
         IEnumerable<string> servers = files.Servers.Split(',');
         return context.Poll(LogsIn, SpreadMsMax) ? string.Join(',', servers)
@@ -209,7 +248,6 @@ internal static class UserTool
             }
             catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.SaslAuthenticationFailed)
             {
-                if (!isNew) throw new ToolFailure($"{files.User}.properties has a wrong password. --new-password replaces it.");
                 return false;
             }
         }

@@ -1,0 +1,166 @@
+using KafkaCompatBroker.Client;
+using KafkaCompatBroker.Client.Admin;
+using KafkaCompatBroker.Metadata.Configs;
+using KafkaCompatBroker.Metadata.Image;
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Mirroring.Rules;
+using KafkaCompatBroker.Protocol.Messages;
+using KafkaCompatBroker.Protocol.Types;
+using KafkaCompatBroker.Tools.CommandLine;
+using KafkaCompatBroker.Tools.Machines;
+
+namespace KafkaCompatBroker.Tools.Setup;
+
+/// <summary>Lists and removes the users of a cluster, and gives them rights. None of that needs a user's files.</summary>
+internal sealed class ClusterUsers(ToolContext context, ClusterClient client)
+{
+    private const string AllowEveryone = "allow.everyone.if.no.acl.found";
+    private const string SuperUsers = "super.users";
+
+    /// <summary>The values that DescribeConfigs hides. Apache Kafka and earlier releases tell none.</summary>
+    private Dictionary<string, string> BrokerValues => field ??= client.Retry("describeFindings", () =>
+        client.Any().Serves(ApiKey.DescribeFindings) ? PropertyCheck.ValuesIn(client.Any().Call(new DescribeFindingsRequest())) : []);
+
+    /// <summary>Whether everybody may perhaps use a resource without ACLs.</summary>
+    private bool MayBeOpen => IsSet(AllowEveryone) != false && BrokerValues.GetValueOrDefault(AllowEveryone) != "false";
+
+    public bool HasPassword(string user) => ReadMechanisms(user).Count > 0;
+
+    /// <summary>Creates the ACLs, and says what the user can then delete.</summary>
+    public void Grant(string user, Acl[] acls)
+    {
+        if (acls.Any(static acl => acl.Operation == AclOperation.All) && MayBeOpen)
+        {
+            throw new ToolFailure($"The brokers may have {AllowEveryone}=true. Then the ACLs of --admin would lock out all clients that "
+                + $"have none. Remove that property, or add the user without --admin and put it into {SuperUsers}.");
+        }
+
+        if (acls.Length > 0) client.Call("createAcls", AclRequests.Create(acls), ResponseErrors.First);
+        Say(UserRights.Explain(
+            user, [.. ReadAcls().Union(acls)], () => client.Metadata("listTopics").Topics.Select(static topic => topic.Name!)));
+    }
+
+    public void List()
+    {
+        Dictionary<string, ScramHash[]> mechanisms = ReadMechanisms(user: null);
+        string prefix = UserRights.PrincipalOf("");
+        ILookup<string, Acl> acls = ReadAcls().Where(acl => acl.Principal.StartsWith(prefix, StringComparison.Ordinal))
+            .ToLookup(acl => acl.Principal[prefix.Length..]);
+        foreach (string user in mechanisms.Keys.Union(acls.Select(static own => own.Key)).Order(StringComparer.Ordinal))
+        {
+            IEnumerable<string> facts = mechanisms.GetValueOrDefault(user, []).Select(static hash => hash.Mechanism)
+                .DefaultIfEmpty(user == AclNames.Wildcard ? "every user" : "no password")
+                .Concat(ListsWith(user).Select(static list => list == SuperUsers ? "super user" : $"in {list}"));
+            Say([$"{user}: {string.Join(", ", facts)}", .. UserRights.Lines(acls[user]).Select(static line => $"  {line}")]);
+        }
+    }
+
+    /// <param name="caller">The user that the command's properties name, if any.</param>
+    public void Remove(string user, string? caller, GivenOptions given)
+    {
+        RequireRemovable(user, caller);
+        ScramHash[] mechanisms = ReadMechanisms(user).GetValueOrDefault(user, []);
+        Acl[] all = ReadAcls();
+        Acl[] own = Array.FindAll(all, acl => acl.Principal == UserRights.PrincipalOf(user));
+
+        // Without its denials, an open connection or a certificate of that name could do more than before.
+        Acl[] grants = Array.FindAll(own, static acl => acl.Permission == AclPermission.Allow);
+        if (mechanisms is [] && grants is []) throw new ToolFailure($"There is no user {user}. kafka-broker user list shows the users.");
+        Say(UserRights.Lines(own.Except(grants)).Concat(ListsWith(user).Select(static list => $"its place in {list}"))
+            .Select(static kept => $"This stays: {kept}"));
+
+        RecoveryPlan plan = new(context, given);
+        if (grants is not []) PlanRemoval(plan, grants, all);
+
+        // A request may name a user only once.
+        foreach (ScramHash hash in mechanisms)
+        {
+            AlterUserScramCredentialsRequest request = new() { Deletions = [new() { Name = user, Mechanism = hash.Number }] };
+            plan.Add(
+                $"remove the password of {user} for {hash.Mechanism}",
+                () => client.Call("alterUserScramCredentials", request, ResponseErrors.First));
+        }
+
+        plan.Run($"User {user} is removed. Its open connections stay open, without the rights of the removed ACLs.");
+    }
+
+    private void RequireRemovable(string user, string? caller)
+    {
+        string? principal = client.Retry("describeIdentity", () =>
+            client.Any().Serves(ApiKey.DescribeIdentity) ? client.Any().Call(new DescribeIdentityRequest()).Principal : null);
+        if (user == caller || UserRights.PrincipalOf(user) == principal)
+        {
+            throw new ToolFailure($"You are {user}, and may be the last administrator. Let another one remove you.");
+        }
+
+        if (ListsWith(user).Contains(SuperUsers))
+        {
+            throw new ToolFailure($"User {user} is a super user: nodes may log in with it, and its open connections would keep all rights. "
+                + $"First take it out of {SuperUsers}, and restart the nodes.");
+        }
+
+        if (!BrokerValues.ContainsKey(SuperUsers)) context.Say($"The broker hides its {SuperUsers}. Make sure that {user} is not one.");
+    }
+
+    private void PlanRemoval(RecoveryPlan plan, Acl[] grants, Acl[] all)
+    {
+        Acl[] placeholders = !MayBeOpen ? []
+            : [.. grants.Select(AclPlaceholders.For).Except(all.Except(grants).Select(AclPlaceholders.For))];
+        if (placeholders is not [])
+        {
+            plan.Add(
+                $"add ACLs for {AclPlaceholders.Principal}, so that {AllowEveryone} opens nothing:{Indented(placeholders)}",
+                () => client.Call("createAcls", AclRequests.Create(placeholders), ResponseErrors.First));
+        }
+
+        plan.Add(
+            $"remove the ACLs of {grants[0].Principal}:{Indented(grants)}",
+            () => client.Call("deleteAcls", AclRequests.Delete(grants.Select(AclFilter.Of)), ResponseErrors.First));
+
+        static string Indented(Acl[] acls) => string.Concat(UserRights.Lines(acls).Select(static line => $"\n      {line}"));
+    }
+
+    /// <summary>The properties that name the user: super.users, and the lists of groups.</summary>
+    private IEnumerable<string> ListsWith(string user) => BrokerValues.Keys.Where(name =>
+        (name == SuperUsers || AclGroupProperties.IsList(name))
+        && AclGroupProperties.MembersIn(BrokerValues[name]).Contains(UserRights.PrincipalOf(user)));
+
+    /// <summary>Null if the caller may not know.</summary>
+    private bool? IsSet(string property) => client.Retry<bool?>("describeConfigs", () =>
+    {
+        foreach (var broker in client.Metadata("listNodes", []).Brokers)
+        {
+            if (client.BrokerIfReachable(broker.NodeId) is not { } server) continue;
+            var result = server.Call(ConfigRequests.Describe(ConfigResourceType.Broker, [$"{broker.NodeId}"], [property])).Results[0];
+            if (result.ErrorCode == ErrorCode.None) return result.Configs is not [];
+        }
+
+        return null;
+    });
+
+    /// <summary>By user; of all users for null.</summary>
+    private Dictionary<string, ScramHash[]> ReadMechanisms(string? user) => client.Call(
+            "describeUserScramCredentials",
+            new DescribeUserScramCredentialsRequest { Users = user is null ? null : [new() { Name = user }] },
+            static response => (response.ErrorCode, response.ErrorMessage))
+        .Results.Where(static result => result.ErrorCode != ErrorCode.ResourceNotFound)
+        .ToDictionary(static result => result.User, static result => result.CredentialInfos.ToArray(each => ScramHash.Of(each.Mechanism)!));
+
+    private Acl[] ReadAcls()
+    {
+        try
+        {
+            return [.. AclRequests.Read(client.Call("describeAcls", AclRequests.Describe(AclFilter.Any), ResponseErrors.First))];
+        }
+        catch (ServerErrorException refusal) when (refusal.Code == ErrorCode.SecurityDisabled)
+        {
+            context.Say("This broker has no authorizer, so every user may do everything.");
+            return [];
+        }
+    }
+
+    private void Say(IEnumerable<string> lines)
+    {
+        foreach (string line in lines) context.Say(ShellText.OneLine(line));
+    }
+}

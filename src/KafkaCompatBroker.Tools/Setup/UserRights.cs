@@ -1,0 +1,151 @@
+using KafkaCompatBroker.Metadata.Security;
+using KafkaCompatBroker.Tools.CommandLine;
+using static KafkaCompatBroker.Metadata.Security.AclOperation;
+
+namespace KafkaCompatBroker.Tools.Setup;
+
+/// <summary>The ACLs that the options of <c>user add</c> and <c>user grant</c> stand for, and what ACLs let a user delete.</summary>
+internal static class UserRights
+{
+    // The default of kafkastore.topic, which no broker tells its clients.
+    private const string SchemasTopic = "_schemas";
+    private const string Subjects = $"{SchemasTopic}/";
+    private const int NamesShownMax = 20;
+
+    public static Option[] Options { get; } =
+    [
+        new("produce", "TOPICS", "It may create and write these, and their schemas. In lists, 'shop*' is a prefix and '*' is all."),
+        new("consume", "TOPICS", "It may read these, and their schemas. Needs --group or --streams."),
+        new("group", "GROUPS", "It may be a member of these."),
+        new("transactional-id", "IDS", "It may use these for transactions."),
+        new("streams", "IDS", "The application.id of Kafka Streams. It may use and delete all topics that begin with ID-."),
+        new("monitor", null, "It may read the metrics and run the doctor."),
+        new("admin", null, "It may do everything."),
+    ];
+
+    public static string PrincipalOf(string user) => $"User:{user}";
+
+    public static Acl[] Of(string user, GivenOptions given)
+    {
+        string[] streams = given.Items("streams");
+        if (given.Has("consume") && !given.Has("group") && streams is [])
+        {
+            throw given.Refuse("--consume needs --group, the group.id of the consumers");
+        }
+
+        if (streams.Any(static id => !id.All(static letter => char.IsAsciiLetterOrDigit(letter) || "._-".Contains(letter))))
+        {
+            throw given.Refuse("--streams takes the whole application.id, of letters, digits and . _ -");
+        }
+
+        string[] ofStreams = [.. streams.Select(static id => $"{id}-*")];
+        string[] everything = given.Has("admin") ? [AclNames.Wildcard] : [];
+        Acl[] acls =
+        [
+            .. Allow(given.Items("produce"), AclResourceType.Topic, [Write, Create, DescribeConfigs]),
+            .. Allow(given.Items("consume"), AclResourceType.Topic, [Read, DescribeConfigs]),
+            .. Allow(ofStreams, AclResourceType.Topic, [Read, Write, Create, Delete, DescribeConfigs]),
+            .. Allow(given.Items("produce").Concat(ofStreams).SelectMany(SubjectsOf), AclResourceType.Topic, [Read, Write]),
+            .. Allow(given.Items("consume").SelectMany(SubjectsOf), AclResourceType.Topic, [Read]),
+            .. Allow(given.Items("group").Concat(streams), AclResourceType.Group, [Read]),
+            .. Allow(given.Items("transactional-id").Concat(ofStreams), AclResourceType.TransactionalId, [Write]),
+            .. Allow(given.Has("monitor") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [Describe]),
+            .. Allow(given.Has("admin") ? [AclNames.Cluster] : [], AclResourceType.Cluster, [All]),
+            .. Allow(everything, AclResourceType.Topic, [All]),
+            .. Allow(everything, AclResourceType.Group, [All]),
+            .. Allow(everything, AclResourceType.TransactionalId, [All]),
+            .. Allow(everything, AclResourceType.DelegationToken, [All]),
+            .. Allow(everything, AclResourceType.User, [All]),
+        ];
+        return [.. acls.Distinct()];
+
+        IEnumerable<Acl> Allow(IEnumerable<string> names, AclResourceType type, AclOperation[] operations) =>
+            from name in names
+            let isPrefix = name is [_, .., '*']
+            from operation in operations
+            select name[..^1].Contains('*', StringComparison.Ordinal) ? throw given.Refuse($"{name}: a * may stand only at the end")
+                : new Acl(
+                    type, isPrefix ? name[..^1] : name, isPrefix ? AclPatternType.Prefixed : AclPatternType.Literal, PrincipalOf(user),
+                    AclNames.Wildcard, operation, AclPermission.Allow);
+    }
+
+    /// <summary>A line for each resource of one user's ACLs.</summary>
+    public static IEnumerable<string> Lines(IEnumerable<Acl> acls) => acls
+        .GroupBy(static acl => $"{acl.Permission} on {acl.ResourceType} {PatternOf(acl)}"
+            + (acl.Host == AclNames.Wildcard ? "" : $" from {acl.Host}"))
+        .Select(static alike => ShellText.OneLine($"{alike.Key}: {Names(alike.Select(static acl => $"{acl.Operation}"))}"))
+        .Order(StringComparer.Ordinal);
+
+    /// <summary>What the user's own ACLs let it delete, and where the ACLs of others interfere.</summary>
+    /// <param name="acls">All of the cluster.</param>
+    /// <param name="topics">Reads the names of all topics.</param>
+    public static IEnumerable<string> Explain(string user, Acl[] acls, Func<IEnumerable<string>> topics)
+    {
+        string principal = PrincipalOf(user);
+        Acl[] grants = Array.FindAll(acls, static acl => acl.Permission == AclPermission.Allow);
+        Acl[] own = Array.FindAll(grants, acl => acl.Principal == principal);
+
+        // It may be a super user.
+        if (own is []) return [];
+        IEnumerable<string> shared =
+            from wide in grants
+            where wide is { ResourceType: AclResourceType.Topic, PatternType: AclPatternType.Prefixed, Operation: Delete or All }
+            from narrow in wide.Principal == principal ? grants : own
+            where narrow.Principal != wide.Principal && Covers(wide, narrow)
+            select $"Warning: {wide.Principal} can delete {PatternOf(narrow)}, which {narrow.Principal} uses.";
+        IEnumerable<string> denied =
+            from denial in acls
+            where denial.Permission == AclPermission.Deny && (denial.Principal == principal || denial.Principal == AclNames.AnyUser)
+            where own.Any(grant => Covers(denial, grant) || Covers(grant, denial))
+            select $"This ACL wins over its rights: {denial}";
+        return Deletions(own, topics).Select(what => $"User {user} can delete {what}.")
+            .DefaultIfEmpty($"The ACLs of {user} let it delete nothing.").Concat(shared).Concat(denied).Distinct();
+    }
+
+    private static IEnumerable<string> Deletions(Acl[] own, Func<IEnumerable<string>> topics)
+    {
+        if (Allowing(AclResourceType.Cluster, Alter) is not [])
+        {
+            yield return "everything: it is an administrator";
+            yield break;
+        }
+
+        if (Allowing(AclResourceType.Cluster, Delete) is not []) yield return "every topic";
+        if (Allowing(AclResourceType.Topic, Delete) is [_, ..] deleting)
+        {
+            string today = Names(topics().Where(topic => deleting.Any(acl => acl.Matches(topic))));
+            yield return $"the topics {Names(deleting.Select(PatternOf))} and their records (today: {today})";
+        }
+
+        if (Allowing(AclResourceType.Group, Delete) is [_, ..] groups) yield return $"the groups {Names(groups.Select(PatternOf))}";
+        Acl[] writing = Allowing(AclResourceType.Topic, Write);
+        if (writing.Any(static acl => acl.Matches(SchemasTopic)))
+        {
+            yield return $"or replace every schema, because it can write the topic {SchemasTopic}";
+        }
+        else if (Array.FindAll(writing, IsOfSubject) is [_, ..] subjects)
+        {
+            yield return $"the schemas of the subjects {Names(subjects.Select(static acl => PatternOf(acl)[Subjects.Length..]))}";
+        }
+
+        Acl[] Allowing(AclResourceType type, AclOperation operation) =>
+            Array.FindAll(own, acl => acl.ResourceType == type && (acl.Operation == operation || acl.Operation == All));
+    }
+
+    // The wildcard covers the subjects too, and a name with a slash is one already.
+    private static string[] SubjectsOf(string topic) => topic == AclNames.Wildcard || topic.Contains('/', StringComparison.Ordinal) ? []
+        : topic.EndsWith('*') ? [Subjects + topic] : [$"{Subjects}{topic}-key", $"{Subjects}{topic}-value"];
+
+    private static bool IsOfSubject(Acl acl) => acl.ResourceName.StartsWith(Subjects, StringComparison.Ordinal);
+
+    private static bool Covers(Acl wide, Acl narrow) => wide.ResourceType == narrow.ResourceType && wide.Matches(narrow.ResourceName);
+
+    private static string PatternOf(Acl acl) => acl.PatternType == AclPatternType.Prefixed ? $"{acl.ResourceName}*" : acl.ResourceName;
+
+    private static string Names(IEnumerable<string> names)
+    {
+        string[] all = [.. names.Distinct().Order(StringComparer.Ordinal)];
+        return string.Join(", ", all.Take(NamesShownMax).DefaultIfEmpty("none"))
+            + (all.Length > NamesShownMax ? $" and {all.Length - NamesShownMax} more" : "");
+    }
+}

@@ -1,0 +1,157 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Runtime.Versioning;
+using System.Text;
+using Confluent.Kafka;
+using KafkaCompatBroker.Compatibility.Tests.Fixtures;
+using static KafkaCompatBroker.Compatibility.Tests.Setup.TestMachines;
+
+namespace KafkaCompatBroker.Compatibility.Tests.Setup;
+
+[SupportedOSPlatform("linux")]
+[Trait("Group", "Slow")]
+public sealed class UserTests : IAsyncLifetime
+{
+    private readonly TestMachines _machines = new();
+
+    private ScratchDirectory Files => _machines.Files;
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _machines.DisposeAsync();
+
+    [BrokerExecutableFact]
+    public async Task Applications_get_their_everyday_rights_and_no_more()
+    {
+        string registry = $"http://127.0.0.1:{Ports.Next()}";
+        await StartAsync($"schema.registry.listeners={registry}");
+        Assert.Contains("orders-key, orders-value.", await RunAsync("user add shop --produce orders,billing-eu"));
+        using var shop = ProducerOf("shop");
+        foreach (string topic in (string[])["orders", "billing-eu"]) Assert.Equal(ErrorCode.NoError, await SendAsync(shop, topic));
+
+        string said = await RunAsync("user add billing --streams billing --consume orders");
+
+        Assert.Contains("can delete the topics billing-* and their records (today: billing-eu)", said);
+        Assert.Contains("User:billing can delete billing-eu, which User:shop uses", said);
+        await RunAsync($"topics {As("billing")} --describe --topic orders");
+        using IAdminClient billing = new AdminClientBuilder(PropertiesOf("billing")).Build();
+        Assert.Equal(1, (await billing.DeleteRecordsAsync([new("billing-eu", 0, 1)]))[0].Offset.Value);
+        await _machines.IsRefusedAsync(0, $"topics {As("billing")} --delete --topic orders", "TopicAuthorizationException");
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("shop", "orders-value/versions"));
+        Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("shop", "orders-eu-value/versions"));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("billing", "orders-value"));
+        Assert.Equal(HttpStatusCode.Forbidden, await PostAsync("billing", "orders-value/versions"));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync("billing", "billing-sums-changelog-value/versions"));
+
+        File.Delete(Files["shop.properties"]);
+        Assert.Contains("replace every schema", await RunAsync("user grant shop --produce *"));
+        await Eventually.UntilPassesAsync(async () => Assert.Equal(HttpStatusCode.OK, await PostAsync("shop", "any-key/versions")));
+        await _machines.IsRefusedAsync(0, "user grant shpo --monitor", "No user shpo");
+        await _machines.IsRefusedAsync(0, "user grant shop --streams *", "whole application.id");
+
+        async Task<HttpStatusCode> PostAsync(string user, string path)
+        {
+            string basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{user}:{PropertiesOf(user)["sasl.password"]}"));
+            using HttpClient http = new() { DefaultRequestHeaders = { Authorization = new("Basic", basic) } };
+            return (await http.PostAsJsonAsync($"{registry}/subjects/{path}", new { schema = "\"string\"" })).StatusCode;
+        }
+    }
+
+    [BrokerExecutableFact]
+    public async Task A_second_administrator_removes_a_user_whose_open_connection_gains_nothing()
+    {
+        await StartAsync("allow.everyone.if.no.acl.found=false");
+        await RunAsync("user add alice --admin");
+        await RunAsync($"acls {As("alice")} --add --allow-principal User:* --operation All --topic news --topic wages");
+        await RunAsync($"acls {As("alice")} --add --deny-principal User:shop --operation Write --topic wages");
+        await RunAsync($"user add shop --produce orders {As("alice")}");
+        using var shop = ProducerOf("shop");
+        await _machines.IsRefusedAsync(0, $"user remove alice --yes {As("alice")}", "You are alice");
+        await _machines.IsRefusedAsync(0, $"user remove admin --yes {As("alice")}", "super user");
+        await _machines.IsRefusedAsync(0, "user remove * --yes", "reserved");
+        await _machines.IsRefusedAsync(0, "user remove shop", "Nothing was changed");
+        Assert.Equal(ErrorCode.NoError, await SendAsync(shop, "orders"));
+
+        await RunAsync($"user remove shop --yes {As("alice")}");
+
+        await Eventually.UntilPassesAsync(async () =>
+            Assert.EndsWith("shop: no password\n  Deny on Topic wages: Write\n", await RunAsync("user list")));
+        await _machines.IsRefusedAsync(0, $"whoami {As("shop")}", "SaslAuthenticationException");
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await SendAsync(shop, "orders"));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await SendAsync(shop, "wages"));
+        Assert.Equal(ErrorCode.NoError, await SendAsync(shop, "news"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task Where_topics_without_acls_are_open_no_command_closes_all_or_opens_one()
+    {
+        await StartAsync("allow.everyone.if.no.acl.found=true");
+        await _machines.IsRefusedAsync(0, "user add alice --admin", "would lock out");
+        await RunAsync("user add shop --produce orders");
+        using var shop = ProducerOf("shop");
+        Assert.Equal(ErrorCode.NoError, await SendAsync(shop, "orders"));
+
+        await RunAsync("user remove shop --yes");
+
+        await Eventually.UntilPassesAsync(async () => Assert.Equal("admin: SCRAM-SHA-512, super user\n", await RunAsync("user list")));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, await SendAsync(shop, "orders"));
+    }
+
+    [BrokerExecutableFact]
+    public async Task Users_come_back_from_their_files_and_a_file_that_cannot_log_in_is_named()
+    {
+        await RunAsync("cluster init lost-host --dir lost");
+        await StartAsync();
+        await _machines.IsRefusedAsync(0, "user add admin --from lost/admin.properties", "another password");
+        await _machines.IsRefusedAsync(0, "user add shop --from lost/admin.properties", "no password of shop");
+        Assert.Contains("need the new files", await RunAsync("user add admin --from lost/admin.properties --new-password"));
+        Assert.Equal(PropertiesOf("lost/admin")["sasl.password"], PropertiesOf("kafka-cluster/admin")["sasl.password"]);
+
+        Files.Write("both.pem", _machines.Read("lost/ca.pem") + _machines.Read("kafka-cluster/ca.pem"));
+        Files.Write("old.conf", """
+            bootstrap.servers=lost-host:9092
+            security.protocol=sasl_ssl
+            sasl.mechanisms=SCRAM-SHA-512
+            sasl.username=shop
+            sasl.password=a\b "c",ü=;
+            ssl.ca.location=both.pem
+            """);
+        Assert.Contains("need only bootstrap.servers=127.0.0.1:", await RunAsync("user add shop --from old.conf --produce orders"));
+
+        Files.Write("shop.ca.pem", _machines.Read("lost/ca.pem"));
+        await _machines.IsRefusedAsync(0, "user add shop", "shop.librdkafka.properties cannot log in");
+        Assert.Contains("need no change", await RunAsync("user add shop --from shop.properties"));
+        Assert.Equal("a\\b \"c\",ü=;", PropertiesOf("shop")["sasl.password"]);
+        using var shop = ProducerOf("shop");
+        Assert.Equal(ErrorCode.NoError, await SendAsync(shop, "orders"));
+    }
+
+    private static async Task<ErrorCode> SendAsync(IProducer<Null, string> producer, string topic)
+    {
+        try
+        {
+            await producer.ProduceAsync(topic, new() { Value = "one" });
+            return ErrorCode.NoError;
+        }
+        catch (ProduceException<Null, string> refusal)
+        {
+            return refusal.Error.Code;
+        }
+    }
+
+    private async Task StartAsync(params string[] properties)
+    {
+        await _machines.PrepareAsync("cluster init 127.0.0.1");
+        await File.AppendAllLinesAsync(Files[$"{Folder(1)}/server.properties"], properties);
+        await _machines.SucceedsAsync(1, $"nodes install {Folder(1)}");
+    }
+
+    private Task<string> RunAsync(string command) => _machines.SucceedsAsync(0, command);
+
+    private string As(string user) => $"--bootstrap-server 127.0.0.1:{_machines.PortFor(9092)} --command-config {user}.properties";
+
+    private IProducer<Null, string> ProducerOf(string user) => new ProducerBuilder<Null, string>(PropertiesOf(user)).Build();
+
+    private Dictionary<string, string> PropertiesOf(string user) => File.ReadLines(Files[$"{user}.librdkafka.properties"])
+        .Select(line => line.Split('=', 2)).Where(pair => pair.Length == 2).ToDictionary(pair => pair[0], pair => pair[1]);
+}
