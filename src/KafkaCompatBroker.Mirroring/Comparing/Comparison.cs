@@ -35,7 +35,7 @@ internal sealed class Comparison(ComparedSource source, ICluster destination, Co
             if (!found.Exists(static each => each.IsLoss) || report.NowMs >= deadlineMs) break;
         }
 
-        found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords || MirrorStates.WasCompacted(topic.Note))));
+        found.AddRange(topics.SelectMany(topic => logs.CompareRecords(topic, ReadsRecords || MirrorStatus.Parse(topic.Note).WasCompacted)));
         report.ShowProgress(null);
         if (copying.Length > 0) found.AddRange(SchemaComparison.Run(source, destination, copying, report));
         Difference.Report(found, report);

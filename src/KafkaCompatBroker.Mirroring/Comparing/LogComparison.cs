@@ -57,7 +57,7 @@ internal sealed class LogComparison(ComparedSource source, ICluster destination,
     private static Difference Lasting(CopiedTopic topic, string text)
     {
         bool isMirror = topic.Note is { IsStopped: false, SourceKind: (sbyte)MirrorSourceKind.Cluster };
-        return new(IsLoss: true, isMirror ? $"{text} {MirrorRounds.Advice}" : text, topic.Note.Name) { NeedsNewCopy = true };
+        return new(IsLoss: true, isMirror ? MirrorStatus.NewCopyNeeded(text) : text, topic.Note.Name) { NeedsNewCopy = true };
     }
 
     /// <summary>Whether the source's retention would delete the records below an offset too, if its segments ended there.</summary>

@@ -33,14 +33,17 @@ public static class Failover
                 : note.CompleteAtMs < 0 ? "It was never noted as complete."
                 : $"It has at least what the source had at {CopyReport.Time(note.CompleteAtMs)}.";
             report.Say($"{note.Name} {(report.IsDryRun ? "would be" : "is")} writable. {holds}");
-            if (MirrorStates.WasCompacted(note)) report.Warn($"{note.Name} may have compacted records that the source has kept.");
-            if (MirrorStates.Of(note) == MirrorState.Failing) report.Warn($"{note.Name} was failing: {MirrorStates.Text(note)}");
-            if (MirrorStates.Of(note) == MirrorState.Joining)
+            MirrorStatus status = MirrorStatus.Parse(note);
+            MirrorState state = MirrorStatus.StateOf(note);
+            if (state == MirrorState.Mirroring && status.HasOnlyWarnings) report.Warn($"{note.Name}: {status.Remarks}");
+            if (status.WasCompacted) report.Warn($"{note.Name} may have compacted records that the source has kept.");
+            if (state == MirrorState.Failing) report.Warn($"{note.Name} was failing: {status.Text}");
+            if (state == MirrorState.Joining)
             {
                 report.Warn($"{note.Name} had not caught up. Reset the groups and connectors that write to it, or they skip the results "
                     + "that it lacks. Groups that read it may have no offsets.");
             }
-            else if (MirrorStates.Of(note) == MirrorState.Restoring)
+            else if (state == MirrorState.Restoring)
             {
                 report.Warn($"The restore of {note.Name} had not ended, so its groups may have no offsets. Check them before they start.");
             }

@@ -26,7 +26,7 @@ internal sealed class MirrorCut
             string?[] lacks = read.Partitions.ToArray((partition, index) => FindLack(mirror.Copies.ElementAtOrDefault(index), partition));
             bool isBehind = Array.Exists(lacks, static lack => lack is not null);
             bool hasSkipped = mirror.Copies.Zip(read.Partitions).Any(static each => each.First.SkippedTo > each.Second.Start);
-            if ((isBehind || hasSkipped) && !waitsForAll && MirrorStates.Of(mirror.Note) == MirrorState.Joining)
+            if ((isBehind || hasSkipped) && !waitsForAll && MirrorStatus.Parse(mirror.Note).IsJoining)
             {
                 // Only a failure is an error.
                 lacks = lacks.ToArray((lack, index) => mirror.Copies.ElementAtOrDefault(index) is { IsFailed: false } ? null : lack);
@@ -62,6 +62,6 @@ internal sealed class MirrorCut
 
     private static string? FindLack(PartitionCopy? copy, PointPartition partition) =>
         copy is null ? "The mirror lacks the partition."
-        : copy.NeedsNewCopy is { } reason ? $"{reason} {MirrorRounds.Advice}"
+        : copy.NeedsNewCopy is { } reason ? MirrorStatus.NewCopyNeeded(reason)
         : partition.Problem ?? CopyWait.FindProblem(copy, partition.End);
 }

@@ -70,9 +70,7 @@ internal sealed class MirrorOffsets(MirrorTerms terms, CopyReport report)
         GroupReader here = new(terms.Destination, report, terms.Filter);
         if (ahead.Count > 0) here.Read([], static _ => false);
         ahead.RemoveWhere(each => here.HasConsumed(each.Group));
-        Ahead = ahead.Intersect(_ahead).ToLookup(
-            static each => each.Topic,
-            static each => $"The group {each.Group} is further here than at the source. If it was reset there, reset it here too.");
+        Ahead = ahead.Intersect(_ahead).ToLookup(static each => each.Topic, static each => MirrorStatus.GroupAhead(each.Group));
         foreach (IGrouping<string, string> topic in Ahead) report.Warn($"{topic.Key}: {string.Join(' ', topic)}");
         _ahead = ahead;
     }

@@ -31,7 +31,8 @@ public sealed class MirrorRecovery(MirrorRounds rounds, MirrorTerms terms, CopyR
 
         if (report.IsDryRun)
         {
-            report.Say($"Would delete the copy of {topic}, and copy it again, if the source does not continue it. {note.Detail}");
+            report.Say($"Would delete the copy of {topic}, and copy it again, if the source does not continue it. "
+                + MirrorStatus.Parse(note).Text);
         }
         else if (FindCause(note, point) is not { } cause)
         {

@@ -15,11 +15,6 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// </summary>
 public sealed class MirrorRounds
 {
-    /// <summary>All releases know by this sentence in a note that its topic needs a new copy.</summary>
-    public const string WayOut = "mirror run --recover TOPIC deletes the copy and begins it again.";
-
-    internal const string Advice = $"The copy may have records that the source lacks, so save those first. {WayOut}";
-
     private const int FullRoundMs = 60_000;
 
     // A partition without a leader holds back the offsets of all groups for this long.
@@ -121,7 +116,7 @@ public sealed class MirrorRounds
         return problems;
     }
 
-    /// <summary>Waits for the records, and then lets the positions follow. Returns null if only a later point can be whole.</summary>
+    /// <summary>Waits for the records, and then copies the topics with positions. Returns null if a later point is needed.</summary>
     private MirrorCut? AwaitCut(Point point, bool waitsForAll, List<CopyProblem> problems)
     {
         AwaitRecords(point, waitsForAll);
@@ -142,7 +137,7 @@ public sealed class MirrorRounds
 
     internal void AwaitRecords(Point point, bool waitsForAll)
     {
-        var isJoining = Join(point).ToLookup(each => !waitsForAll && MirrorStates.Of(each.Mirror.Note) == MirrorState.Joining);
+        var isJoining = Join(point).ToLookup(each => !waitsForAll && MirrorStatus.Parse(each.Mirror.Note).IsJoining);
 
         // The first copy can take hours.
         for (CopyWait wait = WaitFor(isJoining[false]); !wait.Run(LeaderTimeoutMs, _fullAtMs);) SynchronizeTopics();
@@ -150,7 +145,7 @@ public sealed class MirrorRounds
         _report.ShowProgress(null);
     }
 
-    /// <summary>Tells the partitions that have all of a point, and lets their log starts follow where no group is held back.</summary>
+    /// <summary>Marks the partitions that are complete. Their log start offsets may advance once their groups have offsets.</summary>
     private static void Advance(Point point, MirrorCut cut, ILookup<string, string> heldGroups)
     {
         foreach ((MirroredTopic mirror, PointTopic read) in cut.Topics)
@@ -182,12 +177,12 @@ public sealed class MirrorRounds
         };
     }
 
-    // The mark goes when the topic has all of a point that was read after every command's lease had ended.
+    // Another command may still append without comparing keys. That ends with a complete point read after FirstCopyLeaseMs has passed.
     private bool IsJustComplete(MirroredTopic mirror, Point? reached)
     {
         if (mirror.Note.CompleteAtMs < 0) return reached is not null && TopicProperties.IsCompacted(mirror.Source!.Properties);
         mirror.SeenCompleteAtMs ??= _report.NowMs;
-        return MirrorStates.IsJustComplete(mirror.Note) && !(reached?.TimeMs > mirror.SeenCompleteAtMs + MirrorStates.FirstCopyLeaseMs);
+        return MirrorStatus.Parse(mirror.Note).IsJustComplete && !(reached?.TimeMs > mirror.SeenCompleteAtMs + MirrorSet.FirstCopyLeaseMs);
     }
 
     private void Note(Point point, MirrorCut cut, ILookup<string, string> heldGroups)
@@ -199,20 +194,21 @@ public sealed class MirrorRounds
             List<string> lines = mirror.Problem is { } problem ? [problem] : [.. CopyProblem.Lines(cut.Lacks.GetValueOrDefault(name, []))];
             if (heldGroups.Contains(name))
             {
-                string cause = lines.Count == 0 && cut.Obstacle is { } obstacle ? $" {obstacle.Text}" : "";
-                lines.Add($"{MirrorStates.HeldDetail}: {CopyReport.Some([.. heldGroups[name]])}.{cause}");
+                lines.Add(MirrorStatus.GroupsHeld(CopyReport.Some([.. heldGroups[name]]), lines.Count == 0 ? cut.Obstacle?.Text : null));
             }
 
             if (point.Problems is [var first, ..]) lines.Add(first.Text);
 
-            // Until its first complete cut, groups may be ahead of the results that it has.
-            bool isJoining = MirrorStates.Of(mirror.Note) == MirrorState.Joining && (lines.Count > 0 || cut.Joining.Contains(name));
-            string detail = string.Join(' ', isJoining ? lines.Prepend(MirrorStates.JoiningDetail) : lines);
-            bool isComplete = detail == "";
-            detail = string.Join(' ', _offsets.Ahead[name].Prepend(detail)).Trim();
-            if (mirror.IsDeleted) detail = MirrorStates.DeletedDetail;
-            else if (IsJustComplete(mirror, isComplete ? point : null)) detail = $"{MirrorStates.JustCompleteDetail} {detail}";
-            detail = MirrorStates.Detail(detail, MirrorStates.WasCompacted(mirror.Note));
+            // A topic stays joining until its first complete cut, because groups may have passed results that it still lacks.
+            MirrorStatus status = MirrorStatus.Parse(mirror.Note);
+            bool isComplete = lines.Count == 0 && !(status.IsJoining && cut.Joining.Contains(name));
+            status = status with
+            {
+                IsJustComplete = !mirror.IsDeleted && IsJustComplete(mirror, isComplete ? point : null),
+                IsJoining = !mirror.IsDeleted && status.IsJoining && !isComplete,
+                Remarks = mirror.IsDeleted ? MirrorStatus.Deleted : string.Join(' ', lines.Concat(_offsets.Ahead[name])),
+            };
+            string detail = status.ToDetail();
             bool isDue = isComplete && (_isFullRound || Set.Topics.Count <= FewTopics || mirror.Note.CompleteAtMs < 0);
             if (!isDue && detail == mirror.Note.Detail) continue;
             long completeAtMs = isComplete ? point.TimeMs : -1;

@@ -13,12 +13,15 @@ namespace KafkaCompatBroker.Mirroring.Mirrors;
 /// <summary>Keeps the destination's topics, their partitions and their properties in step with the source's. It deletes none.</summary>
 public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier copier, CopyReport report)
 {
+    /// <summary>For this long after a command has seen that a topic was never complete, it passes gaps without comparing keys.</summary>
+    public const int FirstCopyLeaseMs = 120_000;
+
     private const string Hidden = "The source no longer lists the topic: the user may lack DESCRIBE on it. The copy is kept.";
 
     private readonly Dictionary<Uuid, MirroredTopic> _topics = [];
     private readonly HashSet<string> _refused = [];
 
-    // With their ids at the source. One that is deleted here after its promotion must not come back.
+    // The promoted topics, with their ids at the source. One that is then deleted here must not be mirrored again.
     private readonly Dictionary<string, Uuid> _stopped = [];
     private long _notesReadAtMs;
 
@@ -40,7 +43,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
         foreach (MirrorData note in notes.Where(static note => note.IsStopped)) _stopped[note.Name] = note.SourceTopicId;
         notes.RemoveAll(static note => note.IsStopped);
         bool isComplete = notes.Exists(static note => note.CompleteAtMs >= 0)
-            && notes.TrueForAll(static note => note.CompleteAtMs >= 0 || MirrorStates.Of(note) == MirrorState.Joining);
+            && notes.TrueForAll(static note => note.CompleteAtMs >= 0 || MirrorStatus.Parse(note).IsJoining);
         PointTopic[] added =
             [.. source.Where(topic => !IsStopped(topic)).ExceptBy(notes.Select(static note => note.Name), static topic => topic.Name)];
         notes.AddRange(Create(added, isJoining: isComplete).Where(static note => !note.IsStopped));
@@ -93,7 +96,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
 
     private static string? FindProblem(MirrorData note, PointTopic? topic) =>
         topic?.Continues(note.SourceTopic, note.SourceTopicId) == false
-            ? $"The source's topic was deleted and created again. {MirrorRounds.Advice}" : topic?.Partitions[0].Problem;
+            ? MirrorStatus.NewCopyNeeded("The source's topic was deleted and created again.") : topic?.Partitions[0].Problem;
 
     private MirrorData[] Create(PointTopic[] topics, bool isJoining)
     {
@@ -120,7 +123,7 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
                     MirrorSourceKind.Cluster, terms.Source.Id, topic, topic.Name, terms.Properties.ForCopy(topic.Properties));
             creation.ReplicationFactor = mirrors.ReplicationFactor(topic, terms.ReplicationFactor);
             creation.OwnProperties = string.Join(',', terms.Properties.Own);
-            creation.Detail = isJoining ? MirrorStates.JoiningDetail : null;
+            creation.Detail = isJoining ? new MirrorStatus { IsJoining = true }.ToDetail() : null;
             return creation;
         }));
         _refused.ExceptWith(accepted);
@@ -163,8 +166,9 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
     private void NoteCompaction(MirroredTopic mirror)
     {
         MirrorData note = mirror.Note;
-        if (MirrorStates.WasCompacted(note)) return;
-        note.Detail = MirrorStates.Detail(note.Detail, wasCompacted: true);
+        MirrorStatus status = MirrorStatus.Parse(note);
+        if (status.WasCompacted) return;
+        note.Detail = (status with { WasCompacted = true }).ToDetail();
         mirrors.Alter(MirrorOperation.Update, [new() { Name = note.Name, TopicId = note.TopicId, Detail = note.Detail }]);
     }
 
@@ -212,8 +216,8 @@ public sealed class MirrorSet(MirrorTerms terms, MirrorTopics mirrors, ICopier c
             {
                 if (source.HasPositions == false) copy.EndMax = CopyRules.NoLimit;
                 else if (copy.EndMax == CopyRules.NoLimit) copy.EndMax = 0;
-                copy.DefersKeyCheckUntilMs = note.CompleteAtMs < 0 ? _notesReadAtMs + MirrorStates.FirstCopyLeaseMs : 0;
-                copy.ChecksOtherAppends = note.CompleteAtMs < 0 || MirrorStates.IsJustComplete(note);
+                copy.DefersKeyCheckUntilMs = note.CompleteAtMs < 0 ? _notesReadAtMs + FirstCopyLeaseMs : 0;
+                copy.ChecksOtherAppends = note.CompleteAtMs < 0 || MirrorStatus.Parse(note).IsJustComplete;
             }
         }
 

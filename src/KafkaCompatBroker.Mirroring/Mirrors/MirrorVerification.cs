@@ -75,7 +75,7 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
         MirrorData[] notes = [.. Notes()];
         string[] unlisted = [.. notes.Where(static note => !note.IsStopped).Select(static note => note.Name).Except(listed)];
         string[] hidden = terms.Source.Topics.FindUndeleted(unlisted);
-        foreach (string name in unlisted.Except(hidden)) report.Say($"{name}: {MirrorStates.DeletedDetail}");
+        foreach (string name in unlisted.Except(hidden)) report.Say($"{name}: {MirrorStatus.Deleted}");
         List<string> errors =
         [
             .. from name in hidden select $"{name} cannot be compared: at the source the user may lack DESCRIBE on it.",
@@ -84,9 +84,9 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
 
             // Only a command that copies finds out that the source no longer continues a copy.
             .. from note in notes
-               let own = note.Detail.Split(MirrorStates.HeldDetail)[0]
-               where !note.IsStopped && own.Contains(MirrorRounds.WayOut, StringComparison.Ordinal)
-               select $"{note.Name}: {MirrorStates.Text(note)}",
+               let status = MirrorStatus.Parse(note)
+               where !note.IsStopped && status.NeedsNewCopy
+               select $"{note.Name}: {status.Text}",
         ];
         errors.ForEach(report.Problem);
         return errors.Count == 0;

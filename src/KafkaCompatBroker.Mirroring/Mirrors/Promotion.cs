@@ -78,7 +78,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
         }
     }
 
-    /// <summary>The last cut has let the log starts follow the source's, which they do with the next append.</summary>
+    /// <summary>Waits until each log start offset has reached the source's.</summary>
     private void AwaitStarts(MirroredTopic[] mirrors)
     {
         List<PartitionCopy> waiting = [.. mirrors.SelectMany(static mirror => mirror.Copies)
@@ -104,7 +104,7 @@ public sealed class Promotion(MirrorRounds rounds, MirrorTerms terms, CopyReport
         }
     }
 
-    /// <summary>Without all records there is nothing to compare. Whether another problem loses anything, the comparison tells.</summary>
+    /// <summary>Refuses if records are missing. Other problems are warnings here, because the comparison judges them later.</summary>
     private void RequireRecords(IEnumerable<CopyProblem> problems)
     {
         ILookup<bool, CopyProblem> isFatal = problems.ToLookup(problem => problem.Kind == ProblemKind.Records || report.IsDryRun);

@@ -17,7 +17,7 @@ public sealed record StrayTopic(IReadOnlyList<StrayReplica> Strays, bool IsOneDi
 
     public Uuid TopicId => Strays[0].TopicId;
 
-    /// <summary>What chooses it among those of its name.</summary>
+    /// <summary>The value for --id when several stray topics share a name.</summary>
     public string Id => IsOneDirectory ? Strays[0].Id : TopicId.ToString();
 
     /// <summary>The topic may have had more.</summary>

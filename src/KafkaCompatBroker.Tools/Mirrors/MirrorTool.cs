@@ -124,9 +124,9 @@ internal static class MirrorTool
         foreach (MirrorData note in response.Topics.Where(note => pattern?.Matches(note.Name) != false))
         {
             bool isMirror = note.SourceKind == (sbyte)MirrorSourceKind.Cluster;
-            string state = $"{MirrorStates.Of(note)}".ToLowerInvariant();
+            string state = $"{MirrorStatus.StateOf(note)}".ToLowerInvariant();
             string complete = isMirror ? Ago(note.CompleteAtMs) : TextTable.Unknown;
-            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, MirrorStates.Text(note));
+            table.Add(note.Name, state, note.SourceClusterId, note.SourceTopic, complete, MirrorStatus.Parse(note).Text);
         }
 
         table.Write(context);

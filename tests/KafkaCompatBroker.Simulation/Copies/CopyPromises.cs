@@ -107,7 +107,7 @@ internal sealed class CopyPromises(CopyHistory history)
 
     // A first copy may have an erased key, as long as its note makes every later command compare the keys.
     private bool IsFirstCopy(MirrorNote? note) => history.IsMirror && note is not null && (note.CompleteAtMs < 0
-        || (history.Has(CopyFeatures.TwoCommands) && note.Detail.StartsWith(MirrorStates.JustCompleteDetail, StringComparison.Ordinal)));
+        || (history.Has(CopyFeatures.TwoCommands) && MirrorStatus.Parse(new() { Detail = note.Detail }).IsJustComplete));
 
     private long ShareStart() => Copy.Groups.Offsets.GetValueOrDefault((ModelGroups.Share, new(Applications.Jobs, 0)));
 

@@ -29,7 +29,7 @@ internal sealed class MirrorOperator(CopyHistory history)
             history.Wait(Random.Next(20_000));
             if (history.Has(CopyFeatures.TwoCommands)) history.SecondCommand = () => Mirror(Random.Next(12_000));
             if (history.Has(CopyFeatures.Subsets) && runs == 1) history.SecondCommand = PromoteSome;
-            int longerMs = history.Has(CopyFeatures.Erasure) && Random.Chance(40) ? MirrorStates.FirstCopyLeaseMs : 0;
+            int longerMs = history.Has(CopyFeatures.Erasure) && Random.Chance(40) ? MirrorSet.FirstCopyLeaseMs : 0;
             Mirror(longerMs + Random.Next(history.Has(CopyFeatures.Kills) ? 6_000 : 25_000));
         }
 
