@@ -58,8 +58,8 @@ public sealed class CopiedRightsTests
             AclStep[] Plan()
             {
                 AclStep[] all = AclChanges.ForMirror(source, ours, filter);
-                AclStep[] steps = AclPlaceholders.ForSpared(
-                    all, AclChanges.Spare(all, ours, promoted, static () => null).Steps, promoted, [.. Topics.Except(promoted)]);
+                AclTopics topics = new() { Promoted = promoted, Live = [.. Topics.Except(promoted)] };
+                AclStep[] steps = AclPlan.Decide(all, new(topics, ours, filter, static () => null)).Steps;
                 steps = AclChanges.Withhold(refusesDenials ? AclChanges.GroupDenials(steps) : [], steps).Steps;
                 return AclPlaceholders.KeepClosed(steps, ours, isSourceOpen ? source : null);
             }
@@ -72,9 +72,7 @@ public sealed class CopiedRightsTests
         Acl other = Read with { Principal = "User:bob" };
         Acl alter = Alter with { Principal = "Group:g" };
 
-        Assert.Equal(
-            [Read],
-            AclChanges.Spare([new(IsRemoval: true, [Read, other])], [alter], [], static () => new("User:ann", new(["g"]), new([]))).Spared);
+        Assert.Equal([Read], KeptOf([Read, other], [alter], new() { Live = Topics }, new("User:ann", new(["g"]), new([]))));
     }
 
     [Theory]
@@ -85,8 +83,12 @@ public sealed class CopiedRightsTests
         Acl commit = Read with { ResourceType = AclResourceType.Group, Principal = ofGroup };
         Acl[] ours = [commit, Read with { Principal = ofTopic }];
 
-        Assert.Equal([commit], AclChanges.Spare([new(IsRemoval: true, [commit])], ours, ["a"], static () => null).Spared);
+        Assert.Equal([commit], KeptOf([commit], ours, new() { Promoted = ["a"] }));
     }
+
+    private static IEnumerable<Acl> KeptOf(Acl[] revoked, Acl[] ours, AclTopics topics, Identity? own = null) =>
+        AclPlan.Decide([new(IsRemoval: true, revoked)], new(topics, ours, new(new Dictionary<string, string>()), () => own))
+            .Kept.Select(static kept => kept.Acl);
 
     private static bool MayRead(IEnumerable<Acl> acls, string[] client, string topic) => !acls.Any(acl => acl.Concerns(topic))
         || acls.Where(acl => acl.Concerns(topic) && client.Contains(acl.Principal) && acl.Operation != AclOperation.Write)

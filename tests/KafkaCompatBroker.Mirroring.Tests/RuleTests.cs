@@ -151,9 +151,10 @@ public sealed class RuleTests
             own with { ResourceType = AclResourceType.Cluster, Operation = AclOperation.Alter },
         ];
 
+        AclClassifier classifier = new(new() { Promoted = ["moved-orders"] }, ours, new(Properties()), static () => null);
         AclStep[] planned = AclChanges.ForMirror([], ours, new(Properties("acls.principals=User:.*")));
 
-        Assert.Equal([other], Assert.Single(AclChanges.Spare(planned, ours, ["moved-orders"], static () => null).Steps).Acls);
+        Assert.Equal([other], Assert.Single(AclPlan.Decide(planned, classifier).Steps).Acls);
     }
 
     private static Dictionary<string, string> Properties(params string[] pairs) =>

@@ -3,7 +3,6 @@ using KafkaCompatBroker.Mirroring.Clusters;
 using KafkaCompatBroker.Mirroring.Points;
 using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.Mirroring.Rules;
-using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Mirroring.Mirrors;
@@ -46,43 +45,33 @@ internal sealed class MirrorSettings(MirrorTerms terms, CopyReport report)
     public Acl[]? ReadAcls() => _source.ReadAcls()
         ?? (terms.Filter.HasPrincipals ? throw new CommandFailure("acls.principals is set, but the source has no authorizer.") : null);
 
-    public AclStep[] Plan(Acl[] source, Acl[] ours)
+    /// <param name="listsAll">Whether the warnings name every ACL that stays different, or only the first few.</param>
+    public AclStep[] Plan(Acl[] source, Acl[] ours, bool listsAll = false)
     {
         if (!terms.Filter.HasPrincipals) return [];
         AclStep[] all = AclChanges.ForMirror(source, ours, terms.Filter, report.Warn);
         if (all.Length == 0) return [];
-        SourceTopics topics = SourceTopics.Read(terms);
-        string[] mirrored = [.. topics.Live, .. topics.Hidden];
-        string[] existing = terms.Destination.Topics.List().ToArray(static topic => topic.Name);
+        AclPlan plan = AclPlan.Decide(all, new(SourceTopics.Read(terms), ours, terms.Filter, terms.Destination.Mirrors.ReadIdentity));
+        foreach (var same in plan.Kept.Where(static kept => !AclPlaceholders.IsOne(kept.Acl)).GroupBy(Explain, static kept => kept.Acl))
+        {
+            report.Warn($"{same.Key}: {(listsAll ? string.Join(", ", same) : CopyReport.Some([.. same]))}");
+        }
 
-        // A subject outlives its topic at the source, so the source's ACLs still describe it.
-        string[] own = [.. existing.Except(topics.Copies)];
-        (AclStep[] steps, Acl[] kept) = AclChanges.Spare(
-            all, ours, topics.Promoted, terms.Destination.Mirrors.ReadIdentity, IsOwn,
-            mayOnlyRestrict: acl => topics.Hidden.Contains(SubjectAcls.RegistryOf(acl))
-                || (topics.Hidden.Any(acl.Concerns) && !topics.Live.Any(acl.Concerns)));
-        steps = AclPlaceholders.ForSpared(all.ToArray(WithoutOwn), steps, topics.Promoted, mirrored);
-        if (kept.All(AclPlaceholders.IsOne)) return steps;
-        report.Warn("These ACLs are at only one side, and stay so, because they concern a topic that is not mirrored now, or a user with "
-            + $"ALTER on this cluster: {CopyReport.Some(kept)}");
-        return steps;
-
-        bool IsOwn(Acl acl) => mirrored.Contains(SubjectAcls.RegistryOf(acl)) ? IsOfOwnSubjects(acl) : IsOfOwnTopics(acl);
-
-        bool IsOfOwnSubjects(Acl acl) => !SubjectAcls.IsForAny(acl, topics.Copies) && SubjectAcls.IsForAny(acl, own);
-
-        bool IsOfOwnTopics(Acl acl) => !mirrored.Any(acl.Concerns)
-            && (existing.Any(acl.Concerns) || AclChanges.IsForFutureTopicHere(acl, isHere: ours.Contains(acl), terms.Filter));
-
-        AclStep WithoutOwn(AclStep step) => step with { Acls = [.. step.Acls.Where(acl => !IsOwn(acl))] };
+        return plan.Steps;
     }
+
+    private static string Explain(AclDifference kept) =>
+        (kept.IsHere ? "These ACLs stay here although the source lacks them" : "These ACLs of the source are not added")
+        + (kept.FollowsSource ? ", or a user could gain a right that neither side gives"
+            : $", because each is for {AclRules.For(kept.Kind).Scope}");
 
     /// <summary>The ACLs whose resources must stay closed; null for all. An open source opens only the topics that it has.</summary>
     private Acl[]? FindProtecting(Acl[] source)
     {
         if (AccessProperties.IsOpen(terms.Source) != true) return null;
-        IEnumerable<string> here = terms.Destination.Topics.List().Select(static topic => topic.Name);
-        return [.. source, .. here.Except(SourceTopics.Read(terms).Live).Select(AclPlaceholders.ForTopic)];
+        AclTopics topics = SourceTopics.Read(terms);
+        string[] closed = [.. topics.Promoted, .. topics.Hidden, .. topics.Deleted, .. topics.Local];
+        return [.. source, .. closed.Select(AclPlaceholders.ForTopic)];
     }
 
     private CopyProblem? Attempt(string failure, Action work) =>

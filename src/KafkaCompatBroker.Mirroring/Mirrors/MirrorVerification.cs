@@ -56,7 +56,7 @@ public sealed class MirrorVerification(MirrorTerms terms, PointReader reader, Co
             ReadAgain = () => reader.Read(awaitsTransactions: false),
             Groups = reader.Groups,
             Rights = topics.All(static topic => topic.Note.IsStopped) || ReadAcls() is not { } acls ? null
-                : new(acls, new(() => AccessProperties.Read(terms.Source)), ours => _settings.Plan(acls, ours))
+                : new(acls, new(() => AccessProperties.Read(terms.Source)), ours => _settings.Plan(acls, ours, listsAll: true))
                 {
                     IsClosed = new(() => AccessProperties.IsOpen(terms.Source) == false),
                 },

@@ -1,20 +1,14 @@
+using KafkaCompatBroker.Mirroring.Rules;
 using KafkaCompatBroker.Protocol.Types;
 using MirrorData = KafkaCompatBroker.Protocol.Messages.DescribeMirrorsResponse.MirrorData;
 
 namespace KafkaCompatBroker.Mirroring.Mirrors;
 
-/// <summary>
-/// What has become of the topics of a mirror. One that the source has deleted, or created again, is only among the copies, because the
-/// source's ACLs no longer describe its records.
-/// </summary>
-/// <param name="Promoted">They are writable here.</param>
-/// <param name="Live">The source lists them.</param>
-/// <param name="Hidden">The user may not describe them at the source, so they may have been locked or deleted.</param>
-/// <param name="Copies">All that are not promoted.</param>
-internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] Hidden, string[] Copies)
+/// <summary>Reads what has become of a mirror's topics at both sides.</summary>
+internal static class SourceTopics
 {
     /// <summary>Call it after the ACLs have been read. Otherwise they could be those of a topic that was created in between.</summary>
-    public static SourceTopics Read(MirrorTerms terms)
+    public static AclTopics Read(MirrorTerms terms)
     {
         ILookup<bool, MirrorData> isPromoted =
             terms.Destination.Mirrors.Describe().Topics.Where(terms.IsOfSource).ToLookup(static note => note.IsStopped);
@@ -27,6 +21,14 @@ internal sealed record SourceTopics(string[] Promoted, string[] Live, string[] H
                select note.Name,
         ];
         string[] hidden = terms.Source.Topics.FindUndeleted([.. copies.Except(ids.Keys)]);
-        return new([.. isPromoted[true].Select(static note => note.Name)], live, hidden, copies);
+        string[] promoted = [.. isPromoted[true].Select(static note => note.Name)];
+        return new()
+        {
+            Promoted = promoted,
+            Live = live,
+            Hidden = hidden,
+            Deleted = [.. copies.Except(live).Except(hidden)],
+            Local = [.. terms.Destination.Topics.List().Select(static topic => topic.Name).Except(copies).Except(promoted)],
+        };
     }
 }

@@ -84,53 +84,6 @@ public static class AclChanges
         return principals;
     }
 
-    /// <summary>
-    /// Takes out of a mirror's steps what would change who may use a promoted topic, take a group or a transactional id from a user of such
-    /// a topic, or take any right from an administrator.
-    /// </summary>
-    /// <param name="isOwn">Whether an ACL is only for topics that are not mirrored, whose rights do not change either.</param>
-    /// <param name="mayOnlyRestrict">Whether an ACL is only for topics whose rights may shrink, but not grow.</param>
-    public static (AclStep[] Steps, Acl[] Spared) Spare(
-        AclStep[] steps, IReadOnlyList<Acl> ours, IReadOnlyList<string> promoted, Func<Identity?> readIdentity,
-        Func<Acl, bool>? isOwn = null, Func<Acl, bool>? mayOnlyRestrict = null)
-    {
-        if (steps.Length == 0) return ([], []);
-        HashSet<string> administrators = Administrators(ours, readIdentity);
-        HashSet<string> moved = [.. from acl in ours where !IsDenial(acl) && promoted.Any(acl.Concerns) select acl.Principal];
-        bool hasGroupMoved = moved.Any(GroupSet.IsGroup);
-        ILookup<bool, Acl> grants = steps.SelectMany(static step => step.Acls.Select(acl => (Grants: step.IsRemoval == IsDenial(acl), acl)))
-            .ToLookup(static each => each.Grants, static each => each.acl);
-        Acl[] restrictions =
-        [
-            .. from acl in grants[false]
-               where promoted.Any(acl.Concerns) || administrators.Contains(acl.Principal) || isOwn?.Invoke(acl) == true
-                   || (acl.ResourceType != AclResourceType.Topic && MayHaveMoved(acl))
-               select acl,
-        ];
-
-        // Without its restriction, a change that grants could give a right that neither side has.
-        Acl[] spared =
-        [
-            .. restrictions,
-            .. grants[true].Where(acl => promoted.Any(acl.Concerns) || isOwn?.Invoke(acl) == true
-                || mayOnlyRestrict?.Invoke(acl) == true || restrictions.Any(kept => Overlap(kept, acl))),
-        ];
-        IEnumerable<AclStep> rest = steps.Select(step => step with { Acls = [.. step.Acls.Except(spared)] });
-        return ([.. rest.Where(static step => step.Acls.Count > 0)], spared);
-
-        // Tokens may put anybody into a group.
-        bool MayHaveMoved(Acl acl) => moved.Contains(acl.Principal) || hasGroupMoved || (moved.Count > 0 && IsOfGroup(acl));
-    }
-
-    /// <summary>An ACL is often added before its topic is created. Whether one that matches no topic yet is left alone.</summary>
-    /// <param name="isHere">Whether the destination has it. Otherwise it would be added from the source.</param>
-    internal static bool IsForFutureTopicHere(Acl acl, bool isHere, CopyFilter filter)
-    {
-        if (acl.ResourceType != AclResourceType.Topic) return false;
-        if (acl.PatternType != AclPatternType.Literal) return isHere && IsDenial(acl);
-        return isHere || (!IsDenial(acl) && !filter.HasTopic(acl.ResourceName));
-    }
-
     internal static Acl[] Of(AclStep[] steps, bool isRemoval) =>
         [.. steps.Where(step => step.IsRemoval == isRemoval).SelectMany(static step => step.Acls)];
 
@@ -164,7 +117,7 @@ public static class AclChanges
         ];
     }
 
-    private static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && (IsDenial(one) || IsDenial(other))
+    internal static bool Overlap(Acl one, Acl other) => one.ResourceType == other.ResourceType && (IsDenial(one) || IsDenial(other))
         && (one.Principal == other.Principal || MayMeanAnybody(one) || MayMeanAnybody(other))
         && (one.Matches(other.ResourceName) || other.Matches(one.ResourceName));
 
@@ -177,5 +130,5 @@ public static class AclChanges
 
     private static bool IsOfGroup(Acl acl) => GroupSet.IsGroup(acl.Principal);
 
-    private static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
+    internal static bool IsDenial(Acl acl) => acl.Permission == AclPermission.Deny;
 }

@@ -18,18 +18,6 @@ public static class AclPlaceholders
     public static Acl ForTopic(string name) =>
         new(AclResourceType.Topic, name, AclPatternType.Literal, Principal, AclNames.Wildcard, AclOperation.Describe, AclPermission.Allow);
 
-    /// <summary>Adds placeholders for planned additions that were spared, except where the users of promoted topics could notice.</summary>
-    /// <param name="mirrored">The topics that are not promoted.</param>
-    public static AclStep[] ForSpared(AclStep[] planned, AclStep[] left, IReadOnlyList<string> promoted, IReadOnlyList<string> mirrored)
-    {
-        Acl[] added = AclChanges.Of(left, isRemoval: false);
-        IEnumerable<Acl> placeholders = AclChanges.Of(planned, isRemoval: false).Except(added).Select(For)
-            .Where(acl => acl.ResourceType == AclResourceType.Topic || promoted.Count == 0)
-            .SelectMany(acl => !promoted.Any(acl.Concerns) ? [acl]
-                : mirrored.Where(acl.Concerns).Select(topic => acl with { ResourceName = topic, PatternType = AclPatternType.Literal }));
-        return AclChanges.Steps([.. added.Union(placeholders)], AclChanges.Of(left, isRemoval: true));
-    }
-
     /// <summary>The steps for a cluster on which a resource without an ACL is closed.</summary>
     public static AclStep[] Without(AclStep[] steps) => AclChanges.Steps(
         Array.FindAll(AclChanges.Of(steps, isRemoval: false), static acl => !IsOne(acl)), AclChanges.Of(steps, isRemoval: true));

@@ -189,6 +189,24 @@ public sealed class MirroredRightsTests : MirroredClusters
             ["local-key", "moved-value", "orders-key"], Regex.Matches(rights, "(?<=_schemas/)[^,]+").Select(match => match.Value).Order());
     }
 
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task The_user_of_a_local_topic_keeps_its_groups_and_verify_lists_them_all()
+    {
+        string[] groups = [.. Enumerable.Range(0, 7).Select(number => $"report-{number}")];
+        await New.Node.CreateTopicAsync("local");
+        await New.RunAsync("acls --add --allow-principal User:ANONYMOUS --operation All --topic local");
+        await New.RunAsync($"acls --add --allow-principal User:ann --topic local --group {string.Join(" --group ", groups)}");
+        await New.RunAsync("acls --add --allow-principal User:bob --operation Read --group revoked");
+        string source = Source("acls.principals=User:(ann|bob)");
+        await using (ToolRun mirror = new(New.Line($"mirror run {source}"))) await New.UntilShownAsync("mirror describe", " ago");
+
+        string warnings = (await New.RunAsync($"mirror verify {source}")).Errors;
+
+        Assert.All(groups, group => Assert.Matches($"stay here .* of a local topic's user: .*{group}", warnings));
+        Assert.DoesNotContain("User:bob", (await New.RunAsync("acls --list")).Output);
+    }
+
     private async Task CloseSourceAsync()
     {
         await Old.DisposeAsync();
