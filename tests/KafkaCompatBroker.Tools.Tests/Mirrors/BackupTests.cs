@@ -232,12 +232,24 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Neither_expired_records_nor_a_topic_that_was_created_again_pass_for_restored()
+    public async Task A_topic_whose_records_have_all_expired_is_restored_with_its_properties_and_a_warning()
+    {
+        await _old.RunAsync("configs --alter --topic orders --add-config retention.ms=3600000");
+        await _old.WriteAsync("orders", "a");
+        await _old.RunAsync(Backup);
+
+        CommandResult restored = await _new.RunAsync(Restore, new Later(TimeSpan.FromHours(8)));
+
+        Assert.Contains("orders: retention will delete all its records", restored.Errors);
+        Assert.Contains("retention.ms=3600000", (await _new.RunAsync("topics --describe --topic orders")).Output);
+    }
+
+    [Fact]
+    public async Task A_topic_that_was_created_again_does_not_pass_for_restored()
     {
         await _old.WriteAsync("orders", "a");
         await _old.RunAsync(Backup);
 
-        await _new.FailsAsync(Restore, "retention would delete all its records", new Later(TimeSpan.FromDays(8)));
         await _new.Node.CreateTopicAsync("orders", 2);
         await _new.FailsAsync(Restore, "orders exists with less than the backup has");
     }
