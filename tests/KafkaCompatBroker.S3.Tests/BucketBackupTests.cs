@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace KafkaCompatBroker.S3.Tests;
 
 public sealed class BucketBackupTests : IAsyncLifetime, IDisposable
@@ -61,6 +63,38 @@ public sealed class BucketBackupTests : IAsyncLifetime, IDisposable
         await ToolRun.OutputAsync(Backup);
 
         Assert.Contains("is intact", await ToolRun.OutputAsync(Verify));
+    }
+
+    [Theory]
+    [InlineData("GET $")]
+    [InlineData("PUT points/")]
+    [InlineData("GET points/")]
+    [InlineData("GET logs/")]
+    [InlineData("DELETE points/")]
+    public async Task Every_call_is_retried_while_the_store_is_busy(string request)
+    {
+        await ToolRun.OutputAsync(Backup);
+        string point = _bucket.Objects.Keys.Single(static key => !IsLog(key));
+        _bucket.Objects[$"points/2001{point["points/2001".Length..]}"] = _bucket.Objects[point];
+        _bucket.IsBusy = each => Regex.IsMatch(each, request) && _bucket.RefusedRequests < 2;
+
+        Assert.Contains("is intact", await ToolRun.OutputAsync(Verify));
+        Assert.Contains("Deleted 1 point", await ToolRun.OutputAsync($"{Backup} --keep 1d"));
+        Assert.Equal(2, _bucket.RefusedRequests);
+    }
+
+    [Fact]
+    [Trait("Group", "Slow")]
+    public async Task A_store_that_stays_busy_fails_the_backup_after_the_timeout_of_the_client()
+    {
+        using ScratchDirectory files = new();
+        string client = files.Write("client.properties", "default.api.timeout.ms=5000\nrequest.timeout.ms=5000");
+        _bucket.IsBusy = static _ => true;
+
+        CommandResult result = await ToolRun.ToEndAsync($"{Backup} --command-config {client}");
+
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("OperationAborted. Retrying for up to 5 s", result.Errors);
     }
 
     private static bool IsLog(string key) => key.StartsWith("logs/", StringComparison.Ordinal);

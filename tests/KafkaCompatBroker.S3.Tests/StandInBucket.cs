@@ -48,6 +48,9 @@ internal sealed class StandInBucket : IDisposable
     /// <summary>Whether a request, as its method and its query, gets HTTP 501.</summary>
     public Func<string, bool> Lacks { get; set; } = static _ => false;
 
+    /// <summary>Whether a request, as its method and its key, gets an error that may be retried, and that the SDK passes on.</summary>
+    public Func<string, bool> IsBusy { get; set; } = static _ => false;
+
     /// <summary>How long blanks are sent before the result of a listing.</summary>
     public TimeSpan ListingTime { get; init; }
 
@@ -107,6 +110,7 @@ internal sealed class StandInBucket : IDisposable
         bool lacksMd5 = HasObjectLock && method == "PUT"
             && call.Request.Headers["Content-MD5"] != Convert.ToBase64String(Md5(Unframe(body.ToArray())));
         if (Lacks($"{method} {url.Query}")) response.StatusCode = (int)HttpStatusCode.NotImplemented;
+        else if (IsBusy($"{method} {key}")) await RefuseAsync(response, HttpStatusCode.Conflict, "OperationAborted");
         else if (lacksMd5) await RefuseAsync(response, HttpStatusCode.BadRequest, "InvalidRequest");
         else if (method == "GET" && key == ArchivedKey) await RefuseAsync(response, HttpStatusCode.Forbidden, "InvalidObjectState");
         else if (method == "PUT") response.Headers["ETag"] = Store(key, query, Receive(key, Unframe(body.ToArray())));

@@ -6,22 +6,23 @@ using KafkaCompatBroker.ObjectStorage.Objects;
 namespace KafkaCompatBroker.Copying.Stores;
 
 /// <summary>The directory, or the prefix in a bucket, that holds the backups of one cluster. Thread-safe.</summary>
-public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupStore, IDisposable
+/// <param name="retries">For the blocking calls. The asynchronous ones belong to the copier, which retries them itself.</param>
+public sealed class BackupStore(IObjectStore objects, string prefix, StoreRetries retries) : IBackupStore, IDisposable
 {
     private const int PointBytesMax = 1024 * 1024 * 1024;
 
     public string Location => prefix.Length == 0 ? objects.Location : $"{objects.Location}/{prefix.TrimEnd('/')}";
 
-    public IEnumerable<ListedObject> List(string folder) =>
+    public T List<T>(string folder, Func<IEnumerable<ListedObject>, T> collect) => retries.Read(() => collect(
         objects.ListAsync(prefix + folder, default).ToBlockingEnumerable()
-            .Select(each => new ListedObject(each.Key[prefix.Length..], each.SizeBytes, each.ModifiedMs, each.IsArchived));
+            .Select(each => new ListedObject(each.Key[prefix.Length..], each.SizeBytes, each.ModifiedMs, each.IsArchived))));
 
     public Point Read(PointKey point) => Read(point, takeObject: null);
 
     public Point ReadOutline(PointKey point, Action<LogObject>? takeObject) => Read(point, takeObject ?? (static _ => { }));
 
-    public void Write(Point point, string run) => objects.PutVerifiedAsync(
-        prefix + BackupKeys.OfPoint(point.TimeMs, run), new MemoryContent(PointFormat.Write(point)), default).GetAwaiter().GetResult();
+    public void Write(Point point, string run) => retries.Change(() => objects.PutVerifiedAsync(
+        prefix + BackupKeys.OfPoint(point.TimeMs, run), new MemoryContent(PointFormat.Write(point)), default));
 
     /// <summary>A directory confirms no checksum, so the whole backup would be read again; backup verify does that.</summary>
     public Task WriteAsync(LogObject stored, ReadOnlyMemory<byte> bytes) => objects is DirectoryStore
@@ -40,12 +41,18 @@ public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupSt
         }
     }
 
-    public Memory<byte> Read(LogObject stored, Memory<byte> room) => ReadAsync(stored, room).GetAwaiter().GetResult();
+    public Memory<byte> Read(LogObject stored, Memory<byte> room)
+    {
+        // A read that has timed out may still write to its buffer.
+        int attempts = 0;
+        return retries.Read(() => ReadAsync(stored, attempts++ == 0 ? room : new byte[room.Length]).GetAwaiter().GetResult());
+    }
 
-    public void Delete(string key) => objects.DeleteAsync(prefix + key, default).GetAwaiter().GetResult();
+    public void Delete(string key) => retries.Change(() => objects.DeleteAsync(prefix + key, default));
 
     /// <summary>What killed runs have left in a directory. In a bucket an object is written with one request.</summary>
-    public IEnumerable<ListedObject> ListUnfinished() => objects is DirectoryStore ? List(DirectoryStore.Unfinished + "/") : [];
+    public IEnumerable<ListedObject> ListUnfinished() =>
+        objects is DirectoryStore ? List(DirectoryStore.Unfinished + "/", Enumerable.ToArray) : [];
 
     public void Dispose() => objects.Dispose();
 
@@ -53,7 +60,7 @@ public sealed class BackupStore(IObjectStore objects, string prefix) : IBackupSt
     {
         try
         {
-            byte[] bytes = objects.ReadAllAsync(prefix + point.Key, PointBytesMax, default).GetAwaiter().GetResult();
+            byte[] bytes = retries.Read(() => objects.ReadAllAsync(prefix + point.Key, PointBytesMax, default).GetAwaiter().GetResult());
             return PointFormat.Read(bytes, takeObject);
         }
         catch (FormatException problem)

@@ -31,9 +31,9 @@ public sealed class BackupExpiry(IBackupStore store, CopyReport report, ITopicSe
         PointKey[] expired = [.. old.Where(static point => point.Uncovered.Count == 0).Select(static point => point.Key)];
         foreach (PointKey point in expired) Delete(point.Key);
         HashSet<string> named = [.. (previous?.AllObjects() ?? []).Select(static stored => stored.Key)];
-        Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs)
+        Dictionary<string, ListedObject> unused = store.List(BackupKeys.Logs, all => all
             .Where(stored => KeepRules.IsExpiredObject(stored.Key, stored.ModifiedMs, named, report.NowMs))
-            .ToDictionary(static stored => stored.Key);
+            .ToDictionary(static stored => stored.Key));
 
         // Another run may have added a point meanwhile.
         foreach (PointKey key in store.ListPoints().Except(expired).TakeWhile(_ => unused.Count > 0))

@@ -175,7 +175,8 @@ internal sealed class BackupPass(
     private Func<IEnumerable<LogObject>, string?> ListObjects()
     {
         // Hashes take a twentieth of the memory of the keys. An archived object is listed with the size -1.
-        List<ulong> listed = [.. store.List(BackupKeys.Logs).Select(static each => Hash(each.Key, each.IsArchived ? -1 : each.SizeBytes))];
+        List<ulong> listed = store.List(
+            BackupKeys.Logs, static all => all.Select(static each => Hash(each.Key, each.IsArchived ? -1 : each.SizeBytes)).ToList());
         listed.Sort();
         return objects => objects.FirstOrDefault(stored => listed.BinarySearch(Hash(stored.Key, stored.Bytes)) < 0) is not { } lost ? null
             : listed.BinarySearch(Hash(lost.Key, -1)) < 0 ? $"{lost.Key} is missing or has another size"

@@ -60,6 +60,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         bool isIntact = report.Try($"{topic.Name}:", () =>
         {
             Memory<byte> bytes = store.Read(stored, _room.AsMemory(0, stored.Bytes + 1));
+            if (!bytes.Span.Overlaps(_room)) _room = [];
             if (LogObjects.FindDamagedBatch(stored, bytes.Span) is { } damage) throw new LostObjectException(damage);
         });
 

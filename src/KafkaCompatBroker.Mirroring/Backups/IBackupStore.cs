@@ -14,13 +14,14 @@ public interface IBackupStore
 {
     string Location { get; }
 
-    IEnumerable<ListedObject> List(string folder);
+    /// <param name="collect">Keeps what it needs of a listing, which may be large. It is called again if the listing is retried.</param>
+    T List<T>(string folder, Func<IEnumerable<ListedObject>, T> collect);
 
     /// <summary>The files that killed runs have left.</summary>
     IEnumerable<ListedObject> ListUnfinished();
 
     /// <summary>Oldest first.</summary>
-    PointKey[] ListPoints() => BackupKeys.PointsAmong(List(BackupKeys.Points).Select(static each => each.Key));
+    PointKey[] ListPoints() => List(BackupKeys.Points, static all => BackupKeys.PointsAmong(all.Select(static each => each.Key)));
 
     /// <exception cref="LostObjectException">It is missing or damaged.</exception>
     /// <exception cref="CommandFailure">A later release wrote it.</exception>
@@ -30,14 +31,17 @@ public interface IBackupStore
     Point ReadOutline(PointKey point, Action<LogObject>? takeObject = null);
 
     /// <summary>Fills memory from the beginning of an object, and returns the part that was read. The caller checks it.</summary>
+    /// <remarks>After a retry the result is in other memory, and the given memory must not be used again.</remarks>
     /// <exception cref="LostObjectException">It is missing.</exception>
     Memory<byte> Read(LogObject stored, Memory<byte> room);
 
     /// <exception cref="LostObjectException">It is missing or damaged.</exception>
     byte[] ReadVerified(LogObject stored)
     {
-        byte[] bytes = new byte[stored.Bytes];
-        return LogObjects.FindDamage(stored, Read(stored, bytes).Span) is { } damage ? throw new LostObjectException(damage) : bytes;
+        byte[] room = new byte[stored.Bytes];
+        Span<byte> bytes = Read(stored, room).Span;
+        if (LogObjects.FindDamage(stored, bytes) is { } damage) throw new LostObjectException(damage);
+        return bytes.Overlaps(room) ? room : bytes.ToArray();
     }
 
     void Write(Point point, string run);

@@ -46,8 +46,10 @@ internal static class BackupTool
         if (givenUp is not null && keepMs is null) throw given.Missing(Keep.Name);
         TopicPattern? pattern = CopyOptions.Pattern(given);
         CopyPace pace = CopyOptions.Pace(given);
-        using BackupStore store = StoreOptions.Open(context, given.Required(To.Name), given.Value(CopyOptions.StoreConfig.Name));
+        string location = given.Required(To.Name);
         using ClusterAccess cluster = CopyOptions.Cluster(context, given);
+        using BackupStore store =
+            StoreOptions.Open(context, location, given.Value(CopyOptions.StoreConfig.Name), report, cluster.TimeoutMs);
         if (given.Has(Record.Name) && !cluster.Serves(ApiKey.AlterMirrors))
         {
             throw new ToolFailure($"--{Record.Name}: Apache Kafka and older releases cannot note the time of a backup.");
@@ -87,7 +89,7 @@ internal static class BackupTool
         CopyOptions.Run(context, given, report =>
         {
             using BackupStore store =
-                StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
+                StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name), report);
             command(store, report);
         });
 

@@ -35,8 +35,8 @@ internal sealed class RestoreTool(ToolContext context, GivenOptions given, Clust
 
     private void FromBackup()
     {
-        using BackupStore store =
-            StoreOptions.Open(context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name));
+        using BackupStore store = StoreOptions.Open(
+            context, given.Required(CopyOptions.From.Name), given.Value(CopyOptions.StoreConfig.Name), report, cluster.TimeoutMs);
         RestoreRun run = target.RunFrom(new BackupSource(store, new(store, report, Terms.AcceptsLoss)));
         new BackupRestore(cluster, store, Terms, run, report).Run(CopyOptions.Time(given), given.Has(Exact.Name));
     }

@@ -1,4 +1,5 @@
 using KafkaCompatBroker.Copying.Stores;
+using KafkaCompatBroker.Mirroring.Reports;
 using KafkaCompatBroker.ObjectStorage.Objects;
 using KafkaCompatBroker.ObjectStorage.Settings;
 
@@ -11,11 +12,16 @@ internal static class StoreOptions
     private const string BucketProperty = "storage.s3.bucket.name";
     private const string NodePrefix = "rsm.config.";
 
+    // The default of default.api.timeout.ms, for the commands that have no cluster.
+    private const int TimeoutMs = 60_000;
+
     /// <param name="context">The run.</param>
     /// <param name="location">A directory that exists, or s3://BUCKET/PREFIX.</param>
     /// <param name="configFile">The properties of the bucket, or null.</param>
-    public static BackupStore Open(ToolContext context, string location, string? configFile)
+    /// <param name="timeoutMs">How long failed calls are retried.</param>
+    public static BackupStore Open(ToolContext context, string location, string? configFile, CopyReport report, int timeoutMs = TimeoutMs)
     {
+        StoreRetries retries = new(report, timeoutMs, context.Stop);
         if (!location.StartsWith(Scheme, StringComparison.Ordinal))
         {
             if (location.Contains("://", StringComparison.Ordinal))
@@ -27,7 +33,7 @@ internal static class StoreOptions
 
             // It is not created: its volume may not be mounted, and the backup would then fill another disk.
             if (!Directory.Exists(location)) throw new ToolFailure($"The directory {location} does not exist. Create or mount it.");
-            return new(new DirectoryStore(location, createsRoot: false) { IsPrivate = true }, "");
+            return new(new DirectoryStore(location, createsRoot: false) { IsPrivate = true }, "", retries);
         }
 
         string[] parts = location[Scheme.Length..].Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -45,6 +51,6 @@ internal static class StoreOptions
 
         IObjectStore bucket = context.OpenBucket?.Invoke(S3Settings.Read(properties))
             ?? throw new ToolFailure("This process has no S3 client. Run the executable kafka-broker.");
-        return new(bucket, string.Concat(parts.Skip(1).Select(static part => part + "/")));
+        return new(bucket, string.Concat(parts.Skip(1).Select(static part => part + "/")), retries);
     }
 }

@@ -14,6 +14,8 @@ internal sealed class ModelStore(CopyHistory history) : IBackupStore
 
     public string Location => "the store";
 
+    public T List<T>(string folder, Func<IEnumerable<ListedObject>, T> collect) => collect(List(folder));
+
     public IEnumerable<ListedObject> List(string folder)
     {
         history.Turn(10);
