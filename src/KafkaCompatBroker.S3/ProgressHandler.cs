@@ -15,6 +15,7 @@ internal sealed class ProgressHandler(HttpMessageHandler inner) : DelegatingHand
         using StoreTimeout attempt = call.BeginAttempt(cancellationToken);
         HttpResponseMessage response = await base.SendAsync(request, attempt.Token).ConfigureAwait(false);
         call.ExpectProgress();
+        call.HasDeleteMarker = response.Headers.TryGetValues("x-amz-delete-marker", out var marker) && marker.Contains("true");
 
         // The SDK takes the ETag of a whole object for its MD5, and fails the read where it is something else.
         if (call.ReadsBody) response.Headers.Remove("ETag");

@@ -32,6 +32,9 @@ internal sealed class S3Call : IDisposable
     /// <summary>Whether the caller reads the body of a successful response itself, and reports the progress.</summary>
     public bool ReadsBody { get; set; }
 
+    /// <summary>Whether the last response has named a delete marker. The SDK's exceptions do not tell that.</summary>
+    public bool HasDeleteMarker { get; set; }
+
     /// <summary>Makes this the current call for the rest of the calling asynchronous method.</summary>
     public void MakeCurrent() => Running.Value = this;
 

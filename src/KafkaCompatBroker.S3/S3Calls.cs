@@ -40,6 +40,7 @@ internal sealed class S3Calls(S3Settings settings) : IDisposable
             throw new ObjectStoreException(error, $"Cannot {operation} in {Location}: {reason.ReplaceLineEndings(" ").TrimEnd('.', ' ')}.")
             {
                 IsTimeout = failure is OperationCanceledException or TimeoutException,
+                HasDeleteMarker = call.HasDeleteMarker,
             };
         }
     }

@@ -97,5 +97,26 @@ public sealed class BucketBackupTests : IAsyncLifetime, IDisposable
         Assert.Contains("OperationAborted. Retrying for up to 5 s", result.Errors);
     }
 
+    [Fact]
+    public async Task An_object_behind_a_delete_marker_is_named_as_recoverable()
+    {
+        string restore = $"restore --bootstrap-server 127.0.0.1:{_broker.Port} --from s3://bucket --store-config {_file} --topics orders";
+        await ToolRun.OutputAsync(Backup);
+        _bucket.DeletedKey = _bucket.Objects.Keys.Single(IsLog);
+
+        foreach (string line in (string[])[Verify, $"{restore} --as whole", $"{restore} --as rest --accept-loss"])
+        {
+            CommandResult result = await ToolRun.ToEndAsync(line);
+            Assert.Equal(1, result.ExitCode);
+            Assert.Contains($"{_bucket.DeletedKey} is behind a delete marker. It is recoverable", result.Errors);
+            Assert.DoesNotMatch("are lost|accept-loss", result.Output + result.Errors);
+        }
+
+        _bucket.DeletedKey = _bucket.Objects.Keys.Single(static key => !IsLog(key));
+        Assert.Contains("remove their delete markers", (await ToolRun.ToEndAsync(Verify)).Errors);
+        _bucket.DeletedKey = null;
+        Assert.Contains("Restored 1 topic", await ToolRun.OutputAsync($"{restore} --as whole"));
+    }
+
     private static bool IsLog(string key) => key.StartsWith("logs/", StringComparison.Ordinal);
 }

@@ -42,6 +42,9 @@ internal sealed class StandInBucket : IDisposable
     /// <summary>The object that a lifecycle rule has moved to GLACIER.</summary>
     public string? ArchivedKey { get; set; }
 
+    /// <summary>The object whose newest version is a delete marker.</summary>
+    public string? DeletedKey { get; set; }
+
     public string Properties => $"storage.s3.endpoint.url={_address}\nstorage.s3.path.style.access.enabled=true\n"
         + "storage.aws.access.key.id=id\nstorage.aws.secret.access.key=secret";
 
@@ -109,8 +112,10 @@ internal sealed class StandInBucket : IDisposable
         string key = url.AbsolutePath["/bucket".Length..].TrimStart('/');
         bool lacksMd5 = HasObjectLock && method == "PUT"
             && call.Request.Headers["Content-MD5"] != Convert.ToBase64String(Md5(Unframe(body.ToArray())));
+        if (key == DeletedKey) response.Headers["x-amz-delete-marker"] = "true";
         if (Lacks($"{method} {url.Query}")) response.StatusCode = (int)HttpStatusCode.NotImplemented;
         else if (IsBusy($"{method} {key}")) await RefuseAsync(response, HttpStatusCode.Conflict, "OperationAborted");
+        else if (key == DeletedKey) await RefuseAsync(response, HttpStatusCode.NotFound, "NoSuchKey");
         else if (lacksMd5) await RefuseAsync(response, HttpStatusCode.BadRequest, "InvalidRequest");
         else if (method == "GET" && key == ArchivedKey) await RefuseAsync(response, HttpStatusCode.Forbidden, "InvalidObjectState");
         else if (method == "PUT") response.Headers["ETag"] = Store(key, query, Receive(key, Unframe(body.ToArray())));
@@ -164,7 +169,8 @@ internal sealed class StandInBucket : IDisposable
             await Task.Delay(100);
         }
 
-        string[] keys = [.. Objects.Keys.Where(key => key.StartsWith(query["prefix"] ?? "", StringComparison.Ordinal))];
+        string[] keys =
+            [.. Objects.Keys.Where(key => key != DeletedKey && key.StartsWith(query["prefix"] ?? "", StringComparison.Ordinal))];
         bool isFirstVersion = query["list-type"] is null;
         keys = isFirstVersion
             ? [.. keys.Order(StringComparer.Ordinal).Where(key => string.CompareOrdinal(key, query["marker"]) > 0)]

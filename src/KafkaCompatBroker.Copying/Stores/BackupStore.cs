@@ -37,7 +37,8 @@ public sealed class BackupStore(IObjectStore objects, string prefix, StoreRetrie
         }
         catch (ObjectStoreException missing) when (missing.Error == ObjectStoreError.NotFound)
         {
-            throw new LostObjectException($"The object {stored.Key} is missing.");
+            throw missing.HasDeleteMarker
+                ? LostObjectException.BehindDeleteMarker(stored.Key) : new($"The object {stored.Key} is missing.");
         }
     }
 

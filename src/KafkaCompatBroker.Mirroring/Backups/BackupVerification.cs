@@ -11,6 +11,7 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 public sealed class BackupVerification(IBackupStore store, CopyReport report, Action<int> throttle)
 {
     private byte[] _room = [];
+    private int _recoverable;
 
     public void Run(long? atMs, ITopicSelection? selection = null)
     {
@@ -30,7 +31,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         }
 
         report.Problems(point.AllProblems());
-        bool isIntact = true;
+        int unreadable = 0;
         long beganMs = report.NowMs;
         long total = point.Bytes();
         long done = 0;
@@ -38,7 +39,7 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         {
             foreach (LogObject stored in topic.AllObjects())
             {
-                isIntact &= Check(topic, stored);
+                if (!Check(topic, stored)) unreadable++;
                 throttle(stored.Bytes);
                 done += stored.Bytes;
                 report.ShowProgress(() => $"{CopyReport.Size(done)} of {CopyReport.Size(total)} checked, about "
@@ -47,8 +48,10 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         }
 
         report.ShowProgress(null);
+        bool isIntact = unreadable == 0;
         report.Say($"The point {CopyReport.Time(point.TimeMs)} " + (isIntact && point.IsComplete() ? $"is intact: {point.Summary()}."
             : isIntact ? "cannot be restored whole, because its backup was incomplete. backup list shows the complete points."
+            : unreadable == _recoverable ? "needs the objects behind the delete markers. Remove those markers, and verify again."
             : "cannot be restored whole. While the cluster has the records, move damaged objects away: the next backup copies them anew. "
                 + "Otherwise restore --accept-loss saves their intact batches."));
     }
@@ -59,9 +62,17 @@ public sealed class BackupVerification(IBackupStore store, CopyReport report, Ac
         if (_room.Length <= stored.Bytes) _room = new byte[stored.Bytes + 1];
         bool isIntact = report.Try($"{topic.Name}:", () =>
         {
-            Memory<byte> bytes = store.Read(stored, _room.AsMemory(0, stored.Bytes + 1));
-            if (!bytes.Span.Overlaps(_room)) _room = [];
-            if (LogObjects.FindDamagedBatch(stored, bytes.Span) is { } damage) throw new LostObjectException(damage);
+            try
+            {
+                Memory<byte> bytes = store.Read(stored, _room.AsMemory(0, stored.Bytes + 1));
+                if (!bytes.Span.Overlaps(_room)) _room = [];
+                if (LogObjects.FindDamagedBatch(stored, bytes.Span) is { } damage) throw new LostObjectException(damage);
+            }
+            catch (LostObjectException hidden) when (hidden.IsRecoverable)
+            {
+                _recoverable++;
+                throw;
+            }
         });
 
         // A read that has timed out may still write to its buffer.

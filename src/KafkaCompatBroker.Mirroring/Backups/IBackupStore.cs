@@ -7,7 +7,17 @@ namespace KafkaCompatBroker.Mirroring.Backups;
 public readonly record struct ListedObject(string Key, long SizeBytes, long ModifiedMs, bool IsArchived = false);
 
 /// <summary>The store works, and an object is missing or damaged.</summary>
-public sealed class LostObjectException(string message) : IOException(message);
+public sealed class LostObjectException(string message) : IOException(message)
+{
+    public bool IsRecoverable { get; private init; }
+
+    public static LostObjectException BehindDeleteMarker(string key) =>
+        new($"The object {key} is behind a delete marker. It is recoverable while the bucket keeps its version, as Object Lock does: "
+            + "remove the marker.")
+        {
+            IsRecoverable = true,
+        };
+}
 
 /// <summary>The place that holds the backups of one cluster. A store that fails throws an <see cref="IOException"/>.</summary>
 public interface IBackupStore

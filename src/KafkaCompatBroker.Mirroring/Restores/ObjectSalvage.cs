@@ -16,14 +16,16 @@ public sealed class ObjectSalvage(IBackupStore store, CopyReport report, bool ac
     {
         Memory<byte> bytes = default;
         string? damage;
+        bool isRecoverable = false;
         try
         {
             bytes = store.Read(stored, new byte[stored.Bytes]);
             damage = LogObjects.FindDamage(stored, bytes.Span);
         }
-        catch (LostObjectException missing)
+        catch (LostObjectException missing) when (acceptsLoss || !missing.IsRecoverable)
         {
             damage = missing.Message;
+            isRecoverable = missing.IsRecoverable;
         }
 
         if (damage is null) return bytes;
@@ -32,7 +34,8 @@ public sealed class ObjectSalvage(IBackupStore store, CopyReport report, bool ac
         if (lost.Count == 0) report.Warn($"{damage} All its records are intact.");
         foreach (LogRange range in lost)
         {
-            report.Problem($"{partition}: the offsets {range.Start} to {range.End - 1} are lost. {damage} No group writes them again. "
+            report.Problem($"{partition}: the offsets {range.Start} to {range.End - 1} are {(isRecoverable ? "left out" : "lost")}. "
+                + $"{damage} No group writes them again. "
                 + "A key that was erased there returns, and a transaction that ended there now ends as its producer's next one does.");
         }
 

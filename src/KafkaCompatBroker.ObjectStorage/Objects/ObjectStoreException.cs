@@ -24,6 +24,9 @@ public sealed class ObjectStoreException(ObjectStoreError error, string message)
     /// <summary>Whether the store did not respond in time.</summary>
     public bool IsTimeout { get; init; }
 
+    /// <summary>Whether the object was not found because its newest version is a delete marker.</summary>
+    public bool HasDeleteMarker { get; init; }
+
     public static ObjectStoreException TooLarge(string key, long length, int bytesMax) =>
         new(ObjectStoreError.Corrupt, $"The object {key} has {length} bytes; at most {bytesMax} are expected.");
 
