@@ -13,9 +13,6 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
 
     private readonly string _operation = $"write {key}";
 
-    // A signature over the payload costs more CPU than the rest of the upload, and the bytes are verified afterwards.
-    private readonly bool _skipsPayloadSignature = settings.Endpoint is null or { Scheme: "https" };
-
     private S3StorageClass? StorageClass => settings.StorageClass is { } name ? S3StorageClass.FindValue(name) : null;
 
     /// <returns>Whether the store has confirmed a checksum of the bytes.</returns>
@@ -25,6 +22,11 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
         (PutObjectResponse response, byte[]? md5) = await SendAsync(0, content.Length, PutWholeAsync, cancellation).ConfigureAwait(false);
         return EntityTags.Confirms(response.ETag, md5) || (settings.UsesChecksums && response.ChecksumCRC32 is not null);
     }
+
+    // A signature over the payload costs more CPU than the rest of the upload, and the bytes are verified afterwards. The SDK demands one
+    // without TLS. Only the client knows the endpoint, which may come from AWS_ENDPOINT_URL or a profile.
+    private static bool SkipsPayloadSignature(AmazonS3Client client) =>
+        client.Config.ServiceURL?.StartsWith("http://", StringComparison.OrdinalIgnoreCase) != true;
 
     private Task<PutObjectResponse> PutWholeAsync(AmazonS3Client client, Stream body, string? md5, CancellationToken cancellation) =>
         client.PutObjectAsync(
@@ -37,7 +39,7 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
                 AutoCloseStream = false,
                 StorageClass = StorageClass,
                 ContentType = "application/octet-stream",
-                DisablePayloadSigning = _skipsPayloadSignature,
+                DisablePayloadSigning = SkipsPayloadSignature(client),
             },
             cancellation);
 
@@ -79,8 +81,8 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
             int number = end.PartETags.Count + 1;
             (UploadPartResponse part, byte[]? md5) = await SendAsync(
                 position, Math.Min(settings.PartBytes, content.Length - position),
-                (client, body, digest, token) => client.UploadPartAsync(PartRequest(body, digest, uploadId, number), token), cancellation)
-                .ConfigureAwait(false);
+                (client, body, digest, token) => client.UploadPartAsync(PartRequest(client, body, digest, uploadId, number), token),
+                cancellation).ConfigureAwait(false);
             end.PartETags.Add(new PartETag(part, copyChecksums: settings.UsesChecksums));
             digests.Add(md5);
         }
@@ -100,7 +102,7 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
             || (settings.UsesChecksums && completed.ChecksumCRC32 is not null);
     }
 
-    private UploadPartRequest PartRequest(Stream body, string? md5, string uploadId, int number) => new()
+    private UploadPartRequest PartRequest(AmazonS3Client client, Stream body, string? md5, string uploadId, int number) => new()
     {
         BucketName = settings.Bucket,
         Key = key,
@@ -109,7 +111,7 @@ internal sealed class S3Upload(S3Calls calls, OpenUploads uploads, S3Settings se
         InputStream = body,
         MD5Digest = md5,
         PartSize = body.Length,
-        DisablePayloadSigning = _skipsPayloadSignature,
+        DisablePayloadSigning = SkipsPayloadSignature(client),
         ChecksumAlgorithm = settings.UsesChecksums ? ChecksumAlgorithm.CRC32 : null,
     };
 

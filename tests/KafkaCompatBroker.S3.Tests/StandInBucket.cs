@@ -24,6 +24,8 @@ internal sealed class StandInBucket : IDisposable
 
     public ConcurrentDictionary<string, SortedList<int, byte[]>> Uploads { get; } = [];
 
+    public Uri Address => _address;
+
     public long SentBytes { get; private set; }
 
     /// <summary>What is stored of the bytes that arrive for a key.</summary>
