@@ -17,7 +17,7 @@ internal static class Usage
           kafka-broker scrub DIRECTORY...   checks every batch of log or partition directories; names damaged offsets, and exits with 1.
           kafka-broker doctor [--json]      says what is wrong or unsafe in a running cluster, and the commands that cure it.
           kafka-broker login | logout       logs the tools in or out at your company's issuer; kafka-broker whoami shows your principal.
-          kafka-broker cluster COMMAND ...  init | add | renew: the files of secured nodes; local: three nodes here
+          kafka-broker cluster COMMAND ...  init | add | renew | trust: the files of secured nodes; local: three nodes here
           kafka-broker user COMMAND ...     add | grant | list | remove: passwords, rights, and the files of clients
           kafka-broker nodes [COMMAND]      shows the nodes; install | restart | grow | maintenance | drain | decommission | ...
           kafka-broker recover COMMAND      disk | voters | majority | accept-loss | restored | metadata: after a loss, on the node.
