@@ -37,6 +37,10 @@ public sealed class CheckRunTests
         Assert.Equal(refused.Length + ignored.Length, lines.Length);
     }
 
+    [Fact]
+    public void The_TLS_properties_of_the_registry_are_not_called_ignored() =>
+        Assert.DoesNotContain(Check("listener.name.schemaregistry.ssl.client.auth=requested").Lines, line => line.Contains("is ignored"));
+
     [Theory]
     [InlineData("console.oidc.client.secret is a variable", "console.oidc.client.id=a", "console.oidc.client.secret=${env:SECRET}")]
     [InlineData("Warning: delegation.token.secret.key is a variable", "delegation.token.secret.key=${env:KEY}")]

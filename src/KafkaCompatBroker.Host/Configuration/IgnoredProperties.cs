@@ -45,8 +45,9 @@ internal static class IgnoredProperties
             else foreach (string name in family) yield return $"Unknown property '{name}' is ignored";
         }
 
-        // The HTTP port takes its TLS properties as a listener named HTTP.
-        string[] listeners = ListenerNames.Of(properties).Keys.Append("http").ToArray(name => $"{ListenerNames.Prefix}{name}.");
+        // The HTTP port and the registry take their TLS properties as listeners of these names.
+        string[] listeners = ListenerNames.Of(properties).Keys.Append("http").Append("schemaregistry")
+            .ToArray(name => $"{ListenerNames.Prefix}{name}.");
         foreach (string name in names.Where(name => name.StartsWith(ListenerNames.Prefix, StringComparison.Ordinal)))
         {
             if (KnownProperties.Contains(name) && !listeners.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))

@@ -20,6 +20,7 @@ internal static class ServerProperties
         listener.name.client.ssl.keystore.location=/etc/kafka/{NodeFolder.CompanyKey}
         listener.name.client.ssl.truststore.location=/etc/kafka/{NodeFolder.CompanyAuthority}
         listener.name.http.ssl.keystore.location=/etc/kafka/{NodeFolder.CompanyKey}
+        listener.name.schemaregistry.ssl.keystore.location=/etc/kafka/{NodeFolder.CompanyKey}
 
         """;
 
