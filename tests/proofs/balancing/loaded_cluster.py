@@ -1,4 +1,4 @@
-"""The cluster, the tools and the load of a scenario. Node N has the ports 271N0 (clients), 271N1 (controllers) and 271N4 (HTTP)."""
+"""The cluster, the tools and the load of a scenario. Node 1 has the ports 27110 (clients), 27111 (controllers) and 27114 (HTTP)."""
 import collections
 import contextlib
 import os
@@ -13,6 +13,10 @@ from harness.nodes import Node, wait_until
 SERVERS = "127.0.0.1:27110,127.0.0.1:27120,127.0.0.1:27130"
 
 
+def port_of(node: int) -> int:
+    return 27100 + 10 * node
+
+
 def ours(line: str) -> list[str]:
     tool, *words = line.split()
     return [f"{os.environ['BROKER_HOME']}/kafka-broker", tool, "--bootstrap-server", SERVERS, *words]
@@ -24,7 +28,7 @@ def witness(line: str) -> list[str]:
 
 
 def http(node: int, path: str, *options: str) -> list[str]:
-    return ["curl", "-sf", *options, f"127.0.0.1:271{node}4{path}"]
+    return ["curl", "-sf", *options, f"127.0.0.1:{port_of(node) + 4}{path}"]
 
 
 def run(command: list[str]) -> str:
@@ -71,17 +75,23 @@ class LoadedCluster(contextlib.ExitStack):
         self.clients: dict[str, subprocess.Popen[bytes]] = {}
         # For every later start of a node.
         self.properties: list[str] = []
-        self._voters = range(0)
+        self._brokers = self._voters = range(0)
 
     def mount(self, name: object, megabytes: int) -> None:
         run(["mount", "--mkdir", "-t", "tmpfs", "-o", f"size={megabytes}m", "tmpfs", f"{self.work}/{name}"])
         self.callback(run, ["umount", f"{self.work}/{name}"])
 
-    def begin(self, count: int, *properties: str) -> None:
-        """Starts nodes, of which up to three are voters, and creates the topic orders. {rack} in a property is 0, 1 or 2."""
-        self.properties, self._voters = list(properties), range(1, min(count, 3) + 1)
-        self.start(*range(1, count + 1))
-        until_ready(*self.nodes)
+    def begin(self, count: int, *properties: str, controllers_home: str | None = None) -> None:
+        """Starts brokers, and creates the topic orders. {rack} in a property is 0, 1 or 2. Up to three of the brokers are voters, or else
+        three further nodes of controllers_home."""
+        self.properties, self._brokers = list(properties), range(1, count + 1)
+        self._voters = range(count + 1, count + 4) if controllers_home else self._brokers[:3]
+        if controllers_home:
+            self.start(*self._voters, home=controllers_home)
+            for voter in self._voters:
+                self.nodes[voter].wait_for_start()
+        self.start(*self._brokers)
+        until_ready(*self._brokers)
         run(ours(f"topics --create --topic orders --partitions 24 --replication-factor {min(count, 3)}"))
 
     def start(self, *numbers: int, home: str | None = None) -> None:
@@ -146,11 +156,13 @@ class LoadedCluster(contextlib.ExitStack):
         self.clients[name].wait()
 
     def _add(self, number: int) -> Node:
-        node = self.nodes[number] = Node(os.environ["BROKER_HOME"], number, 27100 + 10 * number, self.work / f"node-{number}")
+        node = self.nodes[number] = Node(os.environ["BROKER_HOME"], number, port_of(number), self.work / f"node-{number}")
         self.callback(node.kill)
-        node.set("controller.quorum.voters=" + ",".join(f"{voter}@127.0.0.1:271{voter}1" for voter in self._voters),
+        node.set("controller.quorum.voters=" + ",".join(f"{voter}@127.0.0.1:{port_of(voter) + 1}" for voter in self._voters),
                  f"log.dirs={self.work}/{number}", f"http.listener=127.0.0.1:{node.port + 4}", "min.insync.replicas=2",
                  "offsets.topic.num.partitions=3", "balance.disk.percent=100")
         if number not in self._voters:
             node.set("process.roles=broker", f"listeners=PLAINTEXT://{node.address}")
+        elif number not in self._brokers:
+            node.set("process.roles=controller", f"listeners=CONTROLLER://127.0.0.1:{node.port + 1}")
         return node
