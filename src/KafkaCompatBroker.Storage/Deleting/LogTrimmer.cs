@@ -38,6 +38,7 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
         log.Environment.CompleteOrFence("truncate", () =>
         {
             log.RecoveryState.DeleteIfAbove(offset);
+            if (offset < log.Segments.Active.BaseOffset) NoteEndBeforeRemoval();
             Segment[] removed = NewestFirst(log.Segments.RemoveAfter(offset));
             kept?.Take(removed);
             Drop(removed);
@@ -260,6 +261,19 @@ internal sealed class LogTrimmer(LogState log, LogAppender appender)
     }
 
     private static Segment[] NewestFirst(Segment[] segments) => [.. segments.OrderByDescending(segment => segment.BaseOffset)];
+
+    // After a kill, the start finds this end beyond the log's and syncs the directory. Else a power loss could bring segments back.
+    private void NoteEndBeforeRemoval()
+    {
+        try
+        {
+            log.Flusher.UnflushedEnds.Add(log.LogEndOffset);
+        }
+        catch (DiskFullException)
+        {
+            // A truncation makes room, so it goes ahead.
+        }
+    }
 
     // The files must not reappear after a power loss, or new appends would be followed by truncated data.
     private void Drop(Segment[] segments)
