@@ -45,10 +45,15 @@ internal sealed class RestorePlan(
             else if (otherPoint is not null) report.Problem($"{name} is restored in part. Go on with {otherPoint}. {StartOver}");
             else if (existing.ContainsKey(name) && terms.Pattern is null) present.Add(topic);
             else if (existing.ContainsKey(name)) report.Problem($"{name} exists, and is never overwritten. {WayOut}");
-            else wanted[name] = topic;
+            else if (AcceptsExpiry(topic)) wanted[name] = topic;
         }
 
         foreach (CopiedTopic topic in Finished) report.Say($"{topic.Note.Name} has already been restored, and stays as it is.");
+        if (Finished.Count > 0 && properties.Own.Count > 0)
+        {
+            report.Warn("--config does not change a topic that has already been restored. Restore it again with --topics and --as.");
+        }
+
         ReportPresent(present, point, existing);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.IgnoresRoom) RequireRoom(wanted, notes);
         if (origin.Kind == MirrorSourceKind.Backup && !terms.SkipsGroups) RequireEmptyGroups(point, wanted.Values);
@@ -93,7 +98,6 @@ internal sealed class RestorePlan(
     private AlterMirrorsRequest.TopicData Creation(Point point, string name, PointTopic topic)
     {
         properties.Report(topic, report);
-        WarnOfExpiry(topic);
         AlterMirrorsRequest.TopicData creation =
             MirrorTopics.Creation(origin.Kind, point.ClusterId, topic, name, properties.ForCopy(topic.Properties));
         creation.Detail = origin.Options;
@@ -120,9 +124,9 @@ internal sealed class RestorePlan(
     }
 
     /// <summary>Retention goes by the timestamps of the records, so an old backup could vanish as it arrives.</summary>
-    private void WarnOfExpiry(PointTopic topic)
+    private bool AcceptsExpiry(PointTopic topic)
     {
-        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.NowMs) is not { } beforeMs) return;
+        if (TopicProperties.ExpiredBeforeMs(properties.ForCopy(topic.Properties), report.NowMs) is not { } beforeMs) return true;
         long all = topic.AllObjects().Sum(static stored => (long)stored.Bytes);
         long expired = topic.Partitions
             .SelectMany(partition => partition.Objects.TakeWhile(stored => stored.MaxTimestampMs >= 0 && stored.MaxTimestampMs < beforeMs))
@@ -131,10 +135,19 @@ internal sealed class RestorePlan(
         bool isAllExpired = origin.Kind == MirrorSourceKind.DeletedTopic
             ? topic.Partitions.Any(partition => partition.Start < partition.End && partition.CompleteAtMs < beforeMs)
             : expired > 0 && expired == all;
-        if (!isAllExpired && expired == 0) return;
+        if (!isAllExpired && expired == 0) return true;
+
+        // A backup still has the records afterwards, but the logs of a deleted topic are kept only for a while.
+        if (origin.Kind == MirrorSourceKind.DeletedTopic && !properties.IsOverridden(TopicProperties.RetentionMs))
+        {
+            report.Problem($"{topic.Name} is not restored, because retention would delete all its records. Add --config retention.ms=-1.");
+            return false;
+        }
+
         string amount = isAllExpired ? "all its records" : $"at least {CopyReport.Size(expired)} of {CopyReport.Size(all)}";
         report.Warn($"{topic.Name}: retention will delete {amount} at once. To read expired records, restore with "
             + $"--topics {topic.Name} --as NAME --config retention.ms=-1.");
+        return true;
     }
 
     /// <summary>It is a loss only if neither retention nor an application that purges what it has read explains it.</summary>

@@ -242,6 +242,7 @@ public sealed class BackupTests : IAsyncLifetime
 
         Assert.Contains("orders: retention will delete all its records", restored.Errors);
         Assert.Contains("retention.ms=3600000", (await _new.RunAsync("topics --describe --topic orders")).Output);
+        Assert.Contains("--config does not change", (await _new.RunAsync($"{Restore} --config retention.ms=-1")).Errors);
     }
 
     [Fact]
@@ -387,9 +388,4 @@ public sealed class BackupTests : IAsyncLifetime
     }
 
     private string[] Objects() => [.. Directory.GetFiles(_store["logs"], "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
-
-    private sealed class Later(TimeSpan by) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + by;
-    }
 }

@@ -16,6 +16,7 @@ public sealed class DeletedTopicTests
         await cluster.UntilShownAsync("restore --deleted", "2 of 2");
         await cluster.Node.RestartAsync();
 
+        await cluster.FailsAsync("restore --deleted --topics orders", "retention would delete all", new Later(TimeSpan.FromDays(8)));
         await cluster.RunAsync("restore --deleted --topics orders");
         await UntilAsync(() => File.ReadAllText(files["audit.log"]).Contains("\"read\"", StringComparison.Ordinal));
         await cluster.WriteAsync("orders", "again");
