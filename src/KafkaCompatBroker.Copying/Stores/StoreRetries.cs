@@ -5,7 +5,7 @@ using KafkaCompatBroker.Threading;
 namespace KafkaCompatBroker.Copying.Stores;
 
 /// <summary>Retries the calls to a store while it is slow, down or overloaded. Thread-safe.</summary>
-/// <param name="timeoutMs">Counts once for all calls until one succeeds, so a store that is gone is not awaited for each object.</param>
+/// <param name="timeoutMs">Counts once for all calls until the store responds, so one that is gone is not awaited for each object.</param>
 /// <param name="stop">Ends the retries.</param>
 public sealed class StoreRetries(CopyReport report, int timeoutMs, CancellationToken stop)
 {
@@ -24,7 +24,12 @@ public sealed class StoreRetries(CopyReport report, int timeoutMs, CancellationT
                 Volatile.Write(ref _deadlineMs, NoDeadline);
                 return result;
             }
-            catch (ObjectStoreException failure) when (failure.Error == ObjectStoreError.Retriable)
+            catch (ObjectStoreException response) when (response.Error != ObjectStoreError.Retriable)
+            {
+                Volatile.Write(ref _deadlineMs, NoDeadline);
+                throw;
+            }
+            catch (ObjectStoreException failure)
             {
                 long deadlineMs = Interlocked.CompareExchange(ref _deadlineMs, report.NowMs + timeoutMs, NoDeadline);
                 if (deadlineMs == NoDeadline) report.Warn($"{failure.Message} Retrying for up to {CopyReport.Span(timeoutMs)}.");
