@@ -27,7 +27,8 @@ public sealed class AclRulesTests
     [InlineData(nameof(AclKind.Mirrored), "local", "b-live b-* _schemas/b-* _schemas/gone-value _schemas/shop.Order")]
     [InlineData(nameof(AclKind.Hidden), "ann", "hid h* hid/b-live-value")]
     [InlineData(nameof(AclKind.FuturePrefix), "ann", "later*")]
-    [InlineData(nameof(AclKind.FutureTopic), "ann", "later _unmirrored/b-live-value")]
+    [InlineData(nameof(AclKind.FutureTopic), "ann", "later _unmirrored/shop.Order")]
+    [InlineData(nameof(AclKind.Mirrored), "ann", "_unmirrored/b-live-value")]
     [InlineData(nameof(AclKind.ExcludedTopic), "ann", "__later")]
     public void An_acl_for_topics_or_subjects_has_the_first_kind_that_fits(string kind, string user, string names) =>
         Assert.All(names.Split(' '), name => Assert.Equal(kind, $"{Classifier.Classify(Grant(user, name))}"));
@@ -36,12 +37,19 @@ public sealed class AclRulesTests
     [InlineData(nameof(AclKind.Administrator), "admin")]
     [InlineData(nameof(AclKind.GroupOfPromotedUser), "moved")]
     [InlineData(nameof(AclKind.GroupOfLocalUser), "local")]
-    [InlineData(nameof(AclKind.Group), "wide")]
-    [InlineData(nameof(AclKind.Group), "former")]
-    [InlineData(nameof(AclKind.Group), "denied")]
+    [InlineData(nameof(AclKind.Other), "wide")]
+    [InlineData(nameof(AclKind.Other), "former")]
+    [InlineData(nameof(AclKind.Other), "denied")]
     public void An_acl_for_groups_or_transactional_ids_goes_by_the_topics_of_its_user(string kind, string user) => Assert.All(
         [AclResourceType.Group, AclResourceType.TransactionalId],
         type => Assert.Equal(kind, $"{Classifier.Classify(Grant(user, "*") with { ResourceType = type })}"));
+
+    [Theory]
+    [InlineData("moved")]
+    [InlineData("local")]
+    public void No_topic_keeps_the_rights_of_its_user_to_delegation_tokens(string user) => Assert.All(
+        [AclResourceType.User, AclResourceType.DelegationToken],
+        type => Assert.Equal(AclKind.Other, Classifier.Classify(Grant(user, "*") with { ResourceType = type })));
 
     [Fact]
     public void The_manual_has_every_rule()

@@ -20,14 +20,17 @@ internal sealed class AclClassifier(AclTopics topics, IReadOnlyList<Acl> ours, C
         if (_administrators.Contains(acl.Principal)) return AclKind.Administrator;
         if (acl.ResourceType != AclResourceType.Topic)
         {
+            if (acl.ResourceType is not (AclResourceType.Group or AclResourceType.TransactionalId)) return AclKind.Other;
             if (MayUsePromotedTopic(acl.Principal)) return AclKind.GroupOfPromotedUser;
-            return _localUsers.Contains(acl.Principal) ? AclKind.GroupOfLocalUser : AclKind.Group;
+            return _localUsers.Contains(acl.Principal) ? AclKind.GroupOfLocalUser : AclKind.Other;
         }
 
-        // The remaining subjects count as the topic of their registry.
+        // The remaining subjects count as the topic of their registry if that is a copy, and else as the topic that they are named after.
         Func<string, bool> isFor = AclTopics.RegistryOf(acl) is { } registry ? topic => topic == registry : acl.Matches;
         if (topics.Live.Any(isFor)) return AclKind.Mirrored;
         if (topics.Hidden.Any(isFor)) return AclKind.Hidden;
+        if (Matches(acl, topics.Live)) return AclKind.Mirrored;
+        if (Matches(acl, topics.Hidden)) return AclKind.Hidden;
         if (acl.PatternType != AclPatternType.Literal) return AclKind.FuturePrefix;
         return filter.HasTopic(acl.ResourceName) ? AclKind.FutureTopic : AclKind.ExcludedTopic;
     }

@@ -15,7 +15,7 @@ internal enum AclKind
     ExcludedTopic,
     GroupOfPromotedUser,
     GroupOfLocalUser,
-    Group,
+    Other,
 }
 
 /// <summary>Which changes a mirror makes to the ACLs of one kind.</summary>
@@ -50,7 +50,7 @@ internal static class AclRules
         // The right to a topic is of no use without these.
         AclKind.GroupOfPromotedUser => new(false, false, true, true, "a group or transactional id of a promoted topic's user"),
         AclKind.GroupOfLocalUser => new(false, true, true, true, "a group or transactional id of a local topic's user"),
-        AclKind.Group => new(true, true, true, true, "any other group or transactional id"),
+        AclKind.Other => new(true, true, true, true, "any other resource"),
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }
